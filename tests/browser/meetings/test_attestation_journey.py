@@ -55,8 +55,9 @@ def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(app, 
     ingrid.log_in_by_request("ingrid")
     rolf.log_in_by_request("rolf")
     the_chair_sees_what_changed(ingrid)
-    for visitor in (ingrid, rolf, helena):
-        sign(visitor)
+    for visitor in (ingrid, rolf):
+        sign(visitor, "Protokoll från den 18 november 2016")
+    sign(helena, "Efter mötet")
     helena.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     helena.expect_text("Alla har justerat protokollet")
     pdf = download_sealed_pdf(app, helena)
@@ -115,10 +116,10 @@ def the_chair_sees_what_changed(ingrid):
     expect(beside.locator("ins")).to_contain_text(ADDED)
 
 
-def sign(visitor):
+def sign(visitor, next_page):
     visitor.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     visitor.confirm()
-    visitor.press(re.compile("^Justera protokollet"), "Protokoll från den 18 november 2016")
+    visitor.press(re.compile("^Justera protokollet"), next_page)
 
 
 def download_sealed_pdf(app, helena):

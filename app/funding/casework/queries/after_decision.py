@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, case, exists, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
@@ -92,7 +92,7 @@ def _select_awaiting_stated_decision() -> db.Statement:
 def list_awaiting_letter(session: Session) -> list[WaitingAfterRow]:
     """List the applications whose decision letter has not been sent.
 
-    Tabling needs no letter, unless it replaces another decision.
+    Tabling needs no letter, unless it replaces another decision. Only the latest decision can get a letter.
     """
     return _fetch_waiting_rows(session, _select_awaiting_letter())
 
@@ -100,11 +100,16 @@ def list_awaiting_letter(session: Session) -> list[WaitingAfterRow]:
 @db.prepared
 def _select_awaiting_letter() -> db.Statement:
     has_letter = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
+    later = aliased(ApplicationDecision)
+    is_overtaken = exists().where(
+        later.application_id == Application.id, later.round > ApplicationDecision.round, later.record_id.is_not(None)
+    )
     return _select_waiting_columns(
         _select_with_effective_decision().where(
             (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
             Application.declined_on.is_(None),
             ~has_letter,
+            ~is_overtaken,
         )
     )
 
