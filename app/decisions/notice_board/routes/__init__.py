@@ -362,20 +362,20 @@ def _format_pause_rows(display: domain.DisplayRecord) -> list[list[str]]:
 
 
 def _get_state_mark(posting: Posting) -> str:
-    if not posting.reachable:
-        return "warning"
-    return "done" if posting.taken_down_at else "current"
+    if posting.taken_down_at:
+        return "done"
+    return "current" if posting.reachable else "warning"
 
 
 def _describe_state(posting: Posting) -> str:
     if posting.broken_at is not None:
         return "Ersatt av ett nytt anslag" if posting.taken_down_at else "Måste sättas upp på nytt"
-    if not posting.reachable:
-        return "Allmänheten når inte anslaget"
     if posting.taken_down_at is not None:
         proof = posting.closing_proof.data if posting.closing_proof else None
         day = date.fromisoformat(proof["anslaget_togs_ned"]) if proof else posting.taken_down_at
         return f"Nedtaget {ui.short_date(day)}"
+    if not posting.reachable:
+        return "Allmänheten når inte anslaget"
     return f"Anslaget till och med {ui.short_date(posting.last_day)}"
 
 
