@@ -7,7 +7,14 @@ from datetime import date
 
 from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, find_purpose
-from app.finance.statements.domain import accounts, balance_requirement, notes, operations
+from app.finance.statements.domain import (
+    accounts,
+    balance_requirement,
+    balance_sheet,
+    income_statement,
+    notes,
+    operations,
+)
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
 from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
@@ -17,7 +24,7 @@ NAMES = {1: "Växthuset", 2: "Samkraft"}
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun", "Älvsbyns kommun")
 LINES = all_lines(
     [
-        *(build_member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
+        *(build_member_line(number, name, is_region=number == 1) for number, name in enumerate(MEMBERS, 1)),
         BookLine("own-vat", "Momsfordran förra året", StatementSection.RECEIVABLES),
         BookLine("own-salaries", "Upplupna löner", StatementSection.LIABILITIES),
         BookLine("own-10", "Arena Ungdom", StatementSection.COST, 10),
@@ -51,15 +58,21 @@ def build_initiative_post(number, kronor) -> AccountPost:
     return AccountPost("4010", "Insatser", LINES["individual"], kronor * KR, initiative(number))
 
 
-def build_tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
-    books = accounts.Books(now, before, LINES)
+def build_tables(
+    now, before=None, *, budget=None, forecast=None, years=(), same_period=None, contingencies=None
+) -> list[Table]:
+    books = accounts.Books(now, before, LINES, same_period)
     numbered = notes.build_notes(books)
-    statements = (accounts.build_income_statement, accounts.build_balance_sheet, accounts.build_cash_flow)
+    statements = (
+        income_statement.build_table(books, budget, forecast),
+        balance_sheet.build_table(books, contingencies or {}),
+        accounts.build_cash_flow(books),
+    )
     parts = [
         *([operations.build_overview_table(years)] if years else []),
         operations.build_operating_table(books, budget, forecast),
         accounts.build_investments(books),
-        *(notes.add_references(build(books), numbered) for build in statements),
+        *(notes.add_references(statement, numbered) for statement in statements),
         *numbered,
         balance_requirement.build_table(books),
         operations.build_costs_chart(books, budget, forecast),

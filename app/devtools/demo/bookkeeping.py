@@ -15,7 +15,7 @@ from app.devtools.demo import earlier_years, frozen_on
 from app.devtools.seed_files import read_seed
 from app.finance.books import queries, services
 from app.finance.books.domain import AccountChart
-from app.finance.books.domain.outcome import LinePlacement
+from app.finance.books.domain.outcome import Contingencies, LinePlacement
 from app.funding.payments import queries as payments
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import to_kronor, to_ore
@@ -47,6 +47,8 @@ def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
         day = min(year.ends_on + timedelta(days=41), today)
         with frozen_on(day):
             import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, day))
+            for ends_on in (before.ends_on, year.ends_on) if before is years[0] else (year.ends_on,):
+                services.save_contingencies(session, actor=actor, day=ends_on, version=0, amounts=Contingencies())
 
 
 def _read_balances(column: int) -> dict[str, int]:

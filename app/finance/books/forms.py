@@ -15,7 +15,7 @@ from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks
 from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection, normalize_name
-from app.finance.books.domain.outcome import LinePlacement
+from app.finance.books.domain.outcome import CONTINGENCY_LABELS, Contingencies, LinePlacement
 from app.finance.books.domain.parsed import dimension_of
 from app.finance.books.domain.suggestions import suggest_project_name
 from app.finance.books.models import Book
@@ -314,3 +314,16 @@ class TypedYearForm(EditForm):
         figures = {name: self[name].data for name in KEY_FIGURE_LABELS if name in self}
         figures |= {"cost": abs(cost)} if (cost := figures.get("cost")) else {}
         return {"version": self.expected_version, "figures": figures}
+
+
+class ContingenciesForm(EditForm):
+    """The pledges and contingent liabilities of one day. An empty field is 0 kr."""
+
+    pledges = MoneyField(CONTINGENCY_LABELS["pledges"], _NOT_NEGATIVE)
+    pension_obligations = MoneyField(CONTINGENCY_LABELS["pension_obligations"], _NOT_NEGATIVE)
+    other_obligations = MoneyField(CONTINGENCY_LABELS["other_obligations"], _NOT_NEGATIVE)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        amounts = Contingencies(**{name: self[name].data or 0 for name in CONTINGENCY_LABELS})
+        return {"version": self.expected_version, "amounts": amounts}

@@ -161,3 +161,18 @@ class TypedYear(Base):
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class ContingencyRecord(Base):
+    """The pledges and contingent liabilities of a balance day, in öre, as the office entered them."""
+
+    __tablename__ = "contingency_record"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    day: Mapped[date] = mapped_column(unique=True)
+    pledges: Mapped[int] = mapped_column(BigInteger)
+    pension_obligations: Mapped[int] = mapped_column(BigInteger)
+    other_obligations: Mapped[int] = mapped_column(BigInteger)
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it

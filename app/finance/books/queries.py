@@ -24,10 +24,10 @@ from app.finance.books.domain.lines import (
     build_member_line,
     custom_line_key,
 )
-from app.finance.books.domain.outcome import BookMapping, BookOutcome, KeyFigures, LinePlacement
+from app.finance.books.domain.outcome import BookMapping, BookOutcome, Contingencies, KeyFigures, LinePlacement
 from app.finance.books.domain.parsed import Balances
 from app.finance.books.domain.suggestions import suggest_placement
-from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import db
@@ -39,7 +39,7 @@ def load_lines(session: Session) -> dict[str, BookLine]:
     def iter_added_lines() -> Iterator[BookLine]:
         for row in db.fetch_rows(session, _select_added_lines()):
             custom_line = row.section and BookLine(custom_line_key(row.id), row.name, row.section, row.activity_id)
-            yield custom_line or build_member_line(row.id, row.name)
+            yield custom_line or build_member_line(row.id, row.name, is_region=bool(row.is_region))
 
     return db.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
 
@@ -66,8 +66,10 @@ def _select_added_lines() -> db.Statement:
         OwnLine.activity_id,
         literal(1).label("kind"),
         OwnLine.id.label("place"),
+        literal(value=False).label("is_region"),
     )
-    members = select(member.id, member.name, null(), null(), literal(0), member.position).where(
+    is_region = member.party_type == PartyType.REGION
+    members = select(member.id, member.name, null(), null(), literal(0), member.position, is_region).where(
         member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
         | _is_line_used(MEMBER_PREFIX + cast(member.id, Text))
     )
@@ -256,6 +258,18 @@ def find_typed_year(session: Session, year: int) -> TypedYear | None:
     """Return a year's hand-entered key figures, or None."""
     statement = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
     return session.scalar(statement)
+
+
+def find_latest_contingency_record(session: Session, day: date) -> ContingencyRecord | None:
+    """Return the pledges and contingent liabilities of a day, or else the latest before it."""
+    statement = select(ContingencyRecord).where(ContingencyRecord.day <= day).order_by(ContingencyRecord.day.desc())
+    return session.scalar(statement.limit(1).execution_options(populate_existing=True))
+
+
+def map_contingencies_by_day(session: Session, days: Collection[date]) -> dict[date, Contingencies]:
+    """Return the pledges and contingent liabilities of those of the days that they are entered for."""
+    records = session.scalars(select(ContingencyRecord).where(ContingencyRecord.day.in_(days)))
+    return {record.day: db.from_row(Contingencies, record) for record in records}
 
 
 def find_first_years(session: Session) -> tuple[int | None, int | None]:

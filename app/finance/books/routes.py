@@ -3,6 +3,7 @@
 import zlib
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from datetime import date
 from functools import partial
 from typing import Any
 
@@ -494,3 +495,26 @@ def type_year(year: int) -> ViewResponse:
         return flash_and_redirect(f"Nyckeltalen för {year} är sparade.", ".key_figures")
     events = audit_log.list_entries(session, row) if row else ()
     return form.render("finance/books/type_year.html", year=year, booked=is_booked, events=events)
+
+
+@pages.route("/panter", methods=GET_POST)
+@requires(KEEP_BOOKS)
+def contingencies() -> ViewResponse:
+    """Enter the pledges and contingent liabilities of the day ``till``, by default the last year end."""
+    today = clock.today()
+    day = request.args.get("till", type=date.fromisoformat) if "till" in request.args else date(today.year - 1, 12, 31)
+    if day is None or not date(checks.FIRST_YEAR - 1, 12, 31) <= day <= today:
+        raise NotFound
+    latest = queries.find_latest_contingency_record(db.session(), day)
+    is_entered = latest is not None and latest.day == day
+    form = forms.ContingenciesForm(obj=latest, version=latest.version_id if latest and is_entered else 0)
+    year = day.year + (request.args.get("ar") == str(day.year + 1))  # whose statements led here
+    if form.run_on_submit(services.save_contingencies, day=day):
+        message = f"Panter och ansvarsförbindelser den {format_day(day)} är sparade."
+        return flash_and_redirect(message, "statements.year", year=year)
+    return form.render(
+        "finance/books/contingencies.html",
+        day=format_day(day),
+        copied_from=format_day(latest.day) if latest and not is_entered else "",
+        year=year,
+    )

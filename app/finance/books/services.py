@@ -4,7 +4,7 @@ import hashlib
 import re
 import zlib
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from datetime import date
 from functools import partial
 
@@ -18,7 +18,7 @@ from app.finance.books.domain import AccountChart, BookEvent, BookState, charts,
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key, normalize_name
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
-from app.finance.books.models import Book, OwnLine, Placement, TypedYear
+from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
@@ -382,3 +382,22 @@ def save_key_figures(
 
 def _format_key_figure(name: str, figure: int | None) -> str:
     return editing.format_value(figure) if figure is None or name == "staff" else format_kronor(figure, unit=False)
+
+
+def save_contingencies(
+    session: Session, *, actor: Actor, day: date, version: int, amounts: outcome.Contingencies
+) -> None:
+    """Save the pledges and contingent liabilities of a balance day."""
+    _lock_books(session)
+    record = queries.find_latest_contingency_record(session, day)
+    if record is None or record.day != day:
+        session.add(record := ContingencyRecord(day=day))
+    values = asdict(amounts)
+    texts = [
+        (name, label, _format_key_figure(name, values[name]), _format_key_figure(name, getattr(record, name)))
+        for name, label in outcome.CONTINGENCY_LABELS.items()
+    ]
+    if changes := editing.save(session, record, values, version=version, texts=texts):
+        replaced = [(label, old) for label, old in changes["replaced"] if old]
+        message = f"registrerade panter och ansvarsförbindelser den {day}"
+        _record_audit(session, actor, record, "contingencies", message, replaced=replaced)

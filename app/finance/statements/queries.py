@@ -1,6 +1,6 @@
 """Load the data for a year's statements, with a fixed number of SQL statements."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 
@@ -9,13 +9,22 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
-from app.finance.books.domain.outcome import BookOutcome
+from app.finance.books.domain.outcome import BookOutcome, Contingencies
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
 from app.finance.ledger.domain import budget_entries
 from app.finance.statements import domain
-from app.finance.statements.domain import accounts, balance_requirement, checks, fields, notes, operations
+from app.finance.statements.domain import (
+    accounts,
+    balance_requirement,
+    balance_sheet,
+    checks,
+    fields,
+    income_statement,
+    notes,
+    operations,
+)
 from app.finance.statements.domain.accounts import Books
 from app.finance.statements.domain.initiatives import (
     Participation,
@@ -113,7 +122,9 @@ def build_money_statements(
     budgeted = _build_expected(plan, year) if plan else None
     # Without a budget the forecast would only be what is booked so far.
     forecast = _build_forecast(session, plan, year_books) if plan and not is_annual else None
-    exhibits = _build_exhibits(year_books, budgeted, forecast) if year_books else {}
+    balance_days = year_books.balance_days if year_books else ()
+    contingencies = books.map_contingencies_by_day(session, balance_days) if year_books else {}
+    exhibits = _build_exhibits(year_books, budgeted, forecast, contingencies) if year_books else {}
     if year_books and is_annual and overview:
         years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
         exhibits["overview"] = (operations.build_overview_table([*years.values()]),)
@@ -127,25 +138,28 @@ def build_money_statements(
         period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
         prose_fields.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
         prose_fields += fields.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
-    faults = _run_checks(session, year_books.now, statements.tables, signed) if year_books else ()
+    faults = _run_checks(session, year_books, statements.tables, signed) if year_books else ()
     faults = (*faults, *_check_placements(session, year_books)) if year_books else ()
     return replace(
         statements,
         exhibits={key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()},
         fields=_index_by_name(*fields.build_year_fields(year), *prose_fields),
         faults=tuple(sorted(faults, key=lambda check: not check.stops)),
+        balance_days=balance_days,
         lacks=(
             *_list_missing_inputs(session, year, year_books, budgeted, whole=is_annual),
+            *(_ask_for_contingencies(day, year) for day in balance_days if day not in contingencies),
+            *_ask_for_own_forecasts(forecast),
             *_list_possible_duplicates(session, plan, year_books),
         ),
     )
 
 
 def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:
-    """Add any rounding note, and drop a redundant current assets sum."""
+    """Add any rounding note."""
     if isinstance(exhibit, Chart):
         return replace(exhibit, table=checks.add_rounding_note(exhibit.table))
-    return exhibit if isinstance(exhibit, str) else accounts.drop_redundant_asset_sum(checks.add_rounding_note(exhibit))
+    return exhibit if isinstance(exhibit, str) else checks.add_rounding_note(exhibit)
 
 
 def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseField]:
@@ -212,19 +226,22 @@ def _build_forecast(session: Session, plan: BudgetPlan, books: Books | None) -> 
     sources, as_of = ledger.Sources.read(session, plan.year), books.now.ends_on if books else None
     outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(plan.year, as_of, plan=plan)
     entries = [entry for entry in outlook.ledger.entries if entry.stage is Stage.FORECAST]
-    return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}")
+    remark = operations.describe_unforecast(outlook.rows) if books else ""
+    return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}", remark)
 
 
 def _build_exhibits(
-    year_books: Books, planned: Expected | None, forecast: Expected | None
+    year_books: Books, planned: Expected | None, forecast: Expected | None, contingencies: Mapping[date, Contingencies]
 ) -> dict[str, tuple[domain.Exhibit, ...]]:
     numbered_notes = notes.build_notes(year_books)
     return {
         "balance_requirement": (balance_requirement.build_table(year_books),),
         "operating": (operations.build_operating_table(year_books, planned, forecast),),
         "investments": (accounts.build_investments(year_books),),
-        "income_statement": (notes.add_references(accounts.build_income_statement(year_books), numbered_notes),),
-        "balance_sheet": (notes.add_references(accounts.build_balance_sheet(year_books), numbered_notes),),
+        "income_statement": (
+            notes.add_references(income_statement.build_table(year_books, planned, forecast), numbered_notes),
+        ),
+        "balance_sheet": (notes.add_references(balance_sheet.build_table(year_books, contingencies), numbered_notes),),
         "cash_flow": (notes.add_references(accounts.build_cash_flow(year_books), numbered_notes),),
         "notes": numbered_notes,
         "costs": (
@@ -235,12 +252,16 @@ def _build_exhibits(
 
 
 def _run_checks(
-    session: Session, outcome: BookOutcome, tables: Sequence[Table], signed: Sequence[Table]
+    session: Session, year_books: Books, tables: Sequence[Table], signed: Sequence[Table]
 ) -> Iterator[domain.FailedCheck]:
+    outcome = year_books.now
     year = outcome.year
     yield from checks.check_sums(tables)
     yield from checks.check_calendar_year(outcome)
-    yield from checks.check_financial_signs(outcome)
+    yield from checks.check_signs(outcome)
+    if before := year_books.before:
+        yield from (replace(fault, key=f"{fault.key}:{before.year}") for fault in checks.check_signs(before))
+    yield from checks.check_fixed_assets_split(outcome)
     if pending_book := books.find_pending_book(session, year):
         yield checks.build_pending_file_check(
             [*map(pending_book.parsed.format_label, pending_book.unplaced)], pending_book.place
@@ -283,6 +304,20 @@ def _list_missing_inputs(
         subject = "resultaträkningens jämförelsetal" if year_books.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {subject} är tomma."
         yield domain.MissingInput(text, "/bokforing", stops=False)
+    if year_books and not whole and year_books.same_period is None:
+        period = income_statement.format_same_period(year_books)
+        text = f"Bokföringen för {period} är inte inläst, så resultaträkningen saknar jämförelsetal för perioden."
+        yield domain.MissingInput(text, "/bokforing", stops=False)
+
+
+def _ask_for_contingencies(day: date, year: int) -> domain.MissingInput:
+    text = f"Panter och ansvarsförbindelser den {format_day(day)} är inte angivna."
+    return domain.MissingInput(text, f"/bokforing/panter?till={day}&ar={year}", stops=False)
+
+
+def _ask_for_own_forecasts(forecast: Expected | None) -> Iterator[domain.MissingInput]:
+    if forecast and forecast.remark:
+        yield domain.MissingInput(forecast.remark, forecast.href, stops=False)
 
 
 def _list_possible_duplicates(

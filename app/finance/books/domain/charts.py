@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping
+from fractions import Fraction
 from typing import NamedTuple, TypeVar
 
 from app.finance.books.domain import AccountChart
@@ -10,6 +11,12 @@ from app.finance.books.domain.lines import (
     ACQUISITION,
     CURRENT_ASSETS,
     DETAIL_KEYS,
+    FINANCIAL_ASSETS,
+    NET_ASSET_LINES,
+    OTHER_INCOME,
+    STATE,
+    TAXES,
+    VAT,
     BookLine,
     StatementSection,
     all_lines,
@@ -21,7 +28,9 @@ from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance
 K = TypeVar("K")
 # Account number prefixes by line. The longest matching prefix wins.
 _COMMON_PREFIXES = {
-    "acquisition": "10 11 12",
+    "intangible": "10",
+    "buildings": "11",
+    "acquisition": "12",
     "financial_assets": "13",
     "other_receivables": "14 15 16",
     "customers": "151",
@@ -40,6 +49,7 @@ _COMMON_PREFIXES = {
 }
 _CHART_PREFIXES = {
     AccountChart.BAS: {
+        "other_tangible": "129",
         "vat": "165",
         "suppliers": "244",
         "taxes": "25",
@@ -101,8 +111,8 @@ _NAME_PATTERNS = {
     "impairment": r"^nedskr",
     "accumulated": r"\back|avskr|nedskr|värdeminsk",
     "pensions": r"pension",
-    "state": r"\bstat|försäkringskass|arbetsförmedl",
     "other_income": r"\beu\b|\besf|projekt|övrig",
+    "state": r"\bstat|försäkringskass|arbetsförmedl",
     "contributions": r"medlem|kommun|region|landsting|parter",
     "structural": r"struktur",
     "individual": r"individ|insats|köp av (?:huvud)?verksamhet|bidrag till|lämnade bidrag",
@@ -122,6 +132,10 @@ _NAME_PATTERNS = {
 }
 _GENERIC_WORDS = {"driftbidrag", "från", "kommun", "stad", "region", "län", "landsting"}
 _STANDARD_LINES = all_lines()
+_VAT_GROUP = "26"  # in both charts
+# The state pays half of the contributions (lag (2003:1210) 5 §). An account with less than this part
+# of them is other money from a state agency, such as a lönebidrag.
+_LEAST_STATE_SHARE = Fraction(1, 10)
 
 
 # Where the charts differ: what an account is called, and how its number then begins.
@@ -188,8 +202,16 @@ def guess_section(parsed: ParsedFile, chart: AccountChart, key: str) -> Statemen
         accounts = [account for year in parsed.years.values() for account in year.parts.get(key, ())]
         sections = {guess_section(parsed, chart, account) for account in accounts}
         return StatementSection.INCOME if sections == {StatementSection.INCOME} else StatementSection.COST
-    line = _find_line_by_prefix(chart, key)
+    line = _find_line_by_number(parsed, chart, key)
     return line.section if line else None
+
+
+def _find_line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> BookLine | None:
+    """Return the line of an account's group. A tax account with a debit balance is a receivable."""
+    line = _find_line_by_prefix(chart, account)
+    if line and line.key == TAXES and _get_latest_balance(parsed, account) > 0:
+        return _STANDARD_LINES[VAT if account.startswith(_VAT_GROUP) else "other_receivables"]
+    return line
 
 
 def _find_line_by_prefix(chart: AccountChart, account: str) -> BookLine | None:
@@ -213,21 +235,46 @@ def suggest_line(parsed: ParsedFile, chart: AccountChart, key: str, lines: Mappi
     section, name = guess_section(parsed, chart, key), parsed.names.get(key, "").lower()
     if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
-    if not dimension_of(key):
-        return find_line_by_name(name, section, lines) or _suggest_line_by_number(parsed, chart, key)
-    is_state = section is StatementSection.INCOME and re.search(_NAME_PATTERNS["state"], name)
-    return _find_line_by_own_or_member_name(name, _list_section_lines(section, lines)) or (
-        "state" if is_state else None
-    )
+    if dimension_of(key):
+        if line := _find_line_by_own_or_member_name(name, _list_section_lines(section, lines)):
+            return line
+        return STATE if find_line_by_name(name, section, lines) == STATE else None
+    line = _suggest_account_line(parsed, chart, key, lines)
+    balance = _get_latest_balance(parsed, key)
+    if line == VAT and balance < 0:
+        return TAXES
+    if line == STATE and 0 < -balance < _LEAST_STATE_SHARE * _sum_contributions(parsed, chart, lines):
+        return OTHER_INCOME
+    return line
+
+
+def _suggest_account_line(
+    parsed: ParsedFile, chart: AccountChart, account: str, lines: Mapping[str, BookLine]
+) -> str | None:
+    by_number = _suggest_line_by_number(parsed, chart, account)
+    if by_number in {*NET_ASSET_LINES, FINANCIAL_ASSETS}:  # their depreciation stays with them
+        return by_number
+    name = parsed.names.get(account, "").lower()
+    return find_line_by_name(name, guess_section(parsed, chart, account), lines) or by_number
+
+
+def _sum_contributions(parsed: ParsedFile, chart: AccountChart, lines: Mapping[str, BookLine]) -> int:
+    """Return the öre on the accounts whose names or numbers say that they are members' contributions."""
+    total = 0
+    for account in parsed.list_keys_to_place():
+        line = _suggest_account_line(parsed, chart, account, lines) or ""
+        if line in {STATE, "contributions"} or is_member_line_key(line):
+            total -= _get_latest_balance(parsed, account)
+    return total
 
 
 def _suggest_line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> str | None:
     """Suggest a line key from the account number, for when the name gives no hint."""
-    line = _find_line_by_prefix(chart, account)
+    line = _find_line_by_number(parsed, chart, account)
     if line is None:
         return None
-    if line.key == "vat" and parsed.names.get(account):  # a VAT account says so in its name
-        return "other_receivables"
+    if line.key == VAT and parsed.names.get(account) and not account.startswith(_VAT_GROUP):
+        return "other_receivables"  # among the receivables, a VAT account says so in its name
     if line.key == ACQUISITION and _get_latest_balance(parsed, account) < 0:
         return ACCUMULATED
     return line.key
@@ -281,19 +328,16 @@ def _find_line_by_own_or_member_name(name: str, candidates: list[BookLine]) -> s
 
 def _match_member_lines(name: str, candidates: list[BookLine]) -> list[str]:
     """Return the keys of the member lines that match a name, by member name or else kind."""
-    members = {line.key: _word_stems(line.name) for line in candidates if is_member_line_key(line.key)}
+    members = [line for line in candidates if is_member_line_key(line.key)]
     name_stems = _word_stems(name)
-    matching_keys = [key for key, stems in members.items() if (stems - _GENERIC_WORDS) & name_stems]
-    if matching_keys or name_stems - _GENERIC_WORDS - {
-        "bidrag",
-        "medlemsbidrag",
-        "regionen",
-        "kommunen",
-        "landstinget",
-    }:
+    if matching_keys := [line.key for line in members if (_word_stems(line.name) - _GENERIC_WORDS) & name_stems]:
         return matching_keys
-    kind = "region" if re.search("region|landsting", name) else "kommun" * ("kommun" in name)
-    return [key for key, stems in members.items() if kind in stems]
+    regions = {stem for stem in name_stems if stem.startswith(("region", "landsting"))}
+    municipalities = {stem for stem in name_stems if stem.startswith("kommun")}
+    names_somebody_else = name_stems - regions - municipalities - _GENERIC_WORDS - {"bidrag", "medlemsbidrag"}
+    if names_somebody_else:
+        return []
+    return [line.key for line in members if (regions if line.is_region else municipalities)]
 
 
 def _word_stems(name: str) -> set[str]:

@@ -84,6 +84,7 @@ class BookLine:
     name: str
     section: StatementSection
     activity_id: int | None = None  # of an own line that was made for one project
+    is_region: bool = False  # of a member's line: the member is a region, not a kommun
 
     @property
     def is_for_initiatives(self) -> bool:
@@ -93,10 +94,17 @@ class BookLine:
 
 STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
 FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
-OTHER_COST = "other_cost"
+OTHER_INCOME, OTHER_COST = "other_income", "other_cost"
+VAT, TAXES = "vat", "taxes"
+PENSIONS = "pensions"
 EQUITY_BROUGHT = "equity_brought"
 AUDIT, FINANCIAL_AUDIT = "audit", "financial_audit"
 ACQUISITION, ACCUMULATED, FINANCIAL_ASSETS = "acquisition", "accumulated", "financial_assets"
+INTANGIBLE, BUILDINGS, OTHER_TANGIBLE = "intangible", "buildings", "other_tangible"
+# The fixed assets other than equipment. Each line holds both the cost and the depreciation.
+NET_ASSET_LINES = (INTANGIBLE, BUILDINGS, OTHER_TANGIBLE)
+EQUIPMENT_LINES = (ACQUISITION, ACCUMULATED)
+TANGIBLE_LINES = (BUILDINGS, *EQUIPMENT_LINES, OTHER_TANGIBLE)
 SALE_GAINS, FINANCIAL_SALE_GAINS, SALE_LOSSES = "sale_gains", "financial_sale_gains", "sale_losses"
 UNREALISED_GAINS, UNREALISED_LOSSES = "unrealised_gains", "unrealised_losses"
 UNREALISED_REVERSED = "unrealised_reversed"
@@ -113,11 +121,11 @@ _LEADING_LINES = (
     BookLine("accounting", "Redovisningstjänster", StatementSection.COST),
     BookLine("education", "Utbildningar och konferenser", StatementSection.COST),
     BookLine("customers", "Kundfordringar", StatementSection.RECEIVABLES),
-    BookLine("vat", "Momsfordran", StatementSection.RECEIVABLES),
+    BookLine(VAT, "Momsfordran", StatementSection.RECEIVABLES),
     BookLine("accrued_income", "Förutbetalda kostnader och upplupna intäkter", StatementSection.RECEIVABLES),
     BookLine(EQUITY_BROUGHT, "Balanserat resultat", StatementSection.EQUITY),
     BookLine("suppliers", "Leverantörsskulder", StatementSection.LIABILITIES),
-    BookLine("taxes", "Skatter, moms och avgifter", StatementSection.LIABILITIES),
+    BookLine(TAXES, "Skatter, moms och avgifter", StatementSection.LIABILITIES),
     BookLine("prepaid", "Förutbetalda bidrag", StatementSection.LIABILITIES),
     BookLine("accrued_projects", "Upplupna projektkostnader", StatementSection.LIABILITIES),
     BookLine("accrued_consultants", "Upplupna konsultarvoden", StatementSection.LIABILITIES),
@@ -125,7 +133,7 @@ _LEADING_LINES = (
 # After the members' lines and the association's own.
 _TRAILING_LINES = (
     BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", StatementSection.INCOME),
-    BookLine("other_income", "Övriga intäkter", StatementSection.INCOME),
+    BookLine(OTHER_INCOME, "Övriga intäkter", StatementSection.INCOME),
     BookLine("other_cost", "Övriga externa kostnader", StatementSection.COST),
     BookLine("other_receivables", "Övriga fordringar", StatementSection.RECEIVABLES),
     BookLine("other_accrued", "Övriga upplupna kostnader", StatementSection.LIABILITIES),
@@ -151,11 +159,14 @@ _DETAILS = {
     },
     StatementSection.FIN_COST: {UNREALISED_LOSSES: "Orealiserade förluster i värdepapper"},
     StatementSection.FIXED_ASSETS: {
-        ACQUISITION: "Inventarier med mera, anskaffningsvärde",
-        ACCUMULATED: "Inventarier med mera, ackumulerade avskrivningar",
+        INTANGIBLE: "Immateriella anläggningstillgångar",
+        BUILDINGS: "Mark, byggnader och tekniska anläggningar",
+        ACQUISITION: "Maskiner och inventarier, anskaffningsvärde",
+        ACCUMULATED: "Maskiner och inventarier, ackumulerade avskrivningar",
+        OTHER_TANGIBLE: "Övriga materiella anläggningstillgångar",
         FINANCIAL_ASSETS: "Finansiella anläggningstillgångar",
     },
-    StatementSection.PROVISIONS: {"pensions": "Avsättningar för pensioner"},
+    StatementSection.PROVISIONS: {PENSIONS: "Avsättningar för pensioner"},
 }
 _DETAIL_LINES = tuple(
     BookLine(key, name, section) for section, names in _DETAILS.items() for key, name in names.items()
@@ -188,12 +199,14 @@ def is_member_line_key(key: str) -> bool:
     return key.startswith(MEMBER_PREFIX)
 
 
-def build_member_line(member_id: int, name: str) -> BookLine:
+def build_member_line(member_id: int, name: str, *, is_region: bool = False) -> BookLine:
     """Build the income line for a member's contribution.
 
     The state's two members share ``STATE``.
     """
-    return BookLine(member_line_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
+    return BookLine(
+        member_line_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME, is_region=is_region
+    )
 
 
 def custom_line_key(line_id: int) -> str:

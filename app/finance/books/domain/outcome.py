@@ -233,3 +233,19 @@ class KeyFigures:
         if self.equity is None or not self.assets:
             return None
         return whole_kronor(self.equity * 10_000 // self.assets)
+
+
+@dataclass(frozen=True, slots=True)
+class Contingencies:
+    """The öre of pledges and contingent liabilities on a balance day. No account holds them."""
+
+    pledges: int = 0
+    pension_obligations: int = 0
+    other_obligations: int = 0
+
+
+CONTINGENCY_LABELS = {
+    "pledges": "Panter och därmed jämförliga säkerheter",
+    "pension_obligations": "Pensionsförpliktelser som inte har upptagits bland skulderna eller avsättningarna",
+    "other_obligations": "Övriga ansvarsförbindelser",
+}

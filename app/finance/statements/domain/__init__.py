@@ -9,6 +9,7 @@ from app.finance.books.domain.book_tables import kronor_cell
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, iter_tables
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.text.swedish import join_words
 
 SEE_STATEMENTS = permission("statements.see", is_office, is_board, is_auditor)
 
@@ -87,6 +88,7 @@ class Statements:
     faults: tuple[FailedCheck, ...] = ()
     lacks: tuple[MissingInput, ...] = ()
     as_of: date | None = None  # the last day that the document is about
+    balance_days: tuple[date, ...] = ()  # the days of the balansräkning's columns
 
     @property
     def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:
@@ -150,6 +152,12 @@ def heading_item(key: str, label: str) -> Item:
 def total_item(key: str, label: str) -> Item:
     """Build a sum row."""
     return Item(key, label, RowWeight.SUM)
+
+
+def describe_missing_columns(columns: Iterable[Column]) -> str:
+    """Return a sentence that names the columns without any amounts, or ""."""
+    headings = [column.heading[0].lower() + column.heading[1:] for column in columns if not column.ore]
+    return f"Uppgifter saknas för {join_words(headings)}." if headings else ""
 
 
 def build_amounts_table(

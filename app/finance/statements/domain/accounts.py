@@ -1,22 +1,14 @@
-"""Resultaträkning, balansräkning, kassaflödesanalys and investments, as in LKBR. Pure."""
+"""The books that the statements are made of, the kassaflödesanalys and the investments. Pure."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.finance.books.domain.lines import (
-    CURRENT_ASSETS,
-    FINANCIAL_ASSETS,
-    RESULTS,
-    SECTION_LABELS,
-    BookLine,
-    StatementSection,
-    line_url_slug,
-)
-from app.finance.books.domain.outcome import BookOutcome
+from app.finance.books.domain.lines import FINANCIAL_ASSETS, BookLine, StatementSection, line_url_slug
+from app.finance.books.domain.outcome import BookOutcome, is_year_end
 from app.finance.budget.domain.plan import fold_name
 from app.finance.ledger.domain import accounts_path
-from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, build_amounts_table, heading_item, total_item
+from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, build_amounts_table, total_item
 from app.finance.statements.domain.movements import Movements, equipment_value, line_amount, securities_value
 from app.funding.figures.domain.exhibits import Table
 from app.funding.ledger.domain.activities import Activity
@@ -46,11 +38,29 @@ class Books:
             return self.before
         return self.earlier if booked is self.before else None
 
-    def has_amounts(self, section: StatementSection) -> bool:
-        """Say whether any line of a section has an amount in a column, also if they cancel out."""
+    @property
+    def balance_days(self) -> tuple[date, date]:
+        """The days of the balansräkning's two columns."""
+        return self.now.ends_on, date(self.now.year - 1, 12, 31)
+
+    def list_used_lines(self, section: StatementSection) -> set[str]:
+        """Return the keys of a section's lines that have an amount in some column."""
         same_period = None if section.is_balance else self.same_period
         years = filter(None, (self.now, self.before or self.now.opening, same_period))
-        return any(ore and self.lines[key].section is section for booked in years for key, ore in booked.lines.items())
+        return {
+            key for booked in years for key, ore in booked.lines.items() if ore and self.lines[key].section is section
+        }
+
+    def has_amounts(self, section: StatementSection) -> bool:
+        """Say whether any line of a section has an amount in a column, also if they cancel out."""
+        return bool(self.list_used_lines(section))
+
+    def compute_equity_change(self, booked: BookOutcome) -> dict[str, int]:
+        """Return the equity at the start of a year, what was booked directly on it, and the result."""
+        brought_forward = booked.equity - booked.result
+        opening = self.opening(booked)
+        opening_equity = opening.equity if opening else brought_forward
+        return {"opening": opening_equity, "direct": brought_forward - opening_equity, "result": booked.result}
 
     def columns(
         self,
@@ -67,12 +77,12 @@ class Books:
         """
         last_year = self.now.year - 1
         if on_day:
-            headings = self.now.ends_on.isoformat(), date(last_year, 12, 31).isoformat()
+            headings = [day.isoformat() for day in self.balance_days]
         else:
-            headings = (
+            headings = [
                 format_period_heading(self.now),
                 str(last_year) if self.now.whole_year else f"Helår {last_year}",
-            )
+            ]
         headed_outcomes = [*zip(headings, (self.now, self.before), strict=True)]
         if periods and self.same_period:
             headed_outcomes.insert(1, (format_period_heading(self.same_period), self.same_period))
@@ -89,13 +99,17 @@ class Books:
 
 
 def format_period_heading(booked: BookOutcome) -> str:
+    return format_period_until(booked.ends_on)
+
+
+def format_period_until(day: date) -> str:
     """Format a period for a column: "2024", "jan–aug 2025" or "1 jan–20 dec 2025"."""
-    if booked.whole_year:
-        return str(booked.year)
-    month = format_day(booked.ends_on, "MMMM")[:3]
-    if (booked.ends_on + timedelta(days=1)).day > 1:
-        return f"1 jan–{booked.ends_on.day} {month} {booked.year}"
-    return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"
+    if is_year_end(day):
+        return str(day.year)
+    month = format_day(day, "MMMM")[:3]
+    if (day + timedelta(days=1)).day > 1:
+        return f"1 jan–{day.day} {month} {day.year}"
+    return f"{'jan' if day.month == 1 else f'jan–{month}'} {day.year}"
 
 
 def build_account_links(booked: BookOutcome, link_keys: Mapping[str, str]) -> dict[str, str]:
@@ -122,86 +136,8 @@ def activity_row_key(activity: Activity) -> str:
     return activity.key if is_plain else f"named-{fold_name(activity.name)}"
 
 
-def _section_item(section: StatementSection, *, rare: bool = False) -> Item:
-    return Item(section, SECTION_LABELS[section], rare=rare)
-
-
-def compute_result_rows(sums: Mapping[StatementSection, int]) -> dict[str, int]:
-    """Compute the income statement's rows from section totals, with costs negative."""
-    ore: dict[str, int] = {section: -section.sign * sums.get(section, 0) for section in RESULTS}
-    operating = ore[StatementSection.INCOME] + ore[StatementSection.COST] + ore[StatementSection.DEPRECIATION]
-    after_financial = operating + ore[StatementSection.FIN_INCOME] + ore[StatementSection.FIN_COST]
-    result = after_financial + ore[StatementSection.EXTRAORDINARY]
-    return ore | {"operating_result": operating, "after_fin": after_financial, "result": result}
-
-
 def result_label(booked: BookOutcome) -> str:
     return "Årets resultat" if booked.whole_year else "Periodens resultat"
-
-
-def build_income_statement(books: Books) -> Table:
-    """Build the income statement (resultaträkning) table."""
-    items = (
-        *map(_section_item, (StatementSection.INCOME, StatementSection.COST, StatementSection.DEPRECIATION)),
-        total_item("operating_result", "Verksamhetens resultat"),
-        *map(_section_item, (StatementSection.FIN_INCOME, StatementSection.FIN_COST)),
-        total_item("after_fin", "Resultat efter finansiella poster"),
-        _section_item(StatementSection.EXTRAORDINARY),
-        total_item("result", result_label(books.now)),
-    )
-    columns = books.columns(
-        lambda outcome: compute_result_rows({section: outcome.total(section) for section in RESULTS}), periods=True
-    )
-    return build_amounts_table("income_statement", HEADINGS["income_statement"], items, columns)
-
-
-def _compute_balance_rows(booked: BookOutcome) -> dict[str, int]:
-    ore: dict[str, int] = {section: booked.total(section) for section in StatementSection if section.is_balance}
-    debts = ore[StatementSection.LONG_DEBT] + ore[StatementSection.LIABILITIES]
-    return ore | {
-        "current_assets": sum(ore[section] for section in CURRENT_ASSETS),
-        "assets": booked.assets,
-        "equity_brought": booked.equity - booked.result,
-        "result": booked.result,
-        "equity_and_liabilities": booked.equity + ore[StatementSection.PROVISIONS] + debts,
-    }
-
-
-def build_balance_sheet(books: Books) -> Table:
-    """Build the balance sheet (balansräkning) table."""
-
-    def optional_item(section: StatementSection) -> Item:
-        return _section_item(section, rare=not books.has_amounts(section))
-
-    items = (
-        heading_item("assets_heading", "Tillgångar"),
-        optional_item(StatementSection.FIXED_ASSETS),
-        heading_item("current_heading", "Omsättningstillgångar"),
-        _section_item(StatementSection.RECEIVABLES),
-        optional_item(StatementSection.PLACEMENTS),
-        _section_item(StatementSection.CASH),
-        total_item("current_assets", "Summa omsättningstillgångar"),
-        total_item("assets", "Summa tillgångar"),
-        heading_item("debts_heading", "Eget kapital, avsättningar och skulder"),
-        Item("equity_brought", "Balanserat resultat"),
-        Item("result", result_label(books.now)),
-        total_item(StatementSection.EQUITY, "Summa eget kapital"),
-        optional_item(StatementSection.PROVISIONS),
-        optional_item(StatementSection.LONG_DEBT),
-        _section_item(StatementSection.LIABILITIES),
-        total_item("equity_and_liabilities", "Summa eget kapital, avsättningar och skulder"),
-    )
-    columns = books.columns(_compute_balance_rows, on_day=True)
-    return build_amounts_table("balance_sheet", HEADINGS["balance_sheet"], items, columns)
-
-
-def drop_redundant_asset_sum(statement: Table) -> Table:
-    """Remove the current assets heading and sum from a table that has no fixed assets."""
-    if any(row.key == StatementSection.FIXED_ASSETS for row in statement.rows):
-        return statement
-    return replace(
-        statement, rows=tuple(row for row in statement.rows if row.key not in {"current_heading", "current_assets"})
-    )
 
 
 def _compute_cash_flow_rows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:

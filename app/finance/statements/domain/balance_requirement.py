@@ -10,9 +10,10 @@ from app.funding.figures.domain.exhibits import Table
 KEY = "balance_requirement"
 _ITEMS = (
     Item("result", "Årets resultat enligt resultaträkningen"),
-    Item("realised", "Avgår realisationsvinster"),
-    Item("unrealised", "Orealiserade vinster (−) och förluster i värdepapper"),
+    Item("realised", "Avgår realisationsvinster", rare=True),
+    Item("unrealised", "Orealiserade vinster (−) och förluster i värdepapper", rare=True),
     Item("reversed", "Återföring av orealiserade vinster och förluster i värdepapper", rare=True),
+    total_item("adjusted", "Årets resultat efter balanskravsjusteringar"),
     total_item("total", "Balanskravsresultat"),
 )
 
@@ -26,7 +27,8 @@ def _compute_amounts(booked: BookOutcome) -> dict[str, int]:
         "unrealised": -unrealised_result(booked),
         "reversed": -line_amount(booked, lines.UNREALISED_REVERSED),
     }
-    return ore | {"total": sum(ore.values())}
+    adjusted = sum(ore.values())
+    return ore | {"adjusted": adjusted, "total": adjusted}  # a samordningsförbund has no resultatreserv
 
 
 def build_table(books: Books) -> Table:

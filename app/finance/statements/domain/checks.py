@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import product
 from typing import NamedTuple
 
+from app.finance.books.domain import lines
 from app.finance.books.domain.charts import PlacementSuggestion
 from app.finance.books.domain.checks import OpeningGap, describe_odd_start
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
@@ -12,12 +13,12 @@ from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor, w
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
 from app.finance.budget.domain.sharing import MemberShare
 from app.finance.ledger.domain.year_end import Reconciliation
-from app.finance.statements.domain import FailedCheck, Frozen, operations
+from app.finance.statements.domain import FailedCheck, Frozen, earlier_form, operations
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import RowWeight, Table
-from app.kernel.core.money import NBSP
-from app.kernel.text.swedish import join_words
+from app.kernel.core.money import NBSP, sum_by_key
+from app.kernel.text.swedish import format_day, join_words
 
 _HALF_A_KRONA = 50
 OUTDATED_CHECK_KEY = "LAST:frozen"
@@ -37,17 +38,24 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
     ],
     "investments": [("closing", "opening", "invested", "depreciation")],
     "income_statement": [
-        ("operating_result", "income", "cost", "depreciation"),
+        ("net_cost", "income", "cost", "depreciation"),
+        ("operating_result", "net_cost"),
         ("after_fin", "operating_result", "fin_income", "fin_cost"),
         ("result", "after_fin", "extraordinary"),
     ],
     "balance_sheet": [
+        ("tangible", "buildings", "equipment", "other_tangible"),
+        ("fixed_assets", "intangible", "tangible", "financial_assets", "unsplit"),
         ("current_assets", "receivables", "placements", "cash"),
         ("assets", "fixed_assets", "current_assets"),
-        ("equity", "equity_brought", "result"),
-        ("equity_and_liabilities", "equity", "provisions", "long_debt", "liabilities"),
+        ("equity", "equity_brought", "direct", "result"),
+        ("provisions", "pensions", "other_provisions"),
+        ("debts", "long_debt", "liabilities"),
+        ("equity_and_liabilities", "equity", "provisions", "debts"),
         ("assets", "equity_and_liabilities"),
+        ("obligations", "pension_obligations", "other_obligations"),
     ],
+    "balance_requirement": [("adjusted", "result", "realised", "unrealised", "reversed"), ("total", "adjusted")],
     "cash_flow": [
         ("before_working_capital", "result", "non_cash"),
         ("operating", "before_working_capital", "receivables_change", "liabilities_change"),
@@ -58,7 +66,7 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
     "note_fixed_assets": [
         ("acquisition", "acquisition_opening", "purchases"),
         ("accumulated", "accumulated_opening", "depreciation", "disposals"),
-        ("total", "acquisition", "accumulated", "unsplit", "financial_assets"),
+        ("total", "acquisition", "accumulated", "unsplit", "financial_assets", *lines.NET_ASSET_LINES),
     ],
     **{
         f"note_{section}": [("total", "opening", "change", "purchases", "revaluation")]
@@ -84,6 +92,8 @@ _EQUAL_CELLS = (
     ("balance_sheet.receivables", "note_3.total"),
     ("balance_sheet.liabilities", "note_4.total"),
     ("balance_sheet.equity", "note_5.total"),
+    ("balance_sheet.equity_brought", "note_5.opening"),
+    ("balance_sheet.pensions", "note_provisions.pensions"),
     ("balance_sheet.equity", "overview.equity"),
     ("balance_sheet.equity", "operating.equity"),
     ("balance_sheet.cash", "operating.cash"),
@@ -329,7 +339,7 @@ def check_sums(tables: Iterable[Table]) -> list[FailedCheck]:
 
 def _iter_independent_rows(cells: Cells) -> Iterator[str]:
     """Yield the rows not derived from others, so that a change is reported only once."""
-    derived_keys = {"result", "equity_brought", *_NOTES_BY_ROW}
+    derived_keys = {"result", "equity_brought", "direct", "tangible", "obligations", *_NOTES_BY_ROW}
     for key, table in cells.tables.items():
         if key in {"income_statement", "balance_sheet", "balance_requirement", *_NOTES_BY_ROW.values()}:
             for row in table.rows:
@@ -339,7 +349,8 @@ def _iter_independent_rows(cells: Cells) -> Iterator[str]:
 
 def check_against_signed(tables: Iterable[Table], signed_tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     """Yield a failure where last year's column differs from the signed report (rule LAST)."""
-    current_cells, signed_cells = Cells(tables), Cells(signed_tables)
+    signed_cells = Cells(signed_tables)
+    current_cells = Cells(earlier_form.restate(tables, signed_cells.tables.values()))
     if not signed_cells.tables or current_cells.value("income_statement.result", LAST_YEAR) is None:
         return
     for name in dict.fromkeys(
@@ -383,6 +394,7 @@ def describe_changed_key_amounts(frozen: Iterable[Table], today: Iterable[Table]
 
 def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
     """Yield a warning when books or budget have been changed after a document was frozen."""
+    tables = earlier_form.restate(tables, frozen.tables)
     shared_keys = {table.key for table in frozen.tables} & {table.key for table in tables}
     frozen_tables, current_tables = (
         [table for table in table_set if table.key in shared_keys] for table_set in (frozen.tables, tables)
@@ -394,20 +406,6 @@ def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator
             f"{' '.join(describe_changed_key_amounts(frozen_tables, current_tables))}"
         )
         yield FailedCheck(OUTDATED_CHECK_KEY, "LAST", text.strip(), frozen.path)
-
-
-def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
-    """Drop from today's tables the newer kinds of table that a frozen document lacks.
-
-    It may have been frozen before they were computed. Had the books changed, so would its
-    statements.
-    """
-    keys = {table.key for table in frozen}
-    return [
-        table
-        for table in today
-        if table.key in keys or not table.key.startswith(("note_", "balance_requirement", "projects"))
-    ]
 
 
 def build_missing_books_warning(frozen: Frozen) -> FailedCheck:
@@ -491,17 +489,44 @@ def check_calendar_year(booked: BookOutcome) -> Iterator[FailedCheck]:
         yield FailedCheck(key, "BOOKS", text, href, stops=True)
 
 
-def check_financial_signs(booked: BookOutcome) -> Iterator[FailedCheck]:
-    """Yield a warning when financial income or costs have the other's sign (rule PLACE)."""
+def _iter_signed_amounts(booked: BookOutcome) -> Iterator[tuple[str, str, str, int]]:
+    """Yield (key, name, line or section, öre) for each amount that is positive in sound books."""
     for section in (StatementSection.FIN_INCOME, StatementSection.FIN_COST):
-        if (ore := booked.total(section)) < -_HALF_A_KRONA:
+        yield section, SECTION_LABELS[section], section, booked.total(section)
+    balance_posts = [post for post in booked.posts if post.line.section in (*lines.ASSETS, *lines.DEBTS)]
+    for line in dict.fromkeys(post.line for post in balance_posts):
+        slug = lines.line_url_slug(line.key)
+        ore = booked.lines[line.key] * (-1 if line.key == lines.ACCUMULATED else 1)
+        yield line.key, line.name, slug, ore
+        if ore >= 0 and line.key in {lines.VAT, lines.TAXES}:  # the other taxes may hide a VAT account
+            balances = sum_by_key((post.account_label, post.ore) for post in balance_posts if post.line == line)
+            yield from ((account, f"Konto {account}", slug, balance) for account, balance in balances.items())
+
+
+def check_signs(booked: BookOutcome) -> Iterator[FailedCheck]:
+    """Yield a warning for each asset, debt or financial item with the wrong sign (rule PLACE).
+
+    Lag (2018:597) 4 kap. 4 § forbids setting one off against its opposite.
+    """
+    for key, name, slug, ore in _iter_signed_amounts(booked):
+        if ore < -_HALF_A_KRONA:
             text = (
-                f"”{SECTION_LABELS[section]}” är {format_whole_kronor(ore)}, alltså med "
-                "omvänt tecken. "
+                f"”{name}” har omvänt tecken den {format_day(booked.ends_on)}, med {format_whole_kronor(-ore)}. "
                 "Kontrollera att kontona är kopplade till rätt rad."
             )
-            href = f"/bokforing/{booked.year}/rader/{section}"
-            yield FailedCheck(f"PLACE:{section}:{ore}", "PLACE", text, href)
+            href = f"/bokforing/{booked.year}/rader/{slug}" + ("" if booked.whole_year else f"?till={booked.ends_on}")
+            yield FailedCheck(f"PLACE:{key}:{ore}", "PLACE", text, href)
+
+
+def check_fixed_assets_split(booked: BookOutcome) -> Iterator[FailedCheck]:
+    """Yield a warning if fixed assets are on the line that does not tell their kind (rule PLACE)."""
+    if ore := booked.lines.get(StatementSection.FIXED_ASSETS):
+        text = (
+            f"Anläggningstillgångar för {format_whole_kronor(ore)} är inte uppdelade på immateriella, "
+            "materiella och finansiella. Koppla kontona till de raderna."
+        )
+        href = f"/bokforing/{booked.year}/rader/{lines.line_url_slug(StatementSection.FIXED_ASSETS)}"
+        yield FailedCheck(f"PLACE:unsplit:{ore}", "PLACE", text, href)
 
 
 def build_pending_file_check(accounts: Sequence[str], href: str) -> FailedCheck:

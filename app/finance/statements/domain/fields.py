@@ -24,6 +24,7 @@ _BOOKED_FIELDS = (
     ("eget_kapital", "balance_sheet.equity", "Eget kapital"),
     ("likvida_medel", "balance_sheet.cash", "Kassa och bank"),
 )
+_STATEMENT_TOTALS = {"income_statement": "income_statement.result", "balance_sheet": "balance_sheet.assets"}
 _EXPECTED_FIELDS = (
     ("intakter", "income", 1, "intäkter"),
     ("kostnader", "cost", -1, "kostnader"),
@@ -49,8 +50,13 @@ _SHARE_FIELDS = (
 
 
 def _get_signed_ore(cells: Cells, name: str, column_index: int | None) -> int | None:
-    cell = None if column_index is None else cells.at(name, column_index)
-    return None if cell is None or cell.value is None else cell.sign * cell.value
+    if column_index is None:
+        return None
+    if cell := cells.at(name, column_index):
+        return None if cell.value is None else cell.sign * cell.value
+    # A statement leaves out its empty rows, so in a column with a total they are zero.
+    total = _STATEMENT_TOTALS.get(name.removeprefix("-").partition(".")[0])
+    return 0 if total and cells.value(total, column_index) is not None else None
 
 
 def _format_money(ore: int | None) -> str | None:

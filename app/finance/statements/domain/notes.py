@@ -30,9 +30,19 @@ def note_key(section: StatementSection) -> str:
     return _MAIN_KEYS.get(section, f"note_{section}")
 
 
+# The sections that the balansräkning prints as several rows, which share a note.
+_SPLIT_ROWS = {
+    StatementSection.FIXED_ASSETS: ("intangible", "tangible", "financial_assets", "unsplit"),
+    StatementSection.PROVISIONS: ("pensions", "other_provisions"),
+}
 _REFERENCES = {
     **{f"income_statement.{section}": [note_key(section)] for section in lines.RESULTS},
-    **{f"balance_sheet.{row}": [note_key(row)] for row in StatementSection if row.is_balance},
+    **{
+        f"balance_sheet.{row}": [note_key(section)]
+        for section in StatementSection
+        if section.is_balance
+        for row in _SPLIT_ROWS.get(section, (section,))
+    },
     "income_statement.cost": [note_key(StatementSection.COST), _AUDIT],
     "cash_flow.non_cash": [_NON_CASH],
     "cash_flow.investing": [note_key(StatementSection.FIXED_ASSETS), note_key(StatementSection.PLACEMENTS)],
@@ -122,10 +132,7 @@ def _build_audit_note(books: Books) -> Table:
 
 def _build_equity_note(books: Books, section: StatementSection) -> Table:
     def amounts(booked: BookOutcome) -> dict[str, int]:
-        brought_forward, opening = booked.equity - booked.result, books.opening(booked)
-        opening_equity = opening.equity if opening else brought_forward
-        ore = {"opening": opening_equity, "direct": brought_forward - opening_equity}
-        return ore | {"result": booked.result, "total": booked.equity}
+        return books.compute_equity_change(booked) | {"total": booked.equity}
 
     items = (
         Item("opening", "Eget kapital vid årets början"),
@@ -139,12 +146,14 @@ def _build_equity_note(books: Books, section: StatementSection) -> Table:
 
 def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
     """Compute the fixed assets note's rows, with movements only if they can be derived."""
-    keys = (lines.ACQUISITION, lines.ACCUMULATED, lines.FINANCIAL_ASSETS)
+    keys = (*lines.EQUIPMENT_LINES, *lines.NET_ASSET_LINES, lines.FINANCIAL_ASSETS)
     ore = {key: line_amount(booked, key) for key in keys}
     ore["unsplit"] = line_amount(booked, StatementSection.FIXED_ASSETS)
     ore["total"] = booked.total(StatementSection.FIXED_ASSETS)
     depreciation = booked.total(StatementSection.DEPRECIATION)
     balances = [booked, *filter(None, [opening])]
+    if any(line_amount(balance, key) for balance in balances for key in lines.NET_ASSET_LINES):
+        return ore  # the year's depreciation is not the equipment's alone
     if depreciation and not any(line_amount(balance, lines.ACCUMULATED) for balance in balances):
         # It is written off the asset's own account, which then holds no acquisition value.
         return ore | {lines.ACQUISITION: 0, "unsplit": ore["unsplit"] + ore[lines.ACQUISITION]}
@@ -177,7 +186,7 @@ def _build_fixed_assets_note(books: Books, section: StatementSection) -> Table:
     items = (
         *(movement if is_split else ()),
         Item("unsplit", "Ej uppdelat på anskaffningsvärde och avskrivningar", rare=True),
-        Item(lines.FINANCIAL_ASSETS, books.lines[lines.FINANCIAL_ASSETS].name, rare=True),
+        *(Item(key, books.lines[key].name, rare=True) for key in (*lines.NET_ASSET_LINES, lines.FINANCIAL_ASSETS)),
         total_item("total", "Redovisat värde"),
     )
     return build_amounts_table(note_key(section), SECTION_LABELS[section], items, columns)

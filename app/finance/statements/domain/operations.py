@@ -6,15 +6,24 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import NamedTuple
 
-from app.finance.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, StatementSection
+from app.finance.books.domain.lines import (
+    ASSETS,
+    DEBTS,
+    EQUIPMENT_LINES,
+    PENSIONS,
+    RESULTS,
+    TANGIBLE_LINES,
+    BookLine,
+    StatementSection,
+)
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
 from app.finance.budget.domain import plan
-from app.finance.ledger.domain import book_entries
+from app.finance.ledger.domain import LedgerRow, book_entries
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
-from app.funding.ledger.domain import Entry, Ledger, Measure
+from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
@@ -37,10 +46,23 @@ class Expected:
     heading: str
     entries: Sequence[Entry]
     href: str = ""
+    remark: str = ""  # what its reader must know; printed below the tables
 
     def operations(self, lines: Mapping[str, BookLine]) -> dict[str, int]:
         """Return the amounts by row of the driftredovisning."""
         return _compute_operating_rows(lines, self.entries)
+
+
+def describe_unforecast(rows: Iterable[LedgerRow]) -> str:
+    """Return a sentence about the rows whose forecast is just what is booked so far, or ""."""
+    labels = [
+        row.label
+        for row in rows
+        if not (row.budget or row.entries_at(Stage.GRANTED, Stage.OFFICE_ESTIMATE)) and row.sum(Stage.FORECAST)
+    ]
+    if not labels:
+        return ""
+    return f"Budget saknas för {join_words(labels)}, så prognosen omfattar där bara det som hittills är bokfört."
 
 
 def _build_key_figures_column(figures: KeyFigures) -> Column:
@@ -160,7 +182,7 @@ def build_operating_table(books: Books, budget: Expected | None, forecast: Expec
     columns, remark = _build_comparison_columns(
         booked_columns, build_expected_column(budget), build_expected_column(forecast), books, -1
     )
-    remark = f"{remark} {_explain_unsplit(books)}".strip()
+    remark = " ".join(filter(None, (remark, forecast.remark if forecast else "", _explain_unsplit(books))))
     return build_amounts_table("operating", HEADINGS["operating"], items, columns, remark)
 
 
@@ -284,6 +306,10 @@ def _is_other_income(post: AccountPost) -> bool:
     return post.line.section is StatementSection.INCOME and not _is_contribution_post(post)
 
 
+def _is_other_provision(post: AccountPost) -> bool:
+    return post.line.section is StatementSection.PROVISIONS and post.line.key != PENSIONS
+
+
 def _equity_sign(post: AccountPost) -> int:
     """Return 1 for an asset, −1 for a debt and 0 for any other post."""
     return (post.line.section in ASSETS) - (post.line.section in DEBTS)
@@ -292,6 +318,9 @@ def _equity_sign(post: AccountPost) -> int:
 # No line of the books has any of these keys.
 AMOUNTS = {
     "eget-kapital": AmountDefinition("Eget kapital: tillgångar minus skulder", 1, _equity_sign),
+    "materiella": AmountDefinition("Materiella anläggningstillgångar", 1, lambda post: post.line.key in TANGIBLE_LINES),
+    "inventarier": AmountDefinition("Maskiner och inventarier", 1, lambda post: post.line.key in EQUIPMENT_LINES),
+    "andra-avsattningar": AmountDefinition("Andra avsättningar", 1, _is_other_provision),
     "insatser": AmountDefinition("Insatser", -1, _is_initiative_cost),
     "ovriga-kostnader": AmountDefinition("Administration och övriga kostnader", -1, _is_administration_cost),
     "andra-intakter": AmountDefinition("Andra intäkter än medlemmarnas bidrag", 1, _is_other_income),

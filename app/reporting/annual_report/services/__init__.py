@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
-from app.finance.statements.domain import MissingInput, checks, thousands
+from app.finance.statements.domain import MissingInput, checks, earlier_form, thousands
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
@@ -208,7 +208,7 @@ def find_changes_since_freeze(session: Session, document: YearDocument) -> Figur
         shared_keys = {table.key for table in frozen_tables} & {table.key for table in current_tables}
         frozen_tables = [table for table in frozen_tables if table.key in shared_keys]
         current_tables = tuple(table for table in current_tables if table.key in shared_keys)
-    captions = snapshots.list_changed_tables(frozen_tables, checks.drop_newer_tables(current_tables, frozen_tables))
+    captions = snapshots.list_changed_tables(frozen_tables, earlier_form.restate(current_tables, frozen_tables))
     return (
         FigureChanges(captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)])
         if captions

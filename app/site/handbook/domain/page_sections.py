@@ -99,6 +99,7 @@ PAGE_SECTIONS = {
     "audit": "revisor#granska-året",
     "books": "bokforing#läs-in-bokföringen",
     "books.key_figures": "bokforing#fyll-i-tidigare-år",
+    "books.contingencies": "bokforing#ange-panter-och-ansvarsförbindelser",
     "books.type_year": "bokforing#fyll-i-tidigare-år",
     "budget": "budget#skriv-budgeten",
     "budget.enter": "budget#låt-styrelsen-fastställa-budgeten",

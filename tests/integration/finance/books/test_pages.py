@@ -30,6 +30,7 @@ from app.reporting.year_end import queries as year_end
 from tests.factories.books import BUREAU, DATA, KOMMUN, OPEN, build_rows_from_outcomes, printed_rows, sie
 from tests.factories.economy import STAFF, create_financed_initiative
 from tests.factories.people import create_world
+from tests.factories.statements import get_row_texts
 
 # The year after OPEN, with one account more.
 NEXT_YEAR_RECORDS = """
@@ -63,7 +64,7 @@ class Office:
         data = page.form(action) | {
             re.sub("^(rad|insats)_", r"\1-", name): field_value for name, field_value in form_values.items()
         }
-        return self.client.post(action or page.request.path, data=data, follow_redirects=True)
+        return self.client.post(action or page.request.full_path, data=data, follow_redirects=True)
 
     def fill(self, url, **form_values):
         return self.send(self.client.get(url), **form_values)
@@ -360,6 +361,29 @@ def test_own_lines_are_added_renamed_and_removed_only_when_unused(office):
     office.fill("/bokforing/filer/1/konton", rad_4010="individual")
     office.client.post(f"{line}/ta-bort")
     assert queries.list_own_lines(office.session) == []
+
+
+@pytest.mark.both_databases
+def test_pledges_are_asked_for_until_both_days_of_the_balance_sheet_have_them(office):
+    def read_closing():
+        office.session.expire_all()
+        closing = statements.build_closing_statements(office.session, 2016)
+        return closing.tables, [lack.href for lack in closing.lacks if "panter" in lack.href]
+
+    office.use(sie())
+    this_year, last_year = read_closing()[1]
+    assert "utan minus" in office.fill(last_year, pledges="-1").words
+    assert office.fill(last_year, other_obligations="25 000").request.path == "/aret/2016/bokslut"
+    tables, asked = read_closing()
+    assert (get_row_texts(tables, "balance_sheet.obligations"), asked) == (["–", "25 000"], [this_year])
+
+    stale = office.client.get(this_year)
+    office.fill(this_year, pension_obligations="4 000")  # last year's amount is filled in
+    assert office.client.post(this_year, data=stale.form() | {"pledges": "7"}).status_code == 409
+    tables, asked = read_closing()
+    assert (get_row_texts(tables, "balance_sheet.obligations"), asked) == (["29 000", "25 000"], [])
+    for day in ("2016-02-30", "2020-12-31", "1999-12-31"):
+        assert office.client.get(f"/bokforing/panter?till={day}").status_code == 404
 
 
 def test_earlier_years_are_typed_until_their_books_come(office):

@@ -241,3 +241,23 @@ def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, in
     desk.send(address, {})
     assert read_row_cells(desk.send(address, {}), "Lokalhyra")[5] == "5 000"
     assert desk.send("/ekonomi/2017/rader/kostnader/prognos", {}).status_code == 404
+
+
+def test_a_forecast_that_is_only_what_is_booked_is_pointed_out_until_the_office_makes_its_own(desk):
+    def read_warnings():
+        desk.session.expire_all()
+        closing = build_closing_statements(desk.session, 2017)
+        (table,) = closing.exhibits["income_statement"]
+        warnings = [lack.text for lack in closing.lacks if lack.href == "/ekonomi/2017"]
+        assert all(warning in table.remark for warning in warnings)
+        return warnings
+
+    desk.draft(2017, state="300 000")
+    desk.enter(2017)
+    import_books(desk, date(2017, 1, 31))
+    sentence = "Budget saknas för {}, så prognosen omfattar där bara det som hittills är bokfört."
+    assert read_warnings() == [sentence.format("Vägen vidare och Lokalhyra")]
+
+    desk.send("/ekonomi/2017/rader/rent/prognos", {"ore": "60 000", "why": "Hyran är 5 000 kr i månaden."})
+
+    assert read_warnings() == [sentence.format("Vägen vidare")]

@@ -130,6 +130,8 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
     assert tuple(annual.exhibits) == EXHIBITS[PaperKind.ANNUAL]
     assert (annual.faults, replace_nbsp(annual.fields["resultat"].value)) == ((), "1 000 kr")
     assert [lack.text.partition(", så")[0] for lack in annual.lacks] == [
+        "Panter och ansvarsförbindelser den 31 december 2016 är inte angivna.",
+        "Panter och ansvarsförbindelser den 31 december 2015 är inte angivna.",
         "Bron 2016 saknar godkänd rapport för hela 2016",
         "Fyren 2016 saknar godkänd rapport för hela 2016",
     ]
@@ -219,4 +221,4 @@ def test_books_that_end_in_december_are_no_whole_year(db_session, clock):
     year_documents.import_books(db_session, world, 2015)
     year_documents.import_books(db_session, world, day=20)
     (table,) = statements.build_closing_statements(db_session, 2016).exhibits["income_statement"]
-    assert table.columns[-2:] == ("1 jan–20 dec 2016", "Helår 2015")
+    assert (table.columns[1], table.columns[-1]) == ("1 jan–20 dec 2016", "Helår 2015")

@@ -6,9 +6,12 @@ from app.finance.books.domain import AccountChart, charts
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account
 
-LINES = all_lines([build_member_line(1, "Region Norr"), build_member_line(2, "Norsjö kommun")])
+LINES = all_lines([build_member_line(1, "Norrlandsregionen", is_region=True), build_member_line(2, "Norsjö kommun")])
 # The account in Kommun-Bas and in BAS, its name, the sign of its balance, and its line.
 ACCOUNTS = [
+    ("1010", "1010", "Verksamhetssystem", 1, "intangible"),
+    ("1019", "1019", "Ack avskrivningar system", -1, "intangible"),
+    ("1119", "1119", "Ack avskrivningar byggnader", -1, "buildings"),
     ("1220", "1220", "Inventarier", 1, "acquisition"),
     ("1229", "1229", "Ack avskrivningar inventarier", -1, "accumulated"),
     ("1259", "1259", "Datorer", -1, "accumulated"),
@@ -23,6 +26,11 @@ ACCOUNTS = [
     ("2340", "2350", "Banklån", -1, "long_debt"),
     ("2410", "2440", "Leverantörsskulder", -1, "suppliers"),
     ("2710", "2710", "Personalens källskatt", -1, "taxes"),
+    ("2641", "2641", "Debiterad ingående moms", 1, "vat"),
+    ("2650", "2650", "Redovisningskonto", 1, "vat"),
+    ("2611", "2611", "Utgående moms", -1, "taxes"),
+    ("1679", "1659", "Moms att betala", -1, "taxes"),
+    ("2730", "2730", "Avräkning sociala avgifter", 1, "other_receivables"),
     ("2920", "2920", "Upplupna semesterlöner", -1, "other_accrued"),
     ("2980", "2970", "Förutbetalda bidrag ESF", -1, "prepaid"),
     ("3511", "3981", "Driftbidrag Arbetsförmedlingen", -1, "state"),
@@ -88,3 +96,18 @@ def test_a_file_shares_its_accounts_only_with_one_that_names_them_alike():
     bas, kommun_bas = ledger_of(AccountChart.BAS), ledger_of(AccountChart.KOMMUN_BAS)
     assert charts.shares_most_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
     assert not charts.shares_most_accounts(bas, kommun_bas)
+
+
+@pytest.mark.parametrize("chart", COLUMNS)
+def test_other_money_from_the_state_is_no_members_contribution(chart):
+    rows = [
+        ("3510", "3980", "Driftbidrag från Försäkringskassan", -1_875_000, "state"),
+        ("3512", "3981", "Arbetsförmedlingens andel", -1_875_000, "state"),
+        ("3511", "3982", "Statsbidrag Svenska ESF-rådet", -1_700_000, "other_income"),
+        ("3540", "3983", "Lönebidrag Arbetsförmedlingen", -84_000, "other_income"),
+        ("3520", "3984", "Driftbidrag från regioner", -1_875_000, "member-1"),
+        ("3530", "3985", "Bidrag från kommunerna", -1_875_000, "member-2"),
+        ("3550", "3986", "Bidrag från kommun och region", -1_000, "contributions"),
+    ]
+    parsed = ledger_of(chart, rows)
+    assert [charts.suggest_line(parsed, chart, row[COLUMNS[chart]], LINES) for row in rows] == [row[4] for row in rows]

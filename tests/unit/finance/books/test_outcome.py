@@ -14,7 +14,7 @@ from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, build_rows_from_outcomes, printed_rows, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
-LINES = all_lines(build_member_line(number, name) for number, name in enumerate(MEMBERS))
+LINES = all_lines(build_member_line(number, name, is_region=number == 0) for number, name in enumerate(MEMBERS))
 STEPS = build_funded_activity("Stegen", initiative_id=7)
 
 

@@ -159,7 +159,7 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
     assert [pasting.guess_budget_item(row, [FREE, known_item], LINES) for row in rows] == [
         BudgetItem("administration"),
         None,
-        *map(BudgetItem, ("state", "contributions", "fin_income", "other_income")),
+        *map(BudgetItem, ("state", "member-4", "fin_income", "other_income")),  # the only kommun
         known_item,
         *map(BudgetItem, (INDIVIDUAL, "accounting", "other_cost")),
         None,

@@ -11,7 +11,7 @@ import pytest
 
 from app.finance.books.domain import book_tables
 from app.finance.books.domain.outcome import AccountPost
-from app.finance.statements.domain import accounts, checks, fields, notes, thousands
+from app.finance.statements.domain import accounts, checks, earlier_form, fields, notes, thousands
 from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, build_count_cell
@@ -87,8 +87,8 @@ def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
 def test_the_balanskravsresultat_leaves_out_unrealised_gains():
     assert read_kronor_column(TABLES, "balance_requirement") == {
         "result": 36_000,
-        "realised": 0,
         "unrealised": -300_000,
+        "adjusted": -264_000,
         "total": -264_000,
     }
     values = {field.name: replace_nbsp(field.value or "") for field in fields.build_annual_report_fields(TABLES)}
@@ -198,7 +198,7 @@ def test_rule_add_stops_any_wrong_amount_in_the_new_tables():
     new_tables = [table for table in TABLES if table.key.startswith(("note_", "balance_req"))]
     names = [f"{table.key}.{row.key}" for table in new_tables for row in table.rows]
     unnoticed = [name for name in names if not checks.check_sums(override_cells(TABLES, {(name, 0): 410_000}))]
-    assert unnoticed == ["note_provisions.pensions"]  # a "varav" is no term of a sum
+    assert unnoticed == []
 
 
 def test_a_line_and_its_section_lead_to_different_accounts():
@@ -234,7 +234,7 @@ def test_rule_last_notices_a_gain_that_is_no_longer_unrealised():
 
 def test_newer_tables_are_no_change_to_a_frozen_document():
     frozen = five_note_tables(TABLES)
-    assert snapshots.list_changed_tables(frozen, checks.drop_newer_tables(TABLES, frozen)) == []
+    assert snapshots.list_changed_tables(frozen, earlier_form.restate(TABLES, frozen)) == []
 
 
 def test_last_years_cash_flow_begins_where_the_year_before_ended():

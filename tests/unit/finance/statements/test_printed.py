@@ -165,7 +165,8 @@ def compute_cells(year):
 def test_the_books_give_the_printed_tables_but_for_the_misprints(year):
     computed_cells = compute_cells(year)
     differences = {
-        cell: abs(computed_cells[cell] - printed_amount) for cell, printed_amount in read_printed_cells(year).items()
+        cell: abs(computed_cells.get(cell, 0) - printed_amount)
+        for cell, printed_amount in read_printed_cells(year).items()
     }
     assert len(differences) > 90
     assert {cell for cell, difference in differences.items() if difference > 1} == {

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.checks import OpeningGap
-from app.finance.books.domain.outcome import KeyFigures
+from app.finance.books.domain.outcome import AccountPost, KeyFigures
 from app.finance.budget.domain.sharing import MemberShare
 from app.finance.ledger.domain.year_end import reconcile
 from app.finance.statements.domain import Frozen, PaperKind, Statements, accounts, checks, fields, notes, operations
@@ -103,7 +103,7 @@ def test_amounts_lead_to_their_accounts():
     assert cells.at("note_2.rent", 1).href == "/bokforing/2023/rader/rent"
     assert cells.at("income_statement.cost").href == "/bokforing/2024/rader/cost"
     assert cells.at("costs.initiative-1").href == "/bokforing/2024/insatser/1"
-    assert cells.at("income_statement.depreciation").href == ""
+    assert cells.at("balance_sheet.liabilities", 1).href == ""
 
 
 def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_with():
@@ -255,24 +255,24 @@ def test_rule_small_no_goal_gives_away_what_the_table_hides(men, goal_result, ex
         *(f"operating.{row_key}" for row_key in ("initiatives", "administration", "fees", "other_income")),
         *(f"cash_flow.{row_key}" for row_key in ("receivables_change", "liabilities_change", "financing")),
         *("costs.total", "balance_sheet.equity", "note_5.total", "operating.equity"),
+        *(f"balance_sheet.{row_key}" for row_key in ("tangible", "equipment", "other_provisions")),
     ],
 )
 def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
-    more |= {"administration": 11}
+    more |= {
+        "administration": 11,
+        "buildings": 50,
+        "acquisition": 20,
+        "accumulated": -5,
+        "pensions": 6,
+        "provisions": 2,
+    }
     now = build_outcome(2024, build_initiative_post(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(build_tables(now, LAST)).at(row)
     amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
     accounts_total = operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
     assert accounts_total == (-cell.value if row == "costs.total" else cell.value)
-
-
-def test_the_assets_have_two_sums_only_when_they_differ():
-    def sums(before):
-        all_tables = map(accounts.drop_redundant_asset_sum, build_tables(build_outcome(2024, cash=5), before))
-        return get_row_texts(all_tables, "balance_sheet.current_assets")
-
-    assert (sums(LAST), sums(build_outcome(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
 
 
 def test_without_last_years_books_the_balances_are_those_that_the_year_began_with():
@@ -344,11 +344,10 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
 
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
     part, same = build_outcome(2024, month=8, state=500), build_outcome(2023, month=8, state=450)
-    books = accounts.Books(part, LAST, LINES, same)
-    all_tables = [accounts.build_income_statement(books), *notes.build_notes(books)]
+    all_tables = notes.build_notes(accounts.Books(part, LAST, LINES, same))
     assert all_tables[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
     assert get_row_texts(all_tables, "note_1.total") == ["500", "450", "900"]
-    assert all_tables[3].columns[1:] == ("2024-08-31", "2023-12-31")
+    assert all_tables[2].columns[1:] == ("2024-08-31", "2023-12-31")
     link = checks.Cells(all_tables).at("note_1.state", 1).href
     assert link == "/bokforing/2023/rader/state?till=2023-08-31"
 
@@ -373,12 +372,15 @@ def test_contributions_that_are_booked_together_leave_each_members_unknown():
 def test_rule_last_reports_changed_result_first():
     signed = build_tables(build_outcome(2023, state=900, rent=760, cash=540))
     messages = list_fault_texts(checks.check_against_signed(build_tables(NOW, LAST), signed, 2024))
-    assert [message.partition(" (")[0] for message in messages[:2]] == ["”Årets resultat”", "”Summa eget kapital”"]
+    assert [message.partition(" (")[0] for message in messages[:2]] == [
+        "”Årets resultat”",
+        "”Eget kapital vid årets slut”",
+    ]
 
 
-def test_moved_costs_make_frozen_document_stale_but_dropped_sum_does_not():
+def test_moved_costs_make_frozen_document_stale():
     frozen = Frozen("Årsredovisning 2023", "/", tuple(build_tables(LAST)))
-    assert not [*checks.check_frozen_is_current(frozen, [*map(accounts.drop_redundant_asset_sum, build_tables(LAST))])]
+    assert not [*checks.check_frozen_is_current(frozen, build_tables(LAST))]
     (fault,) = checks.check_frozen_is_current(frozen, build_tables(build_outcome(2023, state=900, audit=800, cash=500)))
     assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
 
@@ -390,7 +392,25 @@ def test_books_that_do_not_begin_with_the_year_must_be_explained(starts_on, stop
     assert [fault.stops for fault in checks.check_calendar_year(replace(NOW, starts_on=starts_on))] == stops
 
 
-def test_negative_financial_income_is_pointed_out():
-    faults = checks.check_financial_signs(build_outcome(2024, fin_income=-108, fin_cost=5))
+@pytest.mark.parametrize(
+    ("kronor", "keys"),
+    [
+        ({"fin_income": -108, "fin_cost": 5}, ["fin_income:-10800"]),
+        ({"taxes": -410, "suppliers": 660}, ["taxes:-41000"]),
+        ({"cash": -5, "pensions": -7, "own-vat": -9}, ["cash:-500", "pensions:-700", "own-vat:-900"]),
+        ({"acquisition": 90, "accumulated": 30}, ["accumulated:-3000"]),
+        ({"acquisition": 90, "accumulated": -30, "equity_brought": -50, "rent": -1}, []),
+    ],
+)
+def test_a_line_with_the_wrong_sign_is_pointed_out(kronor, keys):
+    assert [fault.key.removeprefix("PLACE:") for fault in checks.check_signs(build_outcome(2024, **kronor))] == keys
 
-    assert [fault.key for fault in faults] == ["PLACE:fin_income:-10800"]
+
+def test_a_vat_receivable_is_pointed_out_also_when_other_taxes_outweigh_it():
+    vat = AccountPost("2641", "Ingående moms", LINES["taxes"], -310 * KR)
+    assert list_fault_texts(checks.check_signs(build_outcome(2024, vat, taxes=500))) == [
+        (
+            "”Konto 2641 Ingående moms” har omvänt tecken den 31 december 2024, med 310 kr. "
+            "Kontrollera att kontona är kopplade till rätt rad."
+        )
+    ]

@@ -1,0 +1,70 @@
+"""Today's tables as an earlier release would have frozen them, so that only figures are compared. Pure."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from app.finance.statements.domain.income_statement import BUDGET, FORECAST, SAME_PERIOD
+from app.funding.figures.domain.exhibits import Row, RowWeight, Table
+
+# The balansräkning had one row for all fixed assets and one for all provisions.
+_BALANCE_ROWS = (
+    *("fixed_assets", "receivables", "placements", "cash"),
+    *("equity_brought", "result", "provisions", "long_debt", "liabilities"),
+)
+_BALANCE_SUMS = ("assets", "equity")
+
+
+def _restate_balance_sheet(table: Table) -> Table:
+    rows = {row.key: row for row in table.rows}
+    if direct := rows.get("direct"):  # it was part of "Balanserat resultat"
+        brought = rows["equity_brought"]
+        cells = (
+            cell if cell.value is None else replace(cell, value=cell.value + (change.value or 0))
+            for cell, change in zip(brought.cells, direct.cells, strict=True)
+        )
+        rows[brought.key] = replace(brought, cells=tuple(cells))
+    details = (replace(rows[key], weight=RowWeight.PLAIN) for key in _BALANCE_ROWS if key in rows)
+    return replace(table, rows=(*details, *(rows[key] for key in _BALANCE_SUMS)))
+
+
+def _restate_income_statement(table: Table) -> Table:
+    """Drop a part-year's forecast and budget, and last year's period if it is unknown."""
+    column_count = len(table.columns) - 1
+    if column_count <= BUDGET:
+        return table
+    dropped = {FORECAST, BUDGET}
+    if all(row.cells[SAME_PERIOD].value is None for row in table.rows):
+        dropped.add(SAME_PERIOD)
+    kept = [index for index in range(column_count) if index not in dropped]
+
+    def restate_row(row: Row) -> Row:
+        return replace(row, cells=tuple(row.cells[index] for index in kept))
+
+    headings = (table.columns[0], *(table.columns[index + 1] for index in kept))
+    return replace(table, columns=headings, rows=tuple(map(restate_row, table.rows)))
+
+
+# By table: a row that the statutory form always has and the earlier one never had, and the way back.
+_RESTATEMENTS = {
+    "balance_sheet": ("equity_heading", _restate_balance_sheet),
+    "income_statement": ("net_cost", _restate_income_statement),
+}
+
+
+def restate(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
+    """Return today's tables in the form of a frozen document's.
+
+    Newer kinds of table that it lacks are dropped: had the books changed, so would its statements.
+    """
+    frozen_rows = {table.key: {row.key for row in table.rows} for table in frozen}
+    restated = []
+    for table in today:
+        if table.key not in frozen_rows:
+            if not table.key.startswith(("note_", "balance_requirement", "projects")):
+                restated.append(table)
+        elif table.key in _RESTATEMENTS:
+            statutory_row, restate_table = _RESTATEMENTS[table.key]
+            restated.append(table if statutory_row in frozen_rows[table.key] else restate_table(table))
+        else:
+            restated.append(table)
+    return restated
