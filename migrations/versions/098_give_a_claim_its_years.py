@@ -17,11 +17,11 @@ depends_on = None
 TRIGGERS = {
     "sqlite": [
         """CREATE TRIGGER claim_year_no_delete BEFORE DELETE ON claim_year BEGIN SELECT RAISE(ABORT, 'append-only: claim_year'); END""",
-        """CREATE TRIGGER claim_year_no_update BEFORE UPDATE OF claim_id, year, ore ON claim_year BEGIN SELECT RAISE(ABORT, 'append-only: claim_year'); END""",
+        """CREATE TRIGGER claim_year_no_update BEFORE UPDATE OF id, claim_id, year, ore ON claim_year BEGIN SELECT RAISE(ABORT, 'append-only: claim_year'); END""",
     ],
     "postgresql": [
         """CREATE TRIGGER claim_year_no_delete BEFORE DELETE ON claim_year FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
-        """CREATE TRIGGER claim_year_no_update BEFORE UPDATE OF claim_id, year, ore ON claim_year FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
+        """CREATE TRIGGER claim_year_no_update BEFORE UPDATE OF id, claim_id, year, ore ON claim_year FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
         """CREATE TRIGGER claim_year_no_truncate BEFORE TRUNCATE ON claim_year EXECUTE FUNCTION klubba_refuse()""",
     ],
 }
@@ -53,12 +53,14 @@ AND claim.ore = (SELECT SUM(other.ore) FROM repaid AS other WHERE other.claim_id
 
 def upgrade() -> None:
     op.create_table('claim_year',
+    sa.Column('id', sa.Integer(), nullable=False),
     sa.Column('claim_id', sa.Integer(), nullable=False),
-    sa.Column('year', sa.Integer(), autoincrement=False, nullable=False),
+    sa.Column('year', sa.Integer(), nullable=False),
     sa.Column('ore', sa.BigInteger(), nullable=False),
     sa.CheckConstraint('ore > 0', name=op.f('ck_claim_year_positive')),
     sa.ForeignKeyConstraint(['claim_id'], ['repayment_claim.id'], name=op.f('fk_claim_year_claim_id_repayment_claim')),
-    sa.PrimaryKeyConstraint('claim_id', 'year', name=op.f('pk_claim_year'))
+    sa.PrimaryKeyConstraint('id', name=op.f('pk_claim_year')),
+    sa.UniqueConstraint('claim_id', 'year', name=op.f('uq_claim_year_claim_id_year'))
     )
     with op.batch_alter_table('line_change', schema=None) as batch_op:
         batch_op.add_column(sa.Column('overruled_on', sa.Date(), nullable=True))

@@ -318,10 +318,11 @@ class ClaimYear(Base):
     """The part of a claim that concerns one year's grant."""
 
     __tablename__ = "claim_year"
-    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"), UniqueConstraint("claim_id", "year"))
 
-    claim_id: Mapped[int] = mapped_column(ForeignKey("repayment_claim.id"), primary_key=True)
-    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    id: Mapped[int] = mapped_column(primary_key=True)
+    claim_id: Mapped[int] = mapped_column(ForeignKey("repayment_claim.id"))
+    year: Mapped[int]
     ore: Mapped[int] = mapped_column(BigInteger)
 
 

@@ -61,6 +61,8 @@ def append_only(
     table, mutable_columns = get_table(model), set(mutable)
     frozen = [column.name for column in table.columns if column.name not in mutable_columns]
     if sealed:
+        if "id" not in frozen:
+            raise TypeError(f"{table.name} cannot be sealed without an id")
         SEALED_TABLES[table.name] = (table, tuple(frozen))
     message = f"append-only: {table.name}"
     if erasable:
