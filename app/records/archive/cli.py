@@ -40,8 +40,12 @@ def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- c
 def _print_export_summary(exported: services.ExportedPackage) -> None:
     package = exported.package
     record_count = sum(len(aggregation.records) for aggregation in package.aggregations)
-    file_count = sum(1 for _ in package.files)
-    contents = f"{pluralize(record_count, 'en handling', 'handlingar')} i {pluralize(file_count, 'en fil', 'filer')}"
+    registered_count = sum(len(case.records) for case in package.cases)
+    contents = (
+        f"{pluralize(record_count, 'en justerad handling', 'justerade handlingar')} och "
+        f"{pluralize(registered_count, 'en diarieförd', 'diarieförda')} "
+        f"i {pluralize(len(package.files), 'en fil', 'filer')}"
+    )
     click.echo(f"{exported.path}: {contents}, kontrollerat.")
     click.echo(f"Kontrollsummor: {exported.checksums}")
     for missing in package.missing:

@@ -17,6 +17,7 @@ from lxml.builder import ElementMaker  # type: ignore[import-not-found]
 import app
 from app.config import ROOT
 from app.kernel.http import ui
+from app.kernel.text.cleaning import remove_unprintable
 from app.records.archive import domain
 
 NAMESPACE = "https://DILCIS.eu/XML/ERMS"
@@ -26,8 +27,8 @@ _E = ElementMaker(namespace=NAMESPACE, nsmap={None: NAMESPACE})
 
 
 def render_erms(package: domain.PackageFacts) -> bytes:
-    """Render the ERMS metadata of every meeting and document of the year."""
-    aggregations = _E.aggregations(*map(_build_erms_aggregation, package.aggregations))
+    """Render the ERMS metadata of every meeting, case and document of the year."""
+    aggregations = _E.aggregations(*map(_build_erms_aggregation, package.all_aggregations))
     return _serialize_xml(_E.erms(_build_erms_control(package), aggregations))
 
 
@@ -69,34 +70,35 @@ def _build_erms_aggregation(aggregation: domain.AggregationFacts) -> Any:
         {"systemIdentifier": aggregation.identifier, "aggregationType": "caseFile"},
         _E.objectId(aggregation.identifier),
         *_build_optional_element("extraId", aggregation.case_number, extraIdType="diarienummer"),
-        _E.title(aggregation.title),
-        _E.status(value="closed"),
+        _E.title(remove_unprintable(aggregation.title)),
+        _E.status(value="open" if aggregation.is_open else "closed"),
         *map(_build_erms_restriction, aggregation.marks),
         _E.agents(_build_erms_agent(domain.AgentFacts("responsible_person", aggregation.body_name, "organ"))),
-        _E.dates(_build_erms_date("date", "decision_date", aggregation.held_on)),
+        _E.dates(_build_erms_date("date", aggregation.date_type, aggregation.held_on)),
         *(_build_erms_record(aggregation, record) for record in aggregation.records),
     )
 
 
 def _build_erms_record(aggregation: domain.AggregationFacts, record: domain.RecordFacts) -> Any:
     correction_attributes = {"relationType": "own_relation_definition", "otherRelationType": "rättar"}
-    corrected_id = next((other.identifier for other in aggregation.records if other.key == record.corrects), "")
+    candidates = aggregation.records if record.corrects else ()
+    corrected_id = next((other.identifier for other in candidates if other.key == record.corrects), "")
     created = _E.date(domain.format_xml_datetime(record.created), dateType="created")
     return _E.record(
         {"systemIdentifier": record.identifier, "recordType": record.kind.value},
-        {"recordPhysicalOrDigital": "digital"},
         _E.objectId(record.identifier),
         *_build_optional_element("extraId", record.sha256, extraIdType="SHA-256 av de undertecknade byten"),
+        *_build_optional_element("extraId", record.number, extraIdType="diarienummer"),
         _E.parentAggregationId(aggregation.identifier),
-        _E.title(record.title),
+        _E.title(remove_unprintable(record.title)),
         *_build_optional_element("relation", corrected_id, **correction_attributes),
-        *map(_build_erms_restriction, aggregation.marks),
+        *map(_build_erms_restriction, (*aggregation.marks, *record.marks)),
         *_build_optional_list("agents", map(_build_erms_agent, record.agents)),
-        _E.dates(created, _build_erms_date("date", "decision_date", record.decided_on)),
+        _E.dates(created, _build_erms_date("date", record.date_type, record.decided_on)),
         *map(_build_erms_action, record.acts),
         *_build_optional_list("notes", map(_E.note, record.notes)),
         *([_E.eSignatures(_E.eSignature(present="true"))] if record.e_signed else []),
-        _E.additionalInformation(*map(_build_erms_appendix, record.files)),
+        *_build_optional_list("additionalInformation", map(_build_erms_appendix, record.files)),
     )
 
 
@@ -106,7 +108,9 @@ def _build_erms_restriction(mark: domain.MarkFacts) -> Any:
 
 
 def _build_erms_agent(agent: domain.AgentFacts) -> Any:
-    return _E.agent(_E.name(agent.name), *_build_optional_element("role", agent.role), agentType=agent.kind)
+    return _E.agent(
+        _E.name(remove_unprintable(agent.name)), *_build_optional_element("role", agent.role), agentType=agent.kind
+    )
 
 
 def _build_erms_date(name: str, kind: str, day: date) -> Any:
@@ -125,7 +129,7 @@ def _build_erms_action(act: domain.ActFacts) -> Any:
 def _build_erms_appendix(file: domain.FileFacts) -> Any:
     return _E.appendix(
         name=file.path.rpartition("/")[2],
-        description=f"{file.words}, SHA-256 {file.sha256}",
+        description=f"{remove_unprintable(file.words)}, SHA-256 {file.sha256}",
         fileFormat=file.media_type,
         path=f"file:///{REPRESENTATION}{file.path}",
     )
@@ -179,7 +183,7 @@ def render_package_mets(
         _M.div(pointer, ID="div-rep1", LABEL=FILE_GROUP),
     )
     metadata_section = _M.dmdSec(reference, ID="dmd-erms", CREATED=erms.created, STATUS="CURRENT")
-    label = f"Justerade handlingar {package.year}, {package.association}"
+    label = f"Handlingar {package.year}, {package.association}"
     return _render_mets(package, package.name, label, metadata_section, files, structure)
 
 

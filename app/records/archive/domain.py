@@ -1,9 +1,8 @@
-"""Frozen facts about a year's package: meetings, their documents, who signed them, the files."""
+"""Frozen facts about a year's package: meetings, cases, their documents, who signed them, the files."""
 
 import re
 import unicodedata
 import uuid
-from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
@@ -22,6 +21,10 @@ class RecordKind(StrEnum):
     PER_CAPSULAM = "Beslut per capsulam"
     YEAR_DOCUMENT = "Årets dokument"
     EARLIER = "Importerat protokoll"  # Archived unchanged: no PDF is made of it
+    INCOMING = "Inkommen handling"
+    OUTGOING = "Utgående handling"
+    INTERNAL = "Upprättad handling"
+    ROWS = "Uppgifter ur databasen"
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +37,7 @@ class FileFacts:
     size: int
     media_type: str
     created: datetime
+    content: bytes | None = None  # of a file that is made for the package
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,11 +85,14 @@ class RecordFacts:
     corrects: str = ""
     e_signed: bool = False  # At least one signature was not made on paper
     sha256: str = ""  # of the very bytes that were signed
+    number: str = ""  # in the register
+    date_type: str = "decision_date"  # what ``decided_on`` is, in ERMS
+    marks: tuple[MarkFacts, ...] = ()  # besides those of its aggregation
 
 
 @dataclass(frozen=True, slots=True)
 class AggregationFacts:
-    """A meeting, or one decision outside meetings, with its documents."""
+    """A meeting, a decision outside meetings or a case, with its documents."""
 
     identifier: str
     title: str
@@ -95,6 +102,8 @@ class AggregationFacts:
     folder: str
     records: tuple[RecordFacts, ...]
     marks: tuple[MarkFacts, ...] = ()
+    date_type: str = "decision_date"  # what ``held_on`` is, in ERMS
+    is_open: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,15 +115,24 @@ class PackageFacts:
     association: str
     organisation_number: str
     made_at: datetime
-    aggregations: tuple[AggregationFacts, ...]
+    aggregations: tuple[AggregationFacts, ...]  # of attested documents
     missing: tuple[str, ...] = ()
+    cases: tuple[AggregationFacts, ...] = ()
+    holdings: tuple[AggregationFacts, ...] = ()  # the preserved rows, and their files that are nowhere else
 
     @property
-    def files(self) -> Iterator[FileFacts]:
-        """Yield every file of the representation, in order."""
-        for aggregation in self.aggregations:
+    def all_aggregations(self) -> tuple[AggregationFacts, ...]:
+        return *self.aggregations, *self.cases, *self.holdings
+
+    @property
+    def files(self) -> list[FileFacts]:
+        """List every file of the representation once, in order."""
+        files_by_path: dict[str, FileFacts] = {}
+        for aggregation in self.all_aggregations:
             for record in aggregation.records:
-                yield from record.files
+                for file in record.files:
+                    files_by_path.setdefault(file.path, file)
+        return list(files_by_path.values())
 
     @property
     def moment(self) -> str:
@@ -160,7 +178,7 @@ def format_meeting_folder(held_on: date, name: str) -> str:
 
 
 SENTENCES = {
-    "archive.nothing": "Det finns inga justerade handlingar från {year} att arkivera.",
+    "archive.nothing": "Det finns inga handlingar från {year} att arkivera.",
     "archive.incomplete": (
         "Arkivpaketet för {year} kan inte göras ännu: {missing}. Vänta tills PDF-filerna är "
         "gjorda, eller ange --incomplete för ett paket som märks som ofullständigt."

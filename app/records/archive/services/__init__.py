@@ -24,6 +24,7 @@ from app.meetings.signing.queries import find_attested_document
 from app.records.archive import documents as texts
 from app.records.archive import queries
 from app.records.archive.domain import FileFacts, PackageFacts, RecordKind, format_xml_datetime
+from app.records.archive.services.holdings import add_holdings
 from app.records.archive.services.papers import Paper, build_package_facts, find_archival_pdf, list_bundles
 
 
@@ -167,13 +168,13 @@ def export_package(session: Session, *, year: int, out: Path, incomplete: bool =
     """Write a year's archive package into ``out``, without writing to the database.
 
     It is built under a temporary name, verified against its schemas and checksums, and then
-    replaces any earlier package. Two exports of the same documents differ only in their timestamps.
+    replaces any earlier package. Two exports of the same data differ only in their timestamps.
 
     Raises:
         DomainError: ``archive.nothing``, ``archive.incomplete`` (unless ``incomplete``),
             ``archive.not_ours``, ``archive.faulty``.
     """
-    package = build_package_facts(session, year, list_bundles(session, year))
+    package = add_holdings(session, build_package_facts(session, year, list_bundles(session, year)))
     _require_exportable(package, incomplete=incomplete)
     target = out / package.name
     if target.exists() and not (target / "METS.xml").is_file():
@@ -208,7 +209,7 @@ def log_export(session: Session, *, actor: Actor | None, exported: ExportedPacka
 
 def _require_exportable(package: PackageFacts, *, incomplete: bool) -> None:
     """Refuse an empty package, and one with missing PDFs unless ``incomplete``."""
-    if not package.aggregations:
+    if not package.all_aggregations:
         raise DomainError("archive.nothing", year=str(package.year))
     if package.missing and not incomplete:
         missing = "; ".join(package.missing)
@@ -231,7 +232,7 @@ def _write_package(root: Path, package: PackageFacts) -> None:
         path.write_bytes(content)
         return texts.MetsFile(href, _compute_sha256(path), len(content), media_type, package.moment)
 
-    data_files = [_copy_stored_file(file, root / REPRESENTATION / file.path) for file in package.files]
+    data_files = [_write_data_file(file, root / REPRESENTATION / file.path) for file in package.files]
     package_mets = texts.render_package_mets(
         package,
         erms=write_file(ERMS_PATH, texts.render_erms(package)),
@@ -249,10 +250,13 @@ def _write_package(root: Path, package: PackageFacts) -> None:
     write_file("METS.xml", package_mets)
 
 
-def _copy_stored_file(file: FileFacts, target: Path) -> texts.MetsFile:
+def _write_data_file(file: FileFacts, target: Path) -> texts.MetsFile:
     target.parent.mkdir(parents=True, exist_ok=True)
-    with files.open_content(file) as source, target.open("wb") as copy:
-        shutil.copyfileobj(source, copy)
+    if file.content is not None:
+        target.write_bytes(file.content)
+    else:
+        with files.open_content(file) as source, target.open("wb") as copy:
+            shutil.copyfileobj(source, copy)
     return texts.MetsFile(file.path, file.sha256, file.size, file.media_type, format_xml_datetime(file.created))
 
 

@@ -46,6 +46,11 @@ class RecordKind:
     fixed_term: str = "Bevaras"
     disposal: Disposal | None = None
 
+    @property
+    def is_preserved(self) -> bool:
+        """Whether it is kept for good, unless the association decides to dispose of it."""
+        return self.fixed_term.startswith("Bevaras")
+
 
 UNUSED_LOGIN_MONTHS = 12
 

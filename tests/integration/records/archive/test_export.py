@@ -148,8 +148,9 @@ def test_confidentiality_mark_is_in_metadata_and_index(ready, year, tmp_path):
     exported = export(ready, tmp_path)
 
     root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
+    [registered] = [found.records for found in exported.package.cases if found.case_number == case.number]
     marks = [restriction.findtext(f"{E}regulation") for restriction in root.iter(f"{E}restriction")]
-    assert marks == ["OSL 26 kap. 1 §"] * 3  # the meeting and its two documents
+    assert marks == ["OSL 26 kap. 1 §"] * (3 + 1 + len(registered))  # the meeting and its two documents, and its case
     assert "Sekretess: OSL 26 kap. 1 §" in (exported.path / "index.html").read_text()
 
 
@@ -216,7 +217,7 @@ def test_an_incomplete_package_says_so_in_its_name_and_everywhere(db_session, ye
 
 def test_a_year_without_documents_has_no_package(db_session, world, tmp_path):
     with pytest.raises(DomainError, match=r"archive\.nothing"):
-        services.export_package(db_session, year=2016, out=tmp_path)
+        services.export_package(db_session, year=1999, out=tmp_path)
 
 
 def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
@@ -313,7 +314,7 @@ def test_command_exports_logs_and_verifies(app, ready, year, tmp_path):
     export_run = run(args=["archive", "export", "2016", "--out", str(tmp_path)])
 
     assert export_run.exit_code == 0, export_run.output
-    assert "3 handlingar i " in export_run.output
+    assert "3 justerade handlingar och " in export_run.output
     [path] = [child for child in tmp_path.iterdir() if child.is_dir()]
     verify_run = run(args=["archive", "verify", str(path)])
     assert verify_run.exit_code == 0

@@ -265,7 +265,8 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(office, new_clien
     assert new_client().get("/arsredovisningar/2016/arsredovisning").mimetype == "application/pdf"
 
     package = exporting.export_package(db_session, year=2017, out=tmp_path).package
-    assert [packaged_file.path.rpartition("/")[2] for packaged_file in package.files] == [
+    [[record]] = [aggregation.records for aggregation in package.aggregations]
+    assert [packaged_file.path.rpartition("/")[2] for packaged_file in record.files] == [
         "arkivexemplar.pdf",
         "original.docx",
         "faststalld.docx",

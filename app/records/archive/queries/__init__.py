@@ -1,12 +1,13 @@
-"""Queries for a year's attested documents, in a deterministic order."""
+"""Queries for a year's attested documents and its register, in a deterministic order."""
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
 from datetime import date
 
 from sqlalchemy import extract, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.association.register.models import Case
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
@@ -47,6 +48,25 @@ def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]
         .where(Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id), Case.confidentiality_provision != "")
         .order_by(Case.id)
     ).all()
+
+
+def list_register(session: Session, year: int) -> list[tuple[Case, list[Record]]]:
+    """List the cases that were opened in the year or have records dated in it, each with those records."""
+    days = date(year, 1, 1), date(year, 12, 31)
+    of_year = Record.dated.between(*days), Record.struck_at.is_(None)
+    records_by_case: dict[int, list[Record]] = defaultdict(list)
+    with_files = selectinload(Record.files).joinedload(RecordFile.file_version)
+    for record in session.scalars(select(Record).where(*of_year).order_by(Record.serial).options(with_files)):
+        records_by_case[record.case_id].append(record)
+    is_active = Case.opened_on.between(*days) | Case.id.in_(select(Record.case_id).where(*of_year))
+    cases = session.scalars(select(Case).where(is_active, Case.struck_at.is_(None)).order_by(Case.opened_on, Case.id))
+    return [(case, records_by_case[case.id]) for case in cases]
+
+
+def list_files(session: Session, ids: Iterable[int]) -> list[FileVersion]:
+    """List the files with these ids, apart from those that have been erased."""
+    statement = select(FileVersion).where(FileVersion.id.in_(ids)).options(joinedload(FileVersion.document))
+    return [file for file in session.scalars(statement.order_by(FileVersion.id)) if not file.is_erased]
 
 
 def list_archivable_years(session: Session) -> list[int]:
