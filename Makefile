@@ -64,6 +64,7 @@ format-js:  ## Format the scripts and styles (needs Node)
 bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.crowd
+	$(BIN)/python -m tests.mailbox_load
 	$(BIN)/python -m tests.fleet_load
 
 kills: dev  ## Kill processes at random under load, and look for lost data

@@ -10,7 +10,7 @@ import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date, datetime
 from pathlib import Path
 
 import click
@@ -74,6 +74,25 @@ class OAuthSettings:
 
 
 @dataclass(frozen=True, slots=True)
+class ImapSettings:
+    """The mailbox that the worker reads. Without a password it logs in with the OAuth application that sends."""
+
+    host: str
+    username: str
+    password: str = field(default="", repr=False)
+    port: int = 993
+    uses_starttls: bool = False
+    ca_file: str = ""
+    folder: str = "INBOX"
+    since: date | None = None  # None: the day that the mailbox was connected
+
+    @property
+    def identity(self) -> tuple[str, str, str]:
+        """Equal for two settings that name the same folder."""
+        return self.host.casefold().rstrip("."), self.username.casefold(), self.folder.casefold()
+
+
+@dataclass(frozen=True, slots=True)
 class S3Settings:
     """The bucket that holds the stored files instead of the disk."""
 
@@ -120,6 +139,7 @@ class Settings:
     s3: S3Settings | None = None
     login_file: Path | None = None  # TOML: the identity providers
     fleet_overlap: str = ""  # in Swedish, the folders that also hold other associations' data
+    imap: ImapSettings | None = None
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -154,6 +174,7 @@ class Settings:
             s3=_read_s3_settings(env, production=production),
             login_file=_read_file_path(env, "KLUBBA_LOGIN"),
             fleet_overlap=env.get(environment.FLEET_OVERLAP, ""),
+            imap=_read_imap_settings(env),
         )
 
 
@@ -338,6 +359,50 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
             "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som meddelandena skickas från."
         )
     return oauth
+
+
+def _read_imap_settings(env: Mapping[str, str]) -> ImapSettings | None:
+    """Return the mailbox's settings, or None if no server, user or password is set."""
+    # Read every variable unconditionally: that is how the program learns their names.
+    security = _SMTP_SECURITY.get(re.sub(r"[-_ ]", "", env.get("KLUBBA_IMAP_SECURITY", "").lower()) or "tls")
+    if security not in {"tls", "starttls"}:
+        raise SettingsError(
+            "E-post hämtas bara krypterad. Skriv KLUBBA_IMAP_SECURITY=tls (port 993) eller "
+            "KLUBBA_IMAP_SECURITY=starttls (port 143)."
+        )
+    mailbox = ImapSettings(
+        host=env.get("KLUBBA_IMAP_HOST", ""),
+        username=env.get("KLUBBA_IMAP_USERNAME", ""),
+        password=_read_password(env, "KLUBBA_IMAP_PASSWORD"),
+        port=_read_port(env, "KLUBBA_IMAP_PORT", 993 if security == "tls" else 143),
+        uses_starttls=security == "starttls",
+        ca_file=env.get("KLUBBA_IMAP_CA_FILE", ""),
+        folder=env.get("KLUBBA_IMAP_FOLDER") or "INBOX",
+        since=_read_date(env, "KLUBBA_IMAP_SINCE"),
+    )
+    if not (mailbox.host or mailbox.username or mailbox.password):
+        return None
+    required = {
+        "KLUBBA_IMAP_HOST": mailbox.host,
+        "KLUBBA_IMAP_USERNAME": mailbox.username,
+        "KLUBBA_IMAP_PASSWORD (eller SMTP_OAUTH_CLIENT_ID)": mailbox.password or env.get("SMTP_OAUTH_CLIENT_ID"),
+    }
+    if missing := [name for name, value in required.items() if not value]:
+        raise SettingsError(
+            f"Inställningarna för brevlådan är ofullständiga: {', '.join(missing)} saknas. Ange det som "
+            "saknas, eller ta bort alla KLUBBA_IMAP_-variabler."
+        )
+    return mailbox
+
+
+def _read_date(env: Mapping[str, str], name: str) -> date | None:
+    value = env.get(name, "")
+    if not value:
+        return None
+    with suppress(ValueError):
+        if (day := date.fromisoformat(value)) >= date(1970, 1, 1):
+            return day
+    raise SettingsError(f"{name}={value} är inget giltigt datum. Skriv det som {name}=2027-01-31.")
 
 
 def _read_s3_settings(env: Mapping[str, str], *, production: bool) -> S3Settings | None:

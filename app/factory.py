@@ -9,6 +9,7 @@ from werkzeug.middleware.proxy_fix import ProxyFix
 from app import environment
 from app.association.accounts import wiring as accounts
 from app.association.bounces import wiring as bounces
+from app.association.inbox import wiring as inbox
 from app.association.organisation import wiring as organisation
 from app.association.outgoing import wiring as outgoing
 from app.association.register import wiring as register
@@ -93,6 +94,7 @@ PACKAGES = (
     reminders,
     register,
     saved_mail,
+    inbox,
     outgoing,
     applications,
     rulings,

@@ -46,18 +46,43 @@ if [ -z "$(fc-list :charset=2610 2>/dev/null)" ]; then
     missing="$missing
     fonts-dejavu-core: the PDFs of forms lack their check boxes"
 fi
+imap_server=""
+if [ ! -e /usr/lib/dovecot/imap ]; then
+    imap_server=dovecot-imapd
+    missing="$missing
+    dovecot-imapd: the tests of the mailbox are skipped"
+fi
+
+# The tests start a Dovecot of their own. The package's must not run, now or at the next boot.
+install_imap_server() (
+    policy=/usr/sbin/policy-rc.d
+    if [ ! -e "$policy" ]; then
+        trap 'rm -f "$policy"' EXIT
+        trap 'exit 1' HUP INT TERM
+        printf '#!/bin/sh\nexit 101\n' >"$policy"
+        chmod +x "$policy"
+    fi
+    [ -e /usr/sbin/dovecot ] && was_there=yes || was_there=""
+    apt-get install -y -qq --no-install-recommends dovecot-imapd >/dev/null || exit 1
+    if [ -z "$was_there" ]; then
+        update-rc.d dovecot disable >/dev/null 2>&1 || true
+        systemctl disable --now dovecot >/dev/null 2>&1 || true
+        rm -f /etc/systemd/system/multi-user.target.wants/dovecot.service
+    fi
+)
 
 light=chromium-headless-shell # in Debian, not in Ubuntu: the same browser with half the work
 if command -v "$light" >/dev/null 2>&1; then light=""; fi
 
-[ -n "$packages" ] || apt-cache show "$light" >/dev/null 2>&1 || exit 0
+[ -n "$packages$imap_server" ] || apt-cache show "$light" >/dev/null 2>&1 || exit 0
 if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
     export DEBIAN_FRONTEND=noninteractive
     if apt-get update -qq; then
         apt-cache show "$light" >/dev/null 2>&1 || light=""
-        echo "Installing what the tests drive:$packages $light"
+        echo "Installing what the tests drive:$packages $light $imap_server"
         # shellcheck disable=SC2086
-        apt-get install -y -qq --no-install-recommends $packages $light >/dev/null && exit 0
+        apt-get install -y -qq --no-install-recommends $packages $light >/dev/null &&
+            { [ -z "$imap_server" ] || install_imap_server; } && exit 0
     fi
 fi
 [ -n "$missing" ] || exit 0

@@ -29,6 +29,7 @@ _HEADINGS: dict[Stays | Erased, str] = {
     Erased.CORRECTED: "Corrected on its own page",
     Erased.WITH_SOURCE: "Erased with its source",
     Erased.EXPIRES: "Removed automatically",
+    Erased.WITH_MESSAGE: "Erased with the whole message",
 }
 
 

@@ -175,6 +175,8 @@ def list_associations(*, prometheus: bool) -> None:
         click.echo(warning)
     if unread := register.list_unread_files():
         click.echo(f"Filer som inte läses: {', '.join(unread)}")
+    if ignored := register.list_ignored_variables():
+        click.echo(f"Gäller inte i common.env, eftersom varje förbund har sin egen brevlåda: {', '.join(ignored)}")
     if any(row.problem for row in statuses):
         raise SystemExit(1)
 

@@ -119,6 +119,10 @@ class Register:
         """Return the files that look like settings but are not read, as after ``fleet leave``."""
         return sorted(file.name for file in self.folder.glob("[!.]*.env?*"))
 
+    def list_ignored_variables(self) -> list[str]:
+        """Return the common variables that nobody inherits: they would give one mailbox to all."""
+        return sorted(name for name in self.common if name.startswith("KLUBBA_IMAP_"))
+
     def get_tenant(self, name: str) -> Tenant:
         tenants = {tenant.name: tenant for tenant in self.list_tenants()}
         if name not in tenants:
@@ -144,10 +148,11 @@ class Register:
 
     def _build_env(self, name: str, tenant_variables: Mapping[str, str]) -> dict[str, str]:
         """Lay an association's variables over the common ones; an empty one unsets."""
+        common = {key: value for key, value in self.common.items() if key not in self.list_ignored_variables()}
         tenant_variables = {
             key: value for key, value in tenant_variables.items() if key not in environment.PROCESS_VARIABLES
         }
-        env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **tenant_variables})
+        env = env_files.tidy({**common, "KLUBBA_HOME": "", **tenant_variables})
         env.setdefault("KLUBBA_HOME", str(self.get_default_home(name)))
         return env | {environment.FLEET_NAME: name}
 
@@ -230,6 +235,8 @@ def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
     yield "sigillmapp (mappen ovanför KLUBBA_FILES)", settings.storage_dir.parent.resolve()
     if settings.s3:
         yield "bucket (KLUBBA_S3_BUCKET)", (settings.s3.url, settings.s3.bucket)
+    if settings.imap:
+        yield "brevlåda (KLUBBA_IMAP_USERNAME)", settings.imap.identity
     if settings.seal.key_file:
         yield "sigillnyckel (KLUBBA_SEAL_KEY)", settings.seal.key_file.resolve()
 

@@ -382,6 +382,8 @@ BY_ENDPOINT: dict[str, Maker] = {
     "minutes.extract": _sample_paragraph_numbers,
     # A file only exists once the worker has made one; the page that leads to it is always there.
     "packets.packet_file": lambda _session: [],
+    # The demonstration has no mailbox; test_inbox looks at these.
+    **dict.fromkeys(("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original"), lambda _session: []),
 }
 # Query strings that give other variants of the same page.
 WITH_A_QUESTION = {

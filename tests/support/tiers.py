@@ -12,12 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import browser, oidc_provider, postgres, s3
+from tests.support import browser, dovecot, oidc_provider, postgres, s3
 
 JS_TOOLS_INSTALLED = Path(__file__).parents[2] / ".cache/js-tools/installed"
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
     "bubblewrap": ("bwrap",),
+    "dovecot": ("dovecot",),
     "libreoffice": ("soffice", "libreoffice"),
     "nginx": ("nginx",),
     "node": ("node",),
@@ -90,6 +91,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 def _is_installed(marker: str) -> bool:
     if marker == "postgres":
         return postgres.is_available()
+    if marker == "dovecot":
+        return dovecot.find_program() is not None
     if marker == "s3":
         return s3.find_program() is not None
     if marker == "oidc" and not oidc_provider.is_installed():

@@ -30,9 +30,9 @@ def find_holder(session: Session, original: FileVersion) -> Record | None:
     return session.scalar(_select_holders().where(FileVersion.id == original.id))
 
 
-def find_twin(session: Session, original: FileVersion) -> Record | None:
+def find_twin(session: Session, sha256: str) -> Record | None:
     """Return a record that holds the same bytes."""
-    return session.scalar(_select_holders().where(FileVersion.sha256 == original.sha256))
+    return session.scalar(_select_holders().where(FileVersion.sha256 == sha256))
 
 
 def _select_holders() -> Select[Record]:

@@ -92,7 +92,7 @@ def propose(file_version_id: int) -> ViewResponse:
         return flash_and_redirect(message, "registry.case", case_id=record.case_id)
     return form.render(
         "association/saved_mail/propose.html",
-        twin=queries.find_twin(session, original),
+        twin=queries.find_twin(session, original.sha256),
         discard_url=url_for("saved_mail.discard", file_version_id=file_version_id, arende=origin),
         **context,
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -62,6 +63,19 @@ def register_message(
         raise DomainError("saved_mail.gone")
     if holder := queries.find_holder(session, original):
         raise DomainError("saved_mail.registered", number=holder.number)
+    file_version_ids = [file.id for file in (original, *store_attachments(session, actor, original))]
+    return register_facts(session, actor=actor, case_id=case_id, facts=facts, file_version_ids=file_version_ids)
+
+
+def register_facts(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int | None,
+    facts: RecordFacts,
+    file_version_ids: Sequence[int] = (),
+) -> Record:
+    """Register a record of a message. Without a case, one is opened for it."""
     check_record(facts, today=clock.today())
     if case_id is None:
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
@@ -79,7 +93,7 @@ def register_message(
         dated=facts.dated,
         counterpart=facts.counterpart,
         content=facts.content,
-        file_version_ids=[file.id for file in (original, *store_attachments(session, actor, original))],
+        file_version_ids=file_version_ids,
     )
 
 

@@ -25,6 +25,7 @@ class Erased(Enum):
     CORRECTED = "Uppgiften ändras eller tas bort på sidan där den skrevs."
     WITH_SOURCE = "Kopian tas bort tillsammans med det som den är hämtad ur."
     EXPIRES = "Uppgiften tas bort automatiskt efter en kort tid."
+    WITH_MESSAGE = "Texten kan inte tas bort ur meddelandet. Öppna meddelandet och gallra hela."
 
 
 class Stays(Enum):
@@ -114,6 +115,11 @@ def derived(label: str, *, personal: bool = False) -> Info:
 def expiring(label: str, *, personal: bool = False) -> Info:
     """Declare typed text that the program removes by itself within days."""
     return {_KEY: Holding(label, Erased.EXPIRES, personal=personal)}
+
+
+def received(label: str) -> Info:
+    """Declare text of an e-mail that is not registered. The office erases the whole message."""
+    return {_KEY: Holding(label, Erased.WITH_MESSAGE)}
 
 
 def kept(label: str, why: Stays, *, personal: bool = False, is_json: bool = False) -> Info:

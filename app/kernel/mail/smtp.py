@@ -97,7 +97,7 @@ def _explain_connection_error(error: Exception, settings: Settings) -> str:
     host, port = settings.smtp_host, settings.smtp_port
     match error:
         case ssl.SSLCertVerificationError():
-            return f"{_explain_cert_error(error, host)} ({error.reason}: {error.verify_message})"
+            return f"{explain_cert_error(error, host, prefix='SMTP')} ({error.reason}: {error.verify_message})"
         case ssl.SSLError():
             return (
                 f"Det gick inte att tala TLS med {host} på port {port}. Port 587 och 25 hör ihop "
@@ -122,15 +122,16 @@ def _explain_connection_error(error: Exception, settings: Settings) -> str:
     return f"{host} svarar inte på port {port}.{hint}"
 
 
-def _explain_cert_error(error: ssl.SSLCertVerificationError, host: str) -> str:
+def explain_cert_error(error: ssl.SSLCertVerificationError, host: str, *, prefix: str) -> str:
+    """``prefix`` begins the names of the server's settings."""
     if error.verify_code in _CERT_NAME_MISMATCH:
-        return f"Certifikatet gäller inte för {host}. Ange i SMTP_HOST det namn som det gäller för."
+        return f"Certifikatet gäller inte för {host}. Ange i {prefix}_HOST det namn som det gäller för."
     if error.verify_code in {_CERT_EXPIRED, _CERT_NOT_YET_VALID}:
         return f"Certifikatet för {host} gäller inte i dag. Den som sköter servern behöver förnya det."
     if error.verify_code in _CERT_UNKNOWN_ISSUER:
         return (
             f"Certifikatet för {host} kommer från en utfärdare som maskinen inte känner. Ange "
-            "utfärdarens certifikat i SMTP_CA_FILE."
+            f"utfärdarens certifikat i {prefix}_CA_FILE."
         )
     return (
         f"Certifikatet för {host}, eller utfärdarens, uppfyller inte kraven. Den som sköter "

@@ -6,6 +6,7 @@ from flask import Blueprint, render_template, request, url_for
 from werkzeug.datastructures import MultiDict
 
 from app.association.accounts import queries as accounts
+from app.association.inbox import queries as inbox
 from app.association.register import queries as register
 from app.association.register.domain import READ_REGISTER
 from app.kernel.core.errors import DomainError
@@ -31,6 +32,7 @@ _PLACE_PAGES = {
     "meeting": ("meetings.workspace", "day"),
     "application": ("applications.workspace", "application_id"),
     "initiative": ("followup.initiative", "initiative_id"),
+    "inbox_message": ("inbox.message", "message_id"),
 }
 
 
@@ -159,8 +161,12 @@ def _render_findings(
         blanked_count=blanked_count,
         ticked=findings.suggested_keys if findings and ticked is None else ticked,
         words=words[:_MAX_WORDS],
-        unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
+        unsearched_count=_count_unsearched() if findings else 0,
     )
+
+
+def _count_unsearched() -> int:
+    return scanning.count_unsearched_uploads(db.session()) + inbox.count_with_unread_content(db.session())
 
 
 def _map_place_urls(findings: hits.Findings) -> dict[Ref, str]:

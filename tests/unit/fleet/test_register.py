@@ -147,3 +147,26 @@ def test_a_handover_cannot_point_at_the_new_operators_files(tmp_path):
 
     with pytest.raises(SettingsError, match="länk"):
         handover.read_settings(tmp_path)
+
+
+MAILBOX = {"KLUBBA_IMAP_HOST": "post.example", "KLUBBA_IMAP_USERNAME": "a@a.example", "KLUBBA_IMAP_PASSWORD": "x"}
+
+
+def test_a_mailbox_in_the_common_file_is_given_to_nobody(tmp_path):
+    fleet = Fleet(tmp_path, **MAILBOX)
+    fleet.write("a", **MAILBOX | {"KLUBBA_IMAP_USERNAME": "egen@a.example"})
+    fleet.write("b")
+
+    a, b = fleet.list_tenants()
+
+    assert (a.settings.imap.username, b.settings.imap) == ("egen@a.example", None)
+    assert Register.open(dict(fleet.env)).list_ignored_variables() == sorted(MAILBOX)
+
+
+def test_two_associations_cannot_have_one_mailbox(fleet):
+    fleet.write("a", **MAILBOX)
+    fleet.write("b", **MAILBOX | {"KLUBBA_IMAP_USERNAME": "A@a.example", "KLUBBA_IMAP_FOLDER": "Inbox"})
+    fleet.write("c", **MAILBOX | {"KLUBBA_IMAP_USERNAME": "c@c.example"})
+
+    problem = "a och b har samma brevlåda (KLUBBA_IMAP_USERNAME). Varje förbund behöver sin egen."
+    assert [tenant.problem for tenant in fleet.list_tenants()] == [problem, problem, ""]

@@ -10,12 +10,13 @@ from app.kernel.text.emails.message import (
     Message,
     UnreadableMessage,
 )
-from app.kernel.text.emails.reading import read_message
+from app.kernel.text.emails.reading import MAX_HEADERS_SIZE, read_headers, read_message
 
 __all__ = [
     "EML",
     "MAX_ATTACHMENTS",
     "MAX_FORWARDS",
+    "MAX_HEADERS_SIZE",
     "MAX_SIZE",
     "MEDIA_TYPES",
     "MSG",
@@ -24,6 +25,7 @@ __all__ = [
     "Cause",
     "Message",
     "UnreadableMessage",
+    "read_headers",
     "read_message",
 ]
 

@@ -1,10 +1,14 @@
 """Choose the reader by a file's content, and turn every failure into a refusal."""
 
+import re
 from functools import partial
 
 from app.kernel.text.emails import mime
 from app.kernel.text.emails.message import MAX_FORWARDS, MAX_SIZE, Budget, Cause, Message, UnreadableMessage
 from app.kernel.text.table_reader import OLE_MAGIC
+
+MAX_HEADERS_SIZE = 256 * 1024  # bytes
+_END_OF_HEADERS = re.compile(rb"\n\r?\n")
 
 
 def read_message(content: bytes) -> Message:
@@ -12,6 +16,15 @@ def read_message(content: bytes) -> Message:
     if len(content) > MAX_SIZE:
         raise UnreadableMessage(Cause.TOO_LARGE)
     return _read(Budget(), 0, content)
+
+
+def read_headers(content: bytes) -> Message:
+    """Read only the headers of an Internet message, to list one that is unreadable. Never raises."""
+    head = _END_OF_HEADERS.split(content[:MAX_HEADERS_SIZE], maxsplit=1)[0]
+    try:
+        return mime.read_headers(mime.parse(head, Budget()))
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
+        return Message()
 
 
 def _read(budget: Budget, level: int, content: bytes) -> Message:

@@ -378,6 +378,8 @@ def _map_places(session: Session, rows: Collection[Ref], unreadable: Collection[
     }
     for ref, (day,) in select_rows(session, rows, "meeting", "day"):
         places[ref] = Place(ref, f"Sammanträdet {day.isoformat()}", f"sammanträdet {day.isoformat()}", day)
+    for ref in (ref for ref in rows if ref.table == "inbox_message"):
+        places[ref] = Place(ref, f"Meddelande {ref.key} i Inkommet", f"meddelande {ref.key}", ref.key)
     for table, noun in (("application", "Ansökan"), ("initiative", "Insatsen")):
         for ref, (name, case_id) in select_rows(session, rows, table, "name", "case_id"):
             case = places.get(Ref("case_file", case_id))

@@ -219,6 +219,16 @@ KINDS = (
         ),
     ),
     RecordKind(
+        "E-post som inte är diarieförd",
+        "Avgöra vad som ska diarieföras, om förbundet låter Klubba läsa en brevlåda",
+        _DUTY,
+        "De som skriver till förbundet eller nämns i ett meddelande",
+        "Namn, e-postadress, text och bilagor",
+        "Kansliet",
+        ("inbox_message",),
+        "Sparas tills meddelandet diarieförs. Ett meddelande som sorteras bort tas bort efter 30 dagar",
+    ),
+    RecordKind(
         "Skickad e-post",
         "Skicka meddelanden och visa om de kom fram",
         _PUBLIC_TASK,

@@ -130,6 +130,7 @@ PAGE_SECTIONS = {
     "good_examples": "mal#skriv-ett-gott-exempel",
     "grants": "allmanheten#läs-beslut-och-protokoll",
     "handbook": INDEX,
+    "inbox": "post#gå-igenom-inkommet",
     "indicator_figures": "enkater#läs-och-publicera-resultaten",
     "indicators": "enkater#läs-och-publicera-resultaten",
     "initiatives": "allmanheten#läs-beslut-och-protokoll",

@@ -33,6 +33,7 @@ from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from tests.browser import samples
 from tests.factories import saved_mail as messages
+from tests.factories.inbox import create_inbox_message
 from tests.integration.kernel.http.rights.people import find_user
 from tests.support.emails import build_eml
 from tests.support.people import actor_of
@@ -135,6 +136,7 @@ def add_missing_objects(session):
 def add_saved_mail(session, director):
     messages.register(session, director, build_eml(files={"Bilaga.txt": b"Bilaga"}))
     saved_mail.store_original(session, actor=director, content=build_eml())
+    create_inbox_message(session, build_eml(subject="Fråga om lokal"))
 
 
 def store_pdf(session, actor, data=None):
@@ -218,6 +220,7 @@ _COMMENTS = query(
     f"JOIN minutes_version x ON x.id = c.minutes_version_id {_IN_MEETING}"
 )
 _MESSAGES = query("SELECT id AS message_id FROM outbox_message LIMIT 1")
+_POST = query("SELECT id AS message_id FROM inbox_message")
 _STAGES = query(f"SELECT {YEAR} AS year, 'plan' AS stage")
 _YEARS = query(f"SELECT {YEAR - 1} AS year")
 _SUBMISSIONS = query("SELECT application_id, number FROM application_submission ORDER BY id DESC")
@@ -283,6 +286,12 @@ BY_ENDPOINT = {
     ),
     "earlier.correct": query("SELECT minutes_id, number FROM earlier_paragraph"),
     "earlier.read": query("SELECT id AS minutes_id FROM earlier_minutes"),
+    "inbox.dismissed": query("SELECT 1 AS page"),
+    "inbox.erase": _POST,
+    "inbox.index": query("SELECT 1 AS page"),
+    "inbox.message": _POST,
+    "inbox.original": _POST,
+    "inbox.restore": _POST,
     "letters.again": _MESSAGES,
     "letters.not_needed": _MESSAGES,
     "meetings.put_back": query(

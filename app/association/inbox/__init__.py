@@ -1,0 +1,1 @@
+"""Inkommet: e-mail from the association's mailbox, until somebody registers or dismisses it."""

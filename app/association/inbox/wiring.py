@@ -1,0 +1,32 @@
+"""Registers the inbox package with the application."""
+
+from flask import Flask
+
+from app.association.inbox import domain, routes, services
+from app.association.inbox.services import checking, fetching
+from app.kernel.core import errors, hooks
+from app.kernel.health import conditions
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+
+_SWEEP_INTERVAL = 3600  # seconds
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    hooks.tasks.subscribe(routes.list_post_tasks)
+    worker.long_jobs.subscribe(fetching.fetch_post)
+    worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, _SWEEP_INTERVAL))
+    conditions.health_checks.subscribe(checking.check_mailbox)
+    if app.extensions["settings"].imap:
+        menu.add_item(
+            app,
+            "Diarium",
+            "Inkommet",
+            "inbox.index",
+            order=60,
+            permission=domain.HANDLE_POST,
+            lists=("inbox.dismissed",),
+            covers=("inbox.",),
+        )
