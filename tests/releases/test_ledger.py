@@ -58,7 +58,7 @@ def test_rows_matched_by_name_are_migrated_to_one_activity(tmp_path):
         before_cut = read_thousands(app, "2027", "--as-of", "2027-01-31")
         with app.app_context(), db.new_session(read_only=True) as session:
             staff = find_outcome(session, 2016).lines["staff"]
-            faults = statements.build_closing_statements(session, 2024).faults
+            remarks = statements.build_closing_statements(session, 2024).remarks
     app.extensions["engine"].dispose()
 
     # budget, granted, returned, paid for, paid in, used, booked, forecast
@@ -77,4 +77,4 @@ def test_rows_matched_by_name_are_migrated_to_one_activity(tmp_path):
     assert years[2016]["ESF Brygga till jobb"] == "– – – – – – 3800 3800"
     assert years[2016]["Kunskapslyftet"] == "– – – – – – 650 650"
     assert staff == 4_544_000_00
-    assert faults == ()  # the signed årsredovisning still has today's figures
+    assert remarks == ()  # the signed årsredovisning still has today's figures

@@ -87,9 +87,12 @@ def build_closing_statements(session: Session, year: int, *, overview: bool = Tr
     kind = domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
     statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
-    frozen = filter(None, frozen_tables(session, kind, year))
+    locked = [*filter(None, frozen_tables(session, kind, year))]
+    if locked:  # too late to print them
+        asked = [_ask_for_contingencies(day, year) for day in statements.balance_days]
+        statements = replace(statements, lacks=tuple(lack for lack in statements.lacks if lack not in asked))
     outdated_checks = [
-        fault for document in frozen for fault in checks.check_frozen_is_current(document, statements.tables)
+        fault for document in locked for fault in checks.check_frozen_is_current(document, statements.tables)
     ]
     if not (outcome and outcome.whole_year):
         frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
