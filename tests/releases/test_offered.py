@@ -8,7 +8,7 @@ import json
 import runpy
 import subprocess
 import zipfile
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from importlib import import_module
 from operator import attrgetter
 from pathlib import Path, PurePosixPath
@@ -40,6 +40,14 @@ VARIABLES = {
     "KLUBBA_FLEET_NAME": ("alvbygden", "fleet_name", "alvbygden"),
     "KLUBBA_FLEET_OVERLAP": ("Hemmappen /srv", "fleet_overlap", "Hemmappen /srv"),
     "KLUBBA_HOME": ("/srv/klubba", "storage_dir", Path("/srv/klubba/files")),
+    "KLUBBA_IMAP_CA_FILE": ("/etc/ssl/egen.pem", "imap.ca_file", "/etc/ssl/egen.pem"),
+    "KLUBBA_IMAP_FOLDER": ("Diarium", "imap.folder", "Diarium"),
+    "KLUBBA_IMAP_HOST": ("post.example", "imap.host", "post.example"),
+    "KLUBBA_IMAP_PASSWORD": ("lösen", "imap.password", "lösen"),
+    "KLUBBA_IMAP_PORT": ("1993", "imap.port", 1993),
+    "KLUBBA_IMAP_SECURITY": ("starttls", "imap.uses_starttls", True),
+    "KLUBBA_IMAP_SINCE": ("2027-01-31", "imap.since", date(2027, 1, 31)),
+    "KLUBBA_IMAP_USERNAME": ("kansli", "imap.username", "kansli"),
     "KLUBBA_LOGIN": (__file__, "login_file", Path(__file__)),
     "KLUBBA_METRICS_TOKEN": (SECRET, "metrics_token", SECRET),
     "KLUBBA_PROXIES": ("1", "proxies", 1),
@@ -74,13 +82,16 @@ VARIABLES = {
 SERVER = {"PORT": "bind", "WEB_WORKERS": "workers", "LOG_LEVEL": "loglevel", "KLUBBA_BIND": "bind"}
 FLEET = {"KLUBBA_FLEET"}  # tests/server/test_fleet.py
 IN_FILES = {  # and where the secret in the file that is named ends up
+    "KLUBBA_IMAP_PASSWORD_FILE": "imap.password",
     "KLUBBA_SEAL_PASSWORD_FILE": "seal.password",
     "KLUBBA_S3_SECRET_KEY_FILE": "s3.secret_key",
     "SMTP_OAUTH_CLIENT_SECRET_FILE": "smtp_oauth.client_secret",
     "SMTP_PASSWORD_FILE": "smtp_password",
 }
-# Tokens for mail, and a bucket, are read when all of this is there.
+# Tokens for mail, a mailbox and a bucket are read when all of this is there.
 TOKENS = {
+    "KLUBBA_IMAP_HOST": "b.example",
+    "KLUBBA_IMAP_USERNAME": "post@b.example",
     "KLUBBA_S3_ACCESS_KEY": "id",
     "KLUBBA_S3_BUCKET": "bucket",
     "KLUBBA_S3_SECRET_KEY": "x",
