@@ -99,6 +99,8 @@ class PlainTextArea(TextAreaField):
     def __init__(self, *args: Any, plain: PlainReason | None = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.plain = plain
+        if plain == "message":  # see unsent-message.js
+            self.render_kw = {**(self.render_kw or {}), "data-message": True}
 
 
 class LongTextField(_CleanedTextField, PlainTextArea):

@@ -26,6 +26,7 @@ const MODULES = [
     "../forms/values-in-history.js",
   ],
   ["form[data-leave-warning]", "../forms/leave-warning.js"],
+  ["form:not([data-autosave]) textarea[data-message]", "../forms/unsent-message.js"],
   ["[data-wordings]", "../autosave/earlier-wordings.js"],
   ["[data-unsent-drafts]", "../autosave/unsent-drafts.js"],
   ["[data-swap-page]", "../meetings/page-swap.js"],
