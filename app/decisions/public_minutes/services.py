@@ -35,6 +35,7 @@ from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
@@ -100,10 +101,12 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
         session, [snapshot["dnr"], *(paragraph["dnr"] for paragraph in snapshot["paragrafer"])]
     )
     decisions = masking.map_decisions_in_force(queries.list_masking_decisions(session, version.id))
+    provisions = {annex.number: annex.secrecy for annex in list_annexes(session, meeting.id)}
+    names = queries.list_marked_names(session, meeting.held_on)
     return MaskingReview(
         version,
         snapshot,
-        masking.list_findings(snapshot, marks, queries.list_marked_names(session, meeting.held_on)),
+        masking.list_findings(snapshot, marks, names, masking.find_secret_annexes(frozen, provisions)),
         decisions,
     )
 

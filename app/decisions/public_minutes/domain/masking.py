@@ -35,7 +35,10 @@ _SECRET = re.compile(
 
 
 def list_findings(
-    snapshot: Mapping[str, Any], marks: Marks | None = None, names: Iterable[MarkedName] = ()
+    snapshot: Mapping[str, Any],
+    marks: Marks | None = None,
+    names: Iterable[MarkedName] = (),
+    secret_annexes: Iterable[SecrecyFinding] = (),
 ) -> list[SecrecyFinding]:
     """List everything in a public snapshot that needs a masking decision, in order.
 
@@ -45,6 +48,7 @@ def list_findings(
         *_iter_pattern_findings(snapshot),
         *_iter_confidential_findings(snapshot, marks or {}),
         *find_names(snapshot, names),
+        *secret_annexes,
     ]
     order = {path: index for index, (path, _) in enumerate(domain.iter_texts(snapshot))}
     return sorted(
@@ -94,6 +98,19 @@ def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list
                     finding = _build_finding(snapshot, path, text, Kind.CONFIDENTIALITY, match.span())
                     by_key[finding.key] = replace(finding, grounds=(ground,), provision=marked.provision)
     return list(by_key.values())
+
+
+def find_secret_annexes(frozen: Mapping[str, Any], provisions: Mapping[int, str]) -> Iterator[SecrecyFinding]:
+    """Find the titles of the annexes that have a provision, given by the annex's number (rule O3)."""
+    for place, paragraph in enumerate(frozen["paragrafer"]):
+        for index, annex in enumerate(paragraph["bilagor"]):
+            if provision := provisions.get(int(annex["nr"])):
+                path, text = f"paragrafer.{place}.bilagor.{index}.text", annex["text"]
+                title = (len(text) - len(annex["titel"]), len(text))
+                finding = _build_finding(frozen, path, text, Kind.CONFIDENTIALITY, title)
+                yield replace(
+                    finding, grounds=(f"Bilagan kan omfattas av sekretess ({provision}).",), provision=provision
+                )
 
 
 def _build_finding(snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span) -> SecrecyFinding:

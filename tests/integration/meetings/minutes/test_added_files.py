@@ -10,6 +10,8 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register.models import Record
+from app.decisions.public_minutes import services as publishing
+from app.decisions.public_minutes.domain import Verdict
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Annex, Meeting
@@ -81,6 +83,33 @@ def test_a_new_paragraphs_file_is_printed_locked_registered_and_exported(app, sh
     position = paragraph.position
     exported, again = map(json.loads, round_trip(app, db_session, shared_database))
     assert (exported["version"], exported["annexes"][-1]["paragraph"], again) == (4, position, exported)
+
+
+def test_rule_o3_a_secret_files_title_is_reviewed_before_publishing(db_session, world, as_user):
+    meeting, provision = cycle.create_closed_meeting(db_session, world), "39 kap. 2 § OSL"
+    paragraph_id = cycle.load_minutes_facts(db_session, meeting).at(5).id
+    at = {"actor": cycle.office(world), "meeting": meeting, "paragraph_id": paragraph_id}
+    added_files.add_file(db_session, filename="a.pdf", content=PDF, title="Bildspel", **at)
+    annex = added_files.add_file(
+        db_session, filename="b.pdf", content=PDF + b" ", title="Om Bertil Järvsson", secrecy=provision, **at
+    )
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    (finding,) = publishing.load_masking_review(db_session, meeting.id).left
+    publishing.decide_finding(
+        db_session,
+        actor=cycle.office(world),
+        meeting_id=meeting.id,
+        key=finding.key,
+        verdict=Verdict.MASK,
+        provision=finding.provision,
+    )
+
+    public = json.dumps(publishing.load_masking_review(db_session, meeting.id).masked, ensure_ascii=False)
+    assert f"Bilaga {annex.number}, [maskat: sekretess, {provision}]" in public
+    assert ("Bildspel" in public, "Järvsson" in public) == (True, False)
+    page = as_user(world.director).get(f"/sammantraden/2016-11-18/bilaga/{annex.number}/las")
+    assert provision in page.words.replace("\xa0", " ")
 
 
 def test_rule_imm_a_paragraph_that_is_attested_by_itself_takes_no_file(db_session, world):
