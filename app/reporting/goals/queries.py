@@ -142,13 +142,16 @@ class Sources:
     @cached_property
     def measures(self) -> list[gender.GenderComparison]:
         """The computed gender measures."""
-        return [
-            gender.compare_genders(measure.name, measure.source, self._find_gender_counts(measure), self.least)
-            for measure in self.plan.measures
-        ]
+        return [self._compare_genders(measure) for measure in self.plan.measures]
+
+    def _compare_genders(self, measure: models.GenderMeasure) -> gender.GenderComparison:
+        source = gender.SOURCES.get(measure.source)
+        if source and source.origin == goals.REPORTS and self.participants:
+            return self.participants.compare_genders(measure.name, measure.source)
+        return gender.compare_genders(measure.name, measure.source, self._find_gender_counts(measure), self.least)
 
     def _find_gender_counts(self, measure: models.GenderMeasure) -> gender.Pair | None:
-        """Return a measure's counts: entered by hand, or from a survey or the reports."""
+        """Return a measure's counts: entered by hand, or from a survey."""
         if measure.women is not None:
             return db.from_row(gender.Pair, measure)
         if figure := self.key_figures.get(measure.source):
@@ -156,9 +159,6 @@ class Sources:
             if women and men:
                 return gender.Pair(women.part, men.part, women.whole, men.whole)
             return gender.Pair(0, 0, hidden=None in figure.genders.values())
-        source = gender.SOURCES.get(measure.source)
-        if source and source.origin == goals.REPORTS and self.participants:
-            return self.participants.pair(measure.source)
         return None
 
     def readings(self) -> dict[str, Reading]:

@@ -9,10 +9,13 @@ from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
 from app.funding.figures.domain.display import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, describe_goals_reached
+from app.funding.reports.domain.participant_counts import Count
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
 _OPTIONAL_COLUMNS = {"others", "volume"}
+# The counts that each computed goal is made of.
+_GOAL_ROWS = {"work": ("to_work", "ended"), "lasting": ("lasting", "ended"), "participants": ("participants", "volume")}
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +28,7 @@ class ReportedInitiative:
     goals: Sequence[JudgedGoal]
     has_reported: bool
     settled_to: date = date.max  # Reports are complete and accepted up to this day.
+    reportable_to: date = date.max  # The last day of its last report period within the document's.
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +102,7 @@ def _build_charts(results: ParticipantResults) -> Iterator[Chart]:
         yield Chart(table, (0,), f"Staplar för antalet deltagare per {label.lower()}.")
 
 
-def _format_goal_result(goal: JudgedGoal, min_group_size: int, *, has_hidden_group: bool) -> str:
+def _format_goal_result(goal: JudgedGoal, initiative_id: int, results: ParticipantResults) -> str:
     """Format a goal's result as numbers only, hiding what reveals a small group (rule SMALL).
 
     The annex may be published, so it never holds an owner's own words.
@@ -106,9 +110,17 @@ def _format_goal_result(goal: JudgedGoal, min_group_size: int, *, has_hidden_gro
     if goal.value is None:
         return "–"
     is_revealing = (
-        reveals_persons(goal.value, goal.whole, min_group_size) if goal.whole else is_small(goal.value, min_group_size)
+        reveals_persons(goal.value, goal.whole, results.least) if goal.whole else is_small(goal.value, results.least)
     )
-    if has_hidden_group or is_revealing:
+    rows = _GOAL_ROWS.get(goal.measure)
+    if rows and initiative_id in results.lines:
+        counts = [results.counts[Count(row, initiative_id)] for row in rows]
+        # After its first year a goal counts more than the year's tables, and may be revealing by itself.
+        is_printed = None not in counts and goal.whole and counts == [goal.value, goal.whole]
+        is_hidden = None in counts or (is_revealing and not is_printed)
+    else:  # the owner's own number may be any of the counts
+        is_hidden = is_revealing or None in results.lines.get(initiative_id, {}).values()
+    if is_hidden:
         return HIDDEN
     if goal.measure:
         return goal.result
@@ -116,14 +128,13 @@ def _format_goal_result(goal: JudgedGoal, min_group_size: int, *, has_hidden_gro
 
 
 def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResults) -> Table:
-    has_hidden_group = None in results.lines.get(initiative.id, {}).values()
     rows = tuple(
         Row(
             f"goal-{position}",
             goal.text,
             (
                 Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
-                Cell(_format_goal_result(goal, results.least, has_hidden_group=has_hidden_group)),
+                Cell(_format_goal_result(goal, initiative.id, results)),
                 Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]) if goal.verdict else Cell(""),
             ),
         )
@@ -163,10 +174,15 @@ def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
 
 
 def list_incomplete_reports(participation: Participation, until: date) -> Iterator[MissingInput]:
-    """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
-    period_text = f"hela {participation.year}" if is_year_end(until) else f"hela tiden till den {format_day(until)}"
+    """Yield the initiatives whose accepted reports do not reach the end of a document's period.
+
+    Part of a year needs only the reports whose periods have ended within it.
+    """
+    is_annual = is_year_end(until)
     for initiative in participation.initiatives:
-        if initiative.settled_to < until:
+        due_to = until if is_annual else min(until, initiative.reportable_to)
+        if initiative.settled_to < due_to:
+            period_text = f"hela {participation.year}" if is_annual else f"hela tiden till den {format_day(due_to)}"
             text = (
                 f"{initiative.name} saknar godkänd rapport för {period_text}, så deltagare "
                 "och mål är "

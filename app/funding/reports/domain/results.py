@@ -4,17 +4,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
+from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing
 from app.funding.figures.domain.display import (
     compute_percent,
     describe_hidden_groups,
     format_count,
     format_percent_change,
     format_share,
-    hide_small_groups,
-    is_small,
-    is_unanimous,
 )
+from app.funding.reports.domain.participant_counts import Count, choice_count, count_participants
 
 COLUMNS = {
     "participants": "Deltagare",
@@ -27,13 +25,7 @@ COLUMNS = {
     "volume": "Dessutom bara som antal",
 }
 NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
-# Also what is not printed: "12 av 13" tells of one person.
-_SUMS = (
-    ("participants", ("women", "men", "others")),
-    ("participants", ("ended", "ongoing")),
-    ("ended", ("to_work", "elsewhere")),
-)
-_Key = tuple[int | str, str]
+_GENDER_COLUMNS = {"women": Gender.WOMEN, "men": Gender.MEN, "others": Gender.NOT_STATED}
 Counted = Mapping[str, int | None]
 
 
@@ -58,6 +50,8 @@ class ParticipantResults:
     referrers: Sequence[Bar]
     # The smallest group that may be shown (rule SMALL).
     least: int
+    # Everything that may be printed, of which the fields above are parts.
+    counts: Mapping[Count, int | None]
 
     @property
     def charts(self) -> dict[str, Sequence[Bar]]:
@@ -91,28 +85,6 @@ class ParticipantResults:
         return " ".join(sentences)
 
 
-def _count_participants(
-    before: Sequence[FigureCount], during: Sequence[FigureCount], work_keys: set[str]
-) -> dict[str, int]:
-    women, men, not_stated = (
-        domain.count_ongoing(before, gender) + domain.sum_figures(during, Measure.CARRIED, Measure.NEW, gender=gender)
-        for gender in (Gender.WOMEN, Gender.MEN, Gender.NOT_STATED)
-    )
-    volume, ended = (domain.sum_figures(during, Measure.VOLUME), domain.sum_figures(during, Measure.ENDED))
-    to_work = domain.sum_figures(during, Measure.ENDED, breakdowns=work_keys)
-    return {
-        "participants": women + men + not_stated,
-        "women": women,
-        "men": men,
-        "others": not_stated,
-        "volume": volume,
-        "ended": ended,
-        "to_work": to_work,
-        "elsewhere": ended - to_work,
-        "ongoing": women + men + not_stated - ended,
-    }
-
-
 def compute_participant_results(
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
@@ -124,51 +96,23 @@ def compute_participant_results(
 
     A year's participants are those who were there when it began and those who joined.
     """
-    work_keys = domain.get_keys_in_classes(choices, domain.WORK_OR_STUDIES)
-    before = {
-        key: [count for count in initiative_counts if count.ends_on.year < (year or 0)]
-        for key, initiative_counts in counts.items()
-    }
-    during = {
-        key: [count for count in initiative_counts if year in {None, count.ends_on.year}]
-        for key, initiative_counts in counts.items()
-    }
-    all_counts = [count for initiative_counts in during.values() for count in initiative_counts]
-    lines: dict[int | str, dict[str, int]] = {
-        key: _count_participants(before[key], during[key], work_keys) for key in counts
-    }
-    lines["all"] = _count_participants(
-        [count for initiative_counts in before.values() for count in initiative_counts], all_counts, work_keys
-    )
+    printable = count_participants(counts, choices, year, least)
 
-    cells: dict[_Key, int] = {(key, name): value for key, line in lines.items() for name, value in line.items()}
-    cells |= {
-        ("by", choice.key): domain.sum_figures(all_counts, Measure.ENDED, Measure.REFERRED, breakdowns={choice.key})
-        for choice in choices
-    }
-    cells["all", "new"] = domain.sum_figures(all_counts, Measure.NEW)
-    reasons = [choice for choice in choices if choice.listing is Listing.REASON]
-    referrers = [choice for choice in choices if choice.listing is Listing.REFERRER]
-    sums: list[tuple[_Key, Sequence[_Key]]] = [
-        (("all", "to_work"), [("by", choice.key) for choice in reasons if choice.key in work_keys]),
-        (("all", "elsewhere"), [("by", choice.key) for choice in reasons if choice.key not in work_keys]),
-        (("all", "new"), [("by", choice.key) for choice in referrers]),
-    ]
-    sums += [((key, whole), [(key, part) for part in parts]) for key in lines for whole, parts in _SUMS]
-    sums += [(("all", name), [(key, name) for key in counts]) for name in lines["all"]]
-    # That none of two went to work tells how it went for both.
-    revealing_cells = [
-        (key, "to_work")
-        for key, line in lines.items()
-        if is_small(line["ended"], least) or is_unanimous(line["to_work"], line["ended"], least)
-    ]
-    visible_cells = hide_small_groups(cells, sums, least, also_hidden=revealing_cells)
+    def build_line(initiative_id: int | None) -> Counted:
+        by_gender = {name: Count("participants", initiative_id, gender) for name, gender in _GENDER_COLUMNS.items()}
+        return {name: printable[by_gender.get(name, Count(name, initiative_id))] for name in COLUMNS}
+
+    def build_chart(listing: Listing) -> list[Bar]:
+        listed = (choice for choice in choices if choice.listing is listing)
+        return _build_bars({choice.name: printable[choice_count(choice)] for choice in listed})
+
     return ParticipantResults(
-        lines={key: {name: visible_cells[key, name] for name in COLUMNS} for key in counts},
-        whole={name: visible_cells["all", name] for name in COLUMNS},
-        reasons=_build_bars({choice.name: visible_cells["by", choice.key] for choice in reasons}),
-        referrers=_build_bars({choice.name: visible_cells["by", choice.key] for choice in referrers}),
+        lines={key: build_line(key) for key in counts},
+        whole=build_line(None),
+        reasons=build_chart(Listing.REASON),
+        referrers=build_chart(Listing.REFERRER),
         least=least,
+        counts=printable,
     )
 
 

@@ -235,7 +235,8 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
     ("men", "goal_result", "expected"),
     [
         (8, ("work", "10 av 10 avslutade (100 %)", 10, 10), "10 av 10 avslutade (100 %)"),
-        (3, ("work", "10 av 10 avslutade (100 %)", 10, 10), "dolt"),
+        (3, ("work", "10 av 10 avslutade (100 %)", 10, 10), "10 av 10 avslutade (100 %)"),  # as in the table
+        (3, ("", "20", 20, None), "dolt"),
         (8, ("", "21 av 24 svarande", 21, 24), "dolt"),
         (8, ("", "2", 2, None), "dolt"),
         (8, ("", "12", 12, None), "12"),
@@ -329,6 +330,8 @@ def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
     participation = replace(build_participation(20, 8), initiatives=both)
     assert not [*list_incomplete_reports(participation, date(2024, 6, 30))]
     assert "tiden till den 31 augusti" in next(list_incomplete_reports(participation, date(2024, 8, 31))).text
+    participation = replace(participation, initiatives=[replace(both[0], reportable_to=date(2024, 6, 30))])
+    assert not [*list_incomplete_reports(participation, date(2024, 8, 31))]  # it reports by half-year
     (lack,) = list_incomplete_reports(participation, date(2024, 12, 31))
     assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (True, False)
 
