@@ -11,6 +11,7 @@ from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
 from app.finance.books.domain.outcome import BookOutcome, Contingencies
 from app.finance.budget import queries as budget
+from app.finance.budget.domain.analysis import list_grant_shortfalls
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
 from app.finance.ledger.domain import budget_entries
@@ -349,6 +350,13 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
     min_group_size = organisation.get_charter(session).smallest_group
     schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
     year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)
+    reportable_to = {
+        schedule.initiative.id: max(
+            (period.ends_on for period in schedule.periods if date(year, 1, 1) <= period.ends_on <= as_of),
+            default=date.min,
+        )
+        for schedule in schedules
+    }
     initiatives = [
         ReportedInitiative(
             initiative_year.initiative.id,
@@ -357,6 +365,7 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
             initiative_year.goals,
             bool(initiative_year.latest),
             initiative_year.settled_to,
+            reportable_to[initiative_year.initiative.id],
         )
         for initiative_year in year_situation.initiative_years
     ]
@@ -365,24 +374,28 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
         year_situation.before,
     )
     previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
-    return Participation(
-        year, initiatives, year_situation.results, year_situation.summary, year_situation.outside, previous
-    )
+    summary = year_situation.summary
+    if summary and as_of < date(year, 12, 31):
+        summary += " Uppgifterna gäller till och med varje insats senaste rapport i perioden."
+    return Participation(year, initiatives, year_situation.results, summary, year_situation.outside, previous)
 
 
 def _build_plan_statements(session: Session, year: int) -> domain.Statements:
     """Compute a verksamhetsplan's tables from the newest budget version."""
     plan = budget.find_plan(session, year, newest=True)
     exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
-    missing_inputs, ore = [], {}
+    missing_inputs: list[domain.MissingInput] = []
+    ore = {}
     if plan:
-        years = [_build_expected(plan, plan_year) for plan_year in plan.years]
+        years = {plan_year: _build_expected(plan, plan_year) for plan_year in plan.years}
         exhibits = {
             # The front page says whether it is adopted; the table stays as it was frozen.
             "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
-            "planned": (operations.build_planned_chart(years),),
+            "planned": (operations.describe_planned_funds(years),),
         }
-        ore = years[0].operations(plan.lines)
+        ore = years[year].operations(plan.lines)
+        shortfalls = list_grant_shortfalls(plan, ledger.map_committed_by_item(session, year))
+        missing_inputs += [domain.MissingInput(text, f"/budget/{year}", stops=False) for _, text in shortfalls]
         if equity := ledger.project_equity(session, plan):
             exhibits["budget"] += (equity.words,)
             if equity.warning:

@@ -18,7 +18,8 @@ ATTESTATION = (
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
 # The layout's edition. Edition 1 printed the goals three times and a table per survey question.
-EDITION = 2
+# Edition 2 lacked the grants for later years, and a plan had its initiatives in two tables.
+EDITION = 3
 _TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 
 

@@ -130,6 +130,10 @@ class FreezeForm(forms.ConfirmForm):
 
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
     release_reason = forms.ApprovalReasonField()
+    confirms_texts = BooleanField(
+        "Jag har läst texterna ovan, och de stämmer också i år",
+        [InputRequired("Bekräfta att texterna stämmer, eller ändra dem först.")],
+    )
 
 
 class PlaceForm(Form):

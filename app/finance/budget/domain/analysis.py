@@ -29,11 +29,19 @@ def list_grant_warnings(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[in
     if names := join_words(item.name for item in unreserved_items):
         hint = "Insatser utan ansökan kryssas i under Ändra beloppen."
         yield plan.year, f"Medlen till {names} räknas som tillgängliga för ansökningar. {hint}"
-    for item, (ore, *_) in granted.items():
-        budgeted_ore = sum(years[0] for budget_item, years in plan.amounts.items() if budget_item.is_same(item))
-        if budgeted_ore < ore:
-            budget_text = f"{format_kronor(budgeted_ore)} i budgeten" if budgeted_ore else "ingen egen rad i budgeten"
-            yield (plan.year, f"{item.name} har beviljats {format_kronor(ore)} för året, men har {budget_text}.")
+    yield from ((year, text) for year, text in list_grant_shortfalls(plan, granted) if year == plan.year)
+
+
+def list_grant_shortfalls(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
+    """Yield (year, warning) for each initiative and year that has less than it was granted."""
+    for item, yearly_amounts in granted.items():
+        rows = [years for budget_item, years in plan.amounts.items() if budget_item.is_same(item)]
+        for year_offset, (year, ore) in enumerate(zip(plan.years, yearly_amounts, strict=True)):
+            budgeted_ore = sum(years[year_offset] for years in rows)
+            if budgeted_ore < ore:
+                when, where = (year, "planen") if year_offset else ("året", "budgeten")
+                has = format_kronor(budgeted_ore) if budgeted_ore or (rows and year_offset) else "ingen egen rad"
+                yield year, f"{item.name} har beviljats {format_kronor(ore)} för {when}, men har {has} i {where}."
 
 
 def describe_overspent_rows(rows: Iterable[LedgerRow]) -> Iterator[str]:

@@ -38,6 +38,7 @@ HEADINGS = {
     "budget": "Budget och plan",
     "contributions": "Medlemmarnas bidrag",
     "planned": "Medel till insatser",
+    "commitments": "Beviljade medel för kommande år",
 }
 _BOOK_EXHIBITS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
 _WHOLE_YEAR_EXHIBITS = ("overview", "balance_requirement", "investments", "cash_flow")

@@ -16,7 +16,7 @@ from app.finance.books.domain.lines import (
     BookLine,
     StatementSection,
 )
-from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
+from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import LedgerRow, book_entries
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
@@ -267,13 +267,13 @@ def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity
     return build_amounts_table(f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark)
 
 
-def build_planned_chart(years: Sequence[Expected]) -> Chart:
-    """Build the chart of what a budget and its plan years allocate to each initiative."""
-    amounts = {year.heading: _sum_by_initiative(year.entries) for year in years}
-    items = _build_initiative_items(amounts.values())
-    columns = [Column(heading, _map_ore_by_row(ore, items)) for heading, ore in amounts.items()]
-    planned_table = build_amounts_table("planned", HEADINGS["planned"], [*items.values(), _TOTAL], columns)
-    return Chart(planned_table, (0,), "Staplar för vad budgeten avsätter till varje insats.")
+def describe_planned_funds(years: Mapping[int, Expected]) -> str:
+    """Say what a budget allocates to initiatives. Its own table has the row of each."""
+    amounts = (
+        f"{format_whole_kronor(_sum_by_initiative(expected.entries).total())} för {year}"
+        for year, expected in years.items()
+    )
+    return f"Budgeten och planen avsätter {join_words(amounts)} till insatser. Fördelningen framgår av budgeten."
 
 
 class AmountDefinition(NamedTuple):

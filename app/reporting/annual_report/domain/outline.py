@@ -4,6 +4,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import cached_property
 from itertools import takewhile
 from typing import TypeVar
 
@@ -12,7 +13,8 @@ from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
-from app.reporting.annual_report.domain import initiatives, notes
+from app.reporting.annual_report.domain import commitments, initiatives, notes
+from app.reporting.annual_report.domain.disclosures import Disclosure, list_disclosures
 
 T = TypeVar("T")
 
@@ -75,7 +77,9 @@ OUTLINES = {
         _required_section(
             "conditions",
             "Viktiga förhållanden för resultat och ekonomisk ställning",
-            "Det som påverkar bedömningen men inte syns i räkningarna: omvärld, risker, åtaganden.",
+            "Det som påverkar bedömningen men inte syns i räkningarna: omvärld, risker, åtaganden. "
+            "Beviljade medel för kommande år räknas fram.",
+            commitments.KEY,
         ),
         _EVENTS,
         _required_section(
@@ -88,8 +92,8 @@ OUTLINES = {
         _required_section(
             "balance",
             "Balanskravsresultat",
-            "Utredningen räknas fram. Skriv hur ett nytt eller tidigare underskott återställs, "
-            "eller bara: ”Balanskravsresultatet är {{balanskravsresultat}}.”",
+            "Utredningen räknas fram, och Klubba frågar särskilt om underskott. Oftast räcker: "
+            "”Balanskravsresultatet är {{balanskravsresultat}}.”",
             "balance_requirement",
         ),
         _required_section(
@@ -100,18 +104,18 @@ OUTLINES = {
         _required_section("outlook", "Förväntad utveckling", "Vad som väntar de närmaste åren."),
         _computed_section("income_statement"),
         _computed_section("balance_sheet"),
-        _required_section(
+        SectionTemplate(
             "pledges",
             "Panter och ansvarsförbindelser",
-            "Det som förbundet har pantsatt eller gått i borgen för. Oftast räcker: "
-            "”Förbundet har inga panter eller ansvarsförbindelser.”",
+            "Beloppen står i balansräkningen. Skriv bara om de behöver en kommentar.",
+            level=2,
         ),
         _computed_section("cash_flow"),
         _required_section(
             "principles",
             "Redovisningsprinciper",
-            "Vilken lag och vilka rekommendationer som följs, när bidragen blir intäkt, och om "
-            "principerna har ändrats sedan förra året.",
+            "Vilken lag och vilka rekommendationer som följs, när bidragen blir intäkt, hur fordringar "
+            "och skulder värderas, och om principerna har ändrats sedan förra året.",
             level=1,
         ),
         _NOTES,
@@ -229,9 +233,10 @@ class Flaw:
     check: bool = False
     href: str = ""
     initiative_id: int | None = None
+    is_confirmable: bool = False  # a text from an earlier year, which the person who locks may confirm
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Draft:
     """The current content of a document: sections, computed tables and annexes."""
 
@@ -239,7 +244,7 @@ class Draft:
     computed: Statements
     goals: Table | None
     annexes: Mapping[str, tuple[Chapter, ...]]  # the computed ones that are chosen, even if empty
-    explanations: Mapping[str, str]
+    explanations: Mapping[str, str]  # and the answers to disclosures
     annex_order: Sequence[str] = ()  # the keys of those chosen, the association's own included
     pictures: Mapping[int | None, Sequence[Picture]] = field(default_factory=dict)  # by section
     board: Table | None = None
@@ -269,10 +274,31 @@ class Draft:
         )
         return (*missing_checks, *self.computed.faults)
 
+    @cached_property
+    def disclosures(self) -> list[Disclosure]:
+        return list_disclosures(self.computed)
+
+    def list_disclosures_in(self, section: DraftSection) -> list[Disclosure]:
+        return [disclosure for disclosure in self.disclosures if disclosure.section_key == section.key]
+
+    def _print_disclosures(self, section: DraftSection) -> tuple[Part, ...]:
+        answered = (asked for asked in self.list_disclosures_in(section) if asked.key in self.explanations)
+        parts: list[Part] = []
+        for asked in answered:
+            parts += [Caption(asked.heading), prose.fill_fields(self.explanations[asked.key], self.computed.fields)]
+        return self._filter_publishable(parts)
+
+    @property
+    def confirmable_sections(self) -> list[DraftSection]:
+        """The printed texts from an earlier year that can be confirmed together when locking."""
+        confirmable_ids = {flaw.section_id for flaw in self._iter_carried_over() if flaw.is_confirmable}
+        return [section for section in self.sections if section.id in confirmable_ids]
+
     def parts(self, section: DraftSection) -> tuple[Part, ...]:
-        """Return what is printed under a heading: the prose, its pictures, then its tables."""
+        """Return what is printed under a heading: the prose, its pictures, its tables, then disclosures."""
         keys = get_section_template(self.computed.kind, section.key).exhibits
         tables = self._filter_publishable([part for key in keys for part in self._get_exhibits(key)])
+        tables += self._print_disclosures(section)
         text = prose.fill_fields(section.text, self.computed.fields)
         pictures = [
             replace(picture, caption=prose.fill_fields(picture.caption, self.computed.fields))
@@ -397,13 +423,10 @@ class Draft:
         return remarks
 
     def remarks(self, section: DraftSection) -> list[prose.Remark]:
-        """Return all remarks on a section, including a missing text or one from last year."""
+        """Return all remarks on a section, including a missing text."""
         section_remarks = self.check_text(section)
         if not section.text and get_section_template(self.computed.kind, section.key).required:
             section_remarks.append(prose.Remark("Texten saknas."))
-        if section.from_year:
-            message = f"Texten är från {section.from_year}. Kontrollera att den stämmer."
-            section_remarks.append(prose.Remark(message, stops=False))
         return section_remarks
 
     @property
@@ -411,14 +434,34 @@ class Draft:
         """All flaws: first those that block freezing, then warnings (rule ADD)."""
         in_sections = (
             Flaw(f"{section.heading}: {remark.text}", remark.stops, section.id)
-            for section in self.sections
-            if not section.is_annex or section.key in self.annex_order
+            for section in self._chosen_sections
             for remark in self.remarks(section)
         )
         names = join_words(self.get_annex_name(key) for key, chapters in self.chosen_annexes.items() if not chapters)
         empty_annex_flaws = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
-        flaws = [*self._iter_figure_flaws(), *in_sections, *self._list_unreviewed(), *empty_annex_flaws]
+        flaws = [*self._iter_figure_flaws(), *self._iter_disclosure_flaws(), *in_sections, *self._iter_carried_over()]
+        flaws += [*self._list_unreviewed(), *empty_annex_flaws]
         return sorted(flaws, key=lambda flaw: not flaw.stops)
+
+    @property
+    def _chosen_sections(self) -> list[DraftSection]:
+        return [section for section in self.sections if not section.is_annex or section.key in self.annex_order]
+
+    def _iter_carried_over(self) -> Iterator[Flaw]:
+        """Yield a flaw for each text that nobody has confirmed for this year."""
+        for section in (section for section in self._chosen_sections if section.from_year):
+            is_doubtful = any(asked.may_contradict for asked in self.list_disclosures_in(section))
+            remedy = "Kontrollera vad den säger om underskott." if is_doubtful else "Bekräfta att den stämmer."
+            text = f"{section.heading}: Texten är från {section.from_year}. {remedy}"
+            yield Flaw(text, stops=True, section_id=section.id, is_confirmable=not is_doubtful)
+
+    def _iter_disclosure_flaws(self) -> Iterator[Flaw]:
+        for asked in self.disclosures:
+            if asked.key not in self.explanations:
+                yield Flaw(f"{asked.heading}: {asked.question}", asked.stops, check=True)
+            for remark in prose.check_prose(self.explanations.get(asked.key, ""), self.computed.fields):
+                if remark.stops:
+                    yield Flaw(f"{asked.heading}: {remark.text}", stops=True, check=True)
 
     def _list_unreviewed(self) -> list[Flaw]:
         """Return one warning that names the initiatives whose texts are not reviewed."""

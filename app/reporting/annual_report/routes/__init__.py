@@ -213,7 +213,7 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
             | {"note": "Skrivs ut bland noterna" if draft.is_note(body_section) else ""}
         )
     # The section list already shows the warnings about sections.
-    flaws = [flaw for flaw in draft.flaws if flaw.stops or not flaw.section_id]
+    flaws = [flaw for flaw in draft.flaws if (flaw.stops and not flaw.is_confirmable) or not flaw.section_id]
     period_ends = (
         list_part_year_end_dates(session, year_document.year) if year_document.kind is PaperKind.INTERIM else []
     )
@@ -226,7 +226,8 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
         "annexes": _list_annex_rows(year_document, draft),
         "initiatives": [_build_initiative_row(year_document, page) for page in draft.pages],
         "cover": draft.cover,
-        "checks": len(draft.checks),
+        "checks": len(draft.checks) + len(draft.disclosures),
+        "has_carried_over": bool(draft.confirmable_sections),
     }
 
 

@@ -44,14 +44,18 @@ def freeze(year: int, name: str) -> ViewResponse:
     document = _get_document_in_state(year, name, DocumentState.DRAFTING)
     draft = services.build_draft(db.session(), document)
     form = forms.FreezeForm(version=editing.content_version(draft))
+    carried_over = [(section, draft.chapter(section)) for section in draft.confirmable_sections]
+    if not carried_over:
+        del form.confirms_texts
     if form.run_on_submit(adopting.freeze_document, document_id=document.id):
         annex_note = _ANNEX_REPLACED_MESSAGE if document.meeting_on else ""
         return redirect_with_message(f"Dokumentet är låst.{annex_note}", document)
-    flaws = draft.flaws
+    flaws = [flaw for flaw in draft.flaws if not flaw.is_confirmable]
     return form.render(
         "reporting/annual_report/freeze.html",
         document=document,
         sections=draft.sections,
+        carried_over=carried_over,
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
         findings=screening.list_unapproved_findings(db.session(), draft.scan_for_personal_numbers(document.path)),

@@ -67,6 +67,7 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
         usual=template,
         chapter=draft.chapter(draft_section),
         section_remarks=_format_remarks(draft, draft_section),
+        disclosures=[(asked, asked.key in draft.explanations) for asked in draft.list_disclosures_in(draft_section)],
         fields=list(draft.computed.fields.values()),
         others=[(other, *section_state(draft, other)) for other in draft.sections],
         pictures=contents.list_pictures(document, section_id),
@@ -170,21 +171,46 @@ def unit(year: int, name: str) -> ViewResponse:
 @pages.route(f"{DOCUMENT_PATH}/avvikelser", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def checks(year: int, name: str) -> ViewResponse:
-    """List the failed checks with links to fix them, and save an explanation for one."""
+    """List the disclosures and the failed checks, and save the answer to one."""
     document = get_draft_for_editing(year, name)
+    draft = services.build_draft(db.session(), document, annexes=False)
+    offered = _map_last_years_answers(document, draft)
+    disclosure_keys = {asked.key for asked in draft.disclosures}
 
     def build_form(key: str, **kwargs: Any) -> forms.ExplainForm:
-        stored = {"key": key, "text": document.explanations.get(key, "")}
-        return forms.ExplainForm(data=stored, owner_id=document.id, owner_part=f"check:{key}", **kwargs)
+        stored = {"key": key, "text": document.explanations.get(key) or offered.get(key, "")}
+        built = forms.ExplainForm(data=stored, owner_id=document.id, owner_part=f"check:{key}", **kwargs)
+        if key in disclosure_keys:
+            built.text.label.text, built.text.description = "Upplysning", "Skrivs ut i dokumentet, utan frågan."
+            built.text.flags.optional = False
+        return built
 
     form = build_form(request.form.get("key", ""))
     if form.run_on_submit(writing.explain_check, document_id=document.id):
         message = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
+        if form.key.data in disclosure_keys:
+            message = "Upplysningen är sparad." if form.text.data else "Upplysningen är inte lämnad."
         return redirect_with_message(message, document, "checks")
-    rows = []
-    for number, check in enumerate(services.build_draft(db.session(), document, annexes=False).checks):
-        check_form = form if form.key.data == check.key else build_form(check.key, formdata=None)
-        check_form.key.id, check_form.text.id = f"key-{number}", f"text-{number}"
-        check_form.text.label.field_id = check_form.text.id
-        rows.append((check, check_form, bool(document.explanations.get(check.key))))
-    return form.render("reporting/annual_report/checks.html", document=document, rows=rows)
+
+    def build_row(number: int, key: str) -> tuple[forms.ExplainForm, bool]:
+        row_form = form if form.key.data == key else build_form(key, formdata=None)
+        row_form.key.id, row_form.text.id = f"key-{number}", f"text-{number}"
+        row_form.text.label.field_id = row_form.text.id
+        return row_form, bool(document.explanations.get(key))
+
+    return form.render(
+        "reporting/annual_report/checks.html",
+        document=document,
+        rows=[(check, *build_row(number, check.key)) for number, check in enumerate(draft.checks)],
+        disclosures=[
+            (asked, *build_row(number, asked.key)) for number, asked in enumerate(draft.disclosures, len(draft.checks))
+        ],
+        offered=offered,
+    )
+
+
+def _map_last_years_answers(document: YearDocument, draft: outline.Draft) -> dict[str, str]:
+    """Return the earlier answers to offer. They count only once somebody has saved them."""
+    keys = [asked.key for asked in draft.disclosures if asked.is_lasting and asked.key not in document.explanations]
+    previous = queries.find_previous_document(db.session(), document.kind, document.year) if keys else None
+    return {key: previous.explanations[key] for key in keys if previous and key in previous.explanations}

@@ -13,18 +13,19 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
-from app.finance.statements.domain import MissingInput, checks, earlier_form, thousands
+from app.finance.statements.domain import MissingInput, Statements, checks, earlier_form, thousands
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.funding.initiatives import queries as initiative_queries
+from app.funding.ledger.queries import read_grants
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.reporting.annual_report import documents, domain, queries
-from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
+from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind, commitments
 from app.reporting.annual_report.domain.outline import ANNEXES, AnnexKind, Draft, DraftSection
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
@@ -106,6 +107,7 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
     """Build a document's draft with today's figures; ``annexes=False`` skips the annexes."""
     signed_tables = queries.list_signed_tables(session, document.year - 1)
     computed = build_statements(session, document.kind, document.year, signed=signed_tables, until=document.until)
+    computed = _add_commitments(session, computed)
     computed = thousands.convert_statements(computed) if document.in_thousands else computed
     goals = goal_queries.build_goals_table(
         session, document.year, results=document.kind is not PaperKind.PLAN, as_of=computed.as_of
@@ -144,6 +146,14 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
     )
 
 
+def _add_commitments(session: Session, computed: Statements) -> Statements:
+    if computed.kind is not PaperKind.ANNUAL:
+        return computed
+    balance_day = date(computed.year, 12, 31)
+    table = commitments.build_table(read_grants(session, as_of=balance_day), balance_day)
+    return replace(computed, exhibits={**computed.exhibits, commitments.KEY: (table,)}) if table else computed
+
+
 def _describe_goals_problem(session: Session, document: YearDocument, *, check_outdated: bool) -> str:
     """Return a warning if the year's goal results are not final or are outdated, else ""."""
     final_year = goal_queries.find_final_year(session, document.year)
@@ -174,7 +184,7 @@ def load_paper(session: Session, document: YearDocument) -> WholeDocument:
 
 
 def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | None:
-    """Return a year's unadopted verksamhetsplan, unless flawed or naming a secret."""
+    """Return a year's unadopted verksamhetsplan, unless flawed, unconfirmed or naming a secret."""
     document = queries.map_documents_by_kind(session, year).get(PaperKind.PLAN)
     if document is None:
         return None

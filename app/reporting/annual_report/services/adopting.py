@@ -36,27 +36,35 @@ from app.reporting.annual_report.services import (
     record_audit,
     transition,
 )
+from app.reporting.annual_report.services.writing import confirm_section
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
 
 
-def freeze_document(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
+def freeze_document(
+    session: Session, *, actor: Actor, document_id: int, release_reason: str = "", confirms_texts: bool = False
+) -> None:
     """Freeze a draft as a Word file, hold a plan's budget, and update open agendas.
+
+    ``confirms_texts`` says that the actor has read the texts from earlier years, and that they hold.
 
     Raises:
         DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
-            missing or a check is neither mended nor explained (rule ADD); ``.holds_number`` on
-            ``release_reason`` (rule GDPR).
+            missing or unconfirmed, a disclosure is missing, or a check is neither mended nor
+            explained (rule ADD); ``.holds_number`` on ``release_reason`` (rule GDPR).
     """
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     draft = build_draft(session, document)
-    if blocking_flaws := [flaw.text for flaw in draft.flaws if flaw.stops]:
+    remaining = (flaw for flaw in draft.flaws if not (flaw.is_confirmable and confirms_texts))
+    if blocking_flaws := [flaw.text for flaw in remaining if flaw.stops]:
         raise DomainError("year_document.flawed", flaws=" ".join(blocking_flaws))
     findings = draft.scan_for_personal_numbers(document.path)
     screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("year_document.holds_number", field="release_reason")
+    for section in draft.confirmable_sections:
+        confirm_section(session, actor, queries.get_section(document, section.id))
     if document.kind is PaperKind.PLAN:
         document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
         draft = build_draft(session, document)  # the budget is no longer called a draft

@@ -147,16 +147,25 @@ def save_section(
     session.refresh(section)
     values = {"heading": _clean_heading(heading), "text": text.strip()}
     changes = editing.save(session, section, values, version=version, labels=_LABELS)
-    if changes is None and not (read_through and section.from_year):
-        return section
-    section.from_year = None
     if changes is None:
-        record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
-    elif not _is_same_edit_session(session, actor, section) or _removes_over_half(changes["before"], section.text):
+        if read_through:
+            confirm_section(session, actor, section)
+        return section
+    if read_through or "text" in changes["before"]:
+        section.from_year = None
+    if not _is_same_edit_session(session, actor, section) or _removes_over_half(changes["before"], section.text):
         message = f"skrev i avsnittet ”{section.heading}”"
         record_audit(session, actor, section, "written", message, replaced=changes["replaced"])
     session.flush()
     return section
+
+
+def confirm_section(session: Session, actor: Actor, section: YearSection) -> None:
+    """Record that a text from an earlier year holds for this one too."""
+    if section.from_year:
+        section.from_year = None
+        record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
+        session.flush()
 
 
 def _is_same_edit_session(session: Session, actor: Actor, section: YearSection) -> bool:
@@ -242,22 +251,27 @@ def _record_section_removal(session: Session, actor: Actor, section: YearSection
 
 
 def explain_check(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
-    """Save the printed explanation of a failed check; empty text removes it (rule ADD).
+    """Save the printed answer to a failed check or a disclosure; empty text removes it (rule ADD).
 
     Raises:
         DomainError: ``year_document.frozen``; ``.check_gone`` when the cells differ no more, or by
             another amount.
     """
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
-    failed_checks = {check.key: check for check in build_draft(session, document, annexes=False).checks}
-    if key not in failed_checks:
+    draft = build_draft(session, document, annexes=False)
+    failed_checks = {check.key: check for check in draft.checks}
+    disclosures = {asked.key: asked for asked in draft.disclosures}
+    if key not in failed_checks and key not in disclosures:
         raise DomainError("year_document.check_gone")
     previous = document.explanations.get(key, "")
     explanations = {**document.explanations, key: text.strip()}
     document.explanations = {check_key: explanation for check_key, explanation in explanations.items() if explanation}
-    verb = "förklarade" if text.strip() else "tog bort förklaringen till"
     replaced = [("Förklaring", previous)] if previous else []
-    message = f"{verb} avvikelsen: {failed_checks[key].text}"
+    if key in disclosures:
+        message = f"{'lämnade' if text.strip() else 'tog bort'} upplysningen ”{disclosures[key].heading}”"
+    else:
+        verb = "förklarade" if text.strip() else "tog bort förklaringen till"
+        message = f"{verb} avvikelsen: {failed_checks[key].text}"
     record_audit(session, actor, document, "explained", message, replaced=replaced)
 
 

@@ -102,15 +102,15 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
     office.post(REPORT)
     document = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
     page = office.get(REPORT).words
-    assert page.count("Från 2015") == 9
+    assert page.count("Från 2015") == 8
     assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page
     url = section_url(document, "events")
     assert "Om händelser av väsentlig betydelse 2016." in office.get(url).words
     office.post(url, data=office.get(url).form() | {"do": "save"})
-    assert office.get(REPORT).words.count("Från 2015") == 9
+    assert office.get(REPORT).words.count("Från 2015") == 8
     onward = office.post(url, data=office.get(url).form() | {"do": "next"})
     assert onward.location == section_url(document, "governance")
-    assert office.get(REPORT).words.count("Från 2015") == 8
+    assert office.get(REPORT).words.count("Från 2015") == 7
     office.post(f"{REPORT}/bilagor", data=office.get(f"{REPORT}/bilagor").form() | {"annexes": []})
     assert "Inga bilagor är valda" in office.get(REPORT).words
 

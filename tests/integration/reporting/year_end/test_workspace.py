@@ -138,7 +138,8 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
 
     plan = statements.build_statements(db_session, PaperKind.PLAN, 2016)
     assert replace_nbsp(plan.fields["budget.insatser"].value) == "1 000 000 kr"
-    assert get_row_texts(plan.tables, "planned.total") == ["1 000 000", "0", "0"]
+    (planned,) = plan.exhibits["planned"]
+    assert "1 000 000 kr för 2016, 0 kr för 2017 och 0 kr för 2018" in replace_nbsp(planned)
     assert [lack.stops for lack in statements.build_statements(db_session, PaperKind.PLAN, 2018).lacks] == [True, False]
 
     assert statements.build_statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value is None
