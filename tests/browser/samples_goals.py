@@ -16,7 +16,7 @@ Maker = Callable[[Session], Iterable[dict[str, Any]]]
 
 def _sample_per_goal_year(values: Callable[[GoalYear], Iterable[dict[str, Any]]]) -> Maker:
     def make(session: Session) -> Iterable[dict[str, Any]]:
-        plans = session.scalars(select(GoalYear))
+        plans = session.scalars(select(GoalYear).order_by(GoalYear.year)).all()[:-1]  # next year's is a copy
         return [{"year": plan.year, **arguments} for plan in plans for arguments in values(plan)]
 
     return make

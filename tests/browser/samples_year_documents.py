@@ -8,16 +8,18 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.reporting.annual_report import queries
-from app.reporting.annual_report.domain import KIND_PATHS
+from app.reporting.annual_report.domain import KIND_PATHS, PaperKind
 from app.reporting.annual_report.models import YearDocument
 
 Values = dict[str, Any]
 Maker = Callable[[Session], Iterable[Values]]
 
 
-def _sample_per_document(list_extra_values: Callable[[YearDocument], list[Values]]) -> Maker:
+def _sample_per_document(
+    list_extra_values: Callable[[YearDocument], list[Values]], kind: PaperKind = PaperKind.ANNUAL
+) -> Maker:
     def sample(session: Session) -> Iterator[Values]:
-        for document in queries.list_documents(session):
+        for document in (candidate for candidate in queries.list_documents(session) if candidate.kind is kind):
             document_values = {"year": document.year, "name": KIND_PATHS[document.kind]}
             yield from (document_values | values for values in list_extra_values(document))
 
@@ -29,7 +31,12 @@ def _sample_documents_and_one_not_started(session: Session) -> Iterator[Values]:
     yield {"year": 2010, "name": "arsredovisning"}
 
 
-_PAGES = """read word workbook new_section discard annexes checks freeze reopen place decision sign
+def _sample_reports_and_plans(session: Session) -> Iterator[Values]:
+    for kind in (PaperKind.ANNUAL, PaperKind.PLAN):
+        yield from _sample_per_document(lambda _one: [{}], kind)(session)
+
+
+_PAGES = """read word workbook new_section discard annexes freeze reopen place decision sign
 on_paper excuse correct send audit discharges public_file cover new_annex"""
 _SECTIONS = _sample_per_document(lambda document: [{"section_id": document.sections[-1].id}])
 
@@ -38,6 +45,7 @@ _AUDITS = _sample_per_document(lambda document: [{"file_id": report.file_id} for
 BY_ENDPOINT: dict[str, Maker] = {
     **{f"annual_report.{page}": _sample_per_document(lambda _one: [{}]) for page in _PAGES.split()},
     "annual_report.document": _sample_documents_and_one_not_started,
+    "annual_report.checks": _sample_reports_and_plans,  # the plan has a disclosure
     "annual_report.section": _SECTIONS,
     "annual_report.remove_section": _SECTIONS,
     "annual_report.new_picture": _SECTIONS,

@@ -8,7 +8,7 @@ from typing import Any
 from PIL import Image, ImageDraw
 
 from app.association.organisation import queries as organisation
-from app.devtools.demo import earlier_years, frozen_on
+from app.devtools.demo import earlier_years, frozen_on, year_drafts
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
@@ -68,11 +68,9 @@ def _build_pdf_upload(title: str) -> services.Upload:
 
 def _write_sections(document: YearDocument, document_args: dict[str, Any]) -> None:
     """Write the report's sections, choose its computed annexes, and add a written one."""
-    for section in document.sections:
-        if text := earlier_years.SEED["sections"].get(section.key):
-            writing.save_section(
-                section_id=section.id, version=section.version_id, heading=section.heading, text=text, **document_args
-            )
+    session, office = document_args["session"], document_args["actor"]
+    year_drafts.write_sections(session, office, document, earlier_years.SEED["sections"])
+    year_drafts.answer_disclosures(session, office, document)
     computed = [AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL]
     contents.choose_annexes(annexes=computed, **document_args)
     annex_content = earlier_years.SEED["annex"]

@@ -17,6 +17,7 @@ from app.finance.books import queries, services
 from app.finance.books.domain import AccountChart
 from app.finance.books.domain.outcome import Contingencies, LinePlacement
 from app.funding.payments import queries as payments
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import to_kronor, to_ore
 
@@ -35,20 +36,36 @@ class _Year:
 
 def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
     """Import SIE files for each year from 2024 (or else last year) and this year so far."""
+    if earlier_years.are_seed_years_past():
+        _enter_key_figures(session, actor)
+    so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
+    years = _build_years(session, so_far)
+    for before, year in pairwise(years):
+        _import_year(session, actor, year, before, is_first=before is years[0])
+
+
+def import_part_year(session: Session, actor: Actor, ends_on: date) -> None:
+    """Import a year's books up to an earlier day than its latest ones."""
+    *_, before, year = _build_years(session, ends_on)
+    _import_year(session, actor, year, before)
+
+
+def _build_years(session: Session, so_far: date) -> list[_Year]:
     years: list[_Year] = []
     if earlier_years.are_seed_years_past():
         years = [_build_seeded_year(session, year, n) for n, year in enumerate(earlier_years.YEARS)]
-        _enter_key_figures(session, actor)
-    first = years[-1].ends_on.year + 1 if years else today.year - 1
-    so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
-    for ends_on in (*(date(year, 12, 31) for year in range(first, today.year)), so_far):
+    first = years[-1].ends_on.year + 1 if years else so_far.year - 1
+    for ends_on in (*(date(year, 12, 31) for year in range(first, so_far.year)), so_far):
         years.append(_build_later_year(session, ends_on, years[-1].closing if years else _read_balances(-1)))
-    for before, year in pairwise(years):
-        day = min(year.ends_on + timedelta(days=41), today)
-        with frozen_on(day):
-            import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, day))
-            for ends_on in (before.ends_on, year.ends_on) if before is years[0] else (year.ends_on,):
-                services.save_contingencies(session, actor=actor, day=ends_on, version=0, amounts=Contingencies())
+    return years
+
+
+def _import_year(session: Session, actor: Actor, year: _Year, before: _Year, *, is_first: bool = False) -> None:
+    day = min(year.ends_on + timedelta(days=41), clock.today())
+    with frozen_on(day):
+        import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, day))
+        for ends_on in (before.ends_on, year.ends_on) if is_first else (year.ends_on,):
+            services.save_contingencies(session, actor=actor, day=ends_on, version=0, amounts=Contingencies())
 
 
 def _read_balances(column: int) -> dict[str, int]:

@@ -44,7 +44,7 @@ def play_goals(cast: Cast, today: date) -> None:
     _import_scb_figures(session, office, years or (today.year - 2, today.year - 1), today)
     for year_index, year in enumerate(years):
         with frozen_on(date(year + 1, 2, 24)):
-            plan = _begin_goal_year(session, office, year)
+            plan = begin_goal_year(session, office, year)
             _write_goal_texts(session, office, plan)
             for texts in _SEED["examples"][:-1] if year_index else ():
                 example = _submit_example_for_review(session, office, year, texts)
@@ -52,7 +52,7 @@ def play_goals(cast: Cast, today: date) -> None:
                 examples.record_review(session, actor=reader, example=example, version=version, recognisable=False)
             _follow_up(session, office, plan, year_index)
             services.make_final(session, actor=office, plan=plan)
-    _begin_goal_year(session, office, today.year)
+    begin_goal_year(session, office, today.year)
     _submit_example_for_review(session, office, today.year, _SEED["examples"][-1])
 
 
@@ -73,7 +73,7 @@ def _import_scb_figures(session: Session, office: Actor, years: tuple[int, ...],
     equivalents.save_file(session, actor=office, file=file)
 
 
-def _begin_goal_year(session: Session, office: Actor, year: int) -> GoalYear:
+def begin_goal_year(session: Session, office: Actor, year: int) -> GoalYear:
     """Start a goal year from the previous one, or else from the seeded goals."""
     if queries.find_previous_goal_year(session, year):
         return services.start_goal_year(session, actor=office, year=year, start=services.START_FROM_LAST_YEAR)

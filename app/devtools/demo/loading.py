@@ -20,6 +20,7 @@ from app.devtools.demo import (
     public_records,
     reporting,
     surveys,
+    year_drafts,
 )
 from app.devtools.demo.applications import VAGEN_VIDARE_GROUP_MET_ON
 from app.devtools.demo.people import FOUNDED, load_association
@@ -58,6 +59,7 @@ def load(session: Session) -> None:
     surveys.publish_indicators(session, office)
     public_records.play_public_records(session, office, today)
     player.desk.play_round()
+    year_drafts.play_drafts(session, office, today)
     player.mark_emails_sent()
     session.execute(update(PdfExport).values(is_awaited=False))  # nobody waits for those of the invented years
 

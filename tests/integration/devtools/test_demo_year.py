@@ -7,15 +7,19 @@ import docx
 import pypdf
 import pytest
 from openxml_audit import OpenXmlValidator
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
+from app.association.accounts.models import Person
 from app.devtools.demo import loading
+from app.devtools.demo.people import build_actor
 from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import check_seal
 from app.documents.sealing.services.export_job import run_next_export
+from app.kernel.core.actor import Role
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.services import writing
 from tests.integration.documents.pdf.test_archival import list_conformance_failures
 
 
@@ -39,6 +43,15 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert services.build_draft(db_session, report).flaws == []
     assert services.find_changes_since_freeze(db_session, report) is None
     assert sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024)) == 3
+    for kind, year in ((PaperKind.INTERIM, 2026), (PaperKind.PLAN, 2027)):
+        draft = services.build_draft(db_session, queries.find_document(db_session, kind, year))
+        assert [flaw.text for flaw in draft.flaws if flaw.stops] == []
+    director = build_actor(
+        db_session.scalars(select(Person).filter_by(email="helena@klubba.example")).one(), Role.DIRECTOR
+    )
+    this_year = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2026)
+    (granted,) = (table for table in services.build_draft(db_session, this_year).tables if table.key == "commitments")
+    assert (granted.rows[0].label, granted.rows[0].cells[0].value) == ("För 2027", 600_000_00)
 
     (word := tmp_path / "2024.docx").write_bytes(files.read_content(report.final))
     assert OpenXmlValidator().validate(word).errors == []
