@@ -75,6 +75,7 @@ STATUTES = (
             "8 kap. 12 §": "The justering is announced by the second day, with where the minutes are and the day of "
             "the notice. The notice stays up until the time to appeal has ended.",
             "8 kap. 14 §": "The proposed budget is on the website from when the meeting is announced.",
+            "11 kap. 5 §": "The budget's income must exceed its costs.",
             "13 kap.": "Laglighetsprövning: a written appeal to förvaltningsrätten, which names the decision and the "
             "circumstances that it rests on.",
             "13 kap. 5 §": "Three weeks from the notice, which must be up for the whole time.",
@@ -149,7 +150,14 @@ STATUTES = (
         "Lag (2018:597) om kommunal bokföring och redovisning",
         ("lag (2018:597)", "lagen (2018:597)"),
         "SFS 2023:643",
-        {"4 kap. 4 §": "The accounting principles. A year's opening balance agrees with the last closing balance."},
+        {
+            "4 kap. 4 §": "The accounting principles. A year's opening balance agrees with the last closing balance.",
+            "9 kap. 4 §": "A note gives the principles for valuing assets, provisions and debts.",
+            "9 kap. 9 §": "A note gives the average useful life of each item of tangible fixed assets.",
+            "9 kap. 10 §": "A note gives the reasons if an intangible asset's useful life is over five years.",
+            "11 kap. 6 §": "Sick leave is disclosed, unless the last two years' staff averaged ten or fewer.",
+            "11 kap. 11 §": "The report says how a negative balanskravsresultat is restored, and how earlier ones were.",
+        },
         "Lag (2003:1210) 24 § applies it to preparing the årsredovisning. It does not mention the seven years for "
         "which accounts are kept (3 kap. 13 §) or the delårsrapport (13 kap. 1 §); Klubba follows both all the same.",
     ),

@@ -20,7 +20,6 @@ PLANNED_DEFICIT = "disclosure:planned_deficit"
 
 _YEARS_TO_RESTORE = 3  # 11 kap. 12 § kommunallagen
 _MOST_STAFF_WITHOUT_SICK_LEAVE = 10
-_ACT = "lag (2018:597)"
 # Rows of the balansräkning.
 _DEPRECIATED_ROWS = ("intangible", "tangible", "unsplit")
 _VALUED_ROWS = {
@@ -71,13 +70,13 @@ def _ask_about_deficits(computed: Statements) -> Iterator[Disclosure]:
     if deficit := _describe_deficits({computed.year: ore_by_year.pop(computed.year, None)}):
         question = (
             f"Balanskravsresultatet är negativt för {deficit}. Ange när och hur det ska regleras, "
-            f"eller skälen till att det inte regleras (11 kap. 11 § {_ACT})."
+            f"eller skälen till att det inte regleras (11 kap. 11 § lag (2018:597))."
         )
         yield Disclosure(DEFICIT, "balance", "Årets underskott", question, may_contradict=True)
     if deficits := _describe_deficits(ore_by_year):
         question = (
             f"Förbundet hade underskott {deficits}. Ange hur negativa balanskravsresultat har "
-            f"reglerats och vad som återstår att reglera (11 kap. 11 § {_ACT})."
+            f"reglerats och vad som återstår att reglera (11 kap. 11 § lag (2018:597))."
         )
         yield Disclosure(EARLIER_DEFICIT, "balance", "Tidigare års underskott", question, may_contradict=True)
 
@@ -89,7 +88,7 @@ def _ask_about_sick_leave(computed: Statements) -> Iterator[Disclosure]:
             "Förbundet har i medeltal haft fler än tio anställda. Ange sjukfrånvaron i procent av "
             "ordinarie arbetstid, och hur stor del av den som har varat i 60 dagar eller mer. Ange den också "
             "för kvinnor, män och åldrarna högst 29, 30–49 och minst 50 år, men inte för en grupp med högst tio "
-            f"anställda eller om uppgiften kan hänföras till en enskild (11 kap. 6 § {_ACT})."
+            "anställda eller om uppgiften kan hänföras till en enskild (11 kap. 6 § lag (2018:597))."
         )
         yield Disclosure(SICK_LEAVE, "staff", "Sjukfrånvaro", question)
 
@@ -99,13 +98,13 @@ def _ask_about_assets(computed: Statements) -> Iterator[Disclosure]:
         return any(_read_row(computed, "balance_sheet", row_key)[:1])
 
     if items := join_words(name for row_key, name in _VALUED_ROWS.items() if is_held(row_key)):
-        question = f"Balansräkningen innehåller {items}. Ange principerna för värderingen (9 kap. 4 § {_ACT})."
+        question = f"Balansräkningen innehåller {items}. Ange principerna för värderingen (9 kap. 4 § lag (2018:597))."
         yield Disclosure(VALUATION, "principles", "Värderingsprinciper", question, is_lasting=True)
     if any(map(is_held, _DEPRECIATED_ROWS)):
         question = (
             "Ange den bedömda genomsnittliga nyttjandeperioden för inventarier och andra materiella "
             "anläggningstillgångar, och skälen om en immateriell tillgång skrivs av på mer än fem år "
-            f"(9 kap. 9 och 10 §§ {_ACT})."
+            "(9 kap. 9 och 10 §§ lag (2018:597))."
         )
         yield Disclosure(USEFUL_LIFE, "principles", "Nyttjandeperioder", question, is_lasting=True)
 
@@ -114,7 +113,7 @@ def _ask_about_planned_deficit(computed: Statements) -> Iterator[Disclosure]:
     results = dict(enumerate(_read_row(computed, "budget", "resultat"), start=computed.year))
     if deficits := _describe_deficits(results):
         question = (
-            f"Budgeten och planen visar underskott {deficits}. Intäkterna ska överstiga kostnaderna "
+            f"Budgeten och planen visar underskott {deficits}. Budgetens intäkter ska överstiga kostnaderna "
             "(11 kap. 5 § kommunallagen), så ange skälen, till exempel att eget kapital ska användas."
         )
         yield Disclosure(PLANNED_DEFICIT, "budget", "Skäl till planerat underskott", question, stops=False)
