@@ -15,7 +15,7 @@ from app.imports.existing_data.domain.mentions import MentionKind
 from app.imports.existing_data.domain.origins import NOT_IN_FILE, Origins, get_origins
 from app.imports.existing_data.domain.people_lists import NON_BODY_ROLES, ROLES, Facts, PersonEntry
 from app.imports.existing_data.domain.rows import Context, Field, Group, ImportRow, Type, list_included_rows
-from app.imports.existing_data.domain.source import Source
+from app.imports.existing_data.domain.source import Source, comparison_key
 from app.kernel.core.actor import Role
 from app.kernel.text.cleaning import clean_line, fold_for_search
 
@@ -34,6 +34,7 @@ SEATS = Group(
         Field("email", "E-postadress", Type.EMAIL),
         Field("telephone", "Telefon", Type.TELEPHONE),
         *_PLACE,
+        Field("appointed_by", "Utsedd av"),
         Field("valid_from", "Från och med", Type.DAY, shared=True),
         Field("valid_to", "Till och med", Type.DAY, shared=True),
         Field("same_as", "Vilken person gäller det?", Type.ANSWER),
@@ -57,6 +58,7 @@ SENTENCES = {
 }
 
 _NEW_GROUP, _NO_GROUP = "new", "none"
+_APPOINTED_BY = {comparison_key(heading) for heading in ("utsedd av", "vald av")}
 _NO_EMAIL = "Utan adress går det inte att kalla personen med e-post."
 
 
@@ -143,6 +145,8 @@ def _build_person_row(
             facts, entry.own_facts, context, mapper, in_board=body == context.board, may_ask=is_board_seat
         ),
     }
+    appointed_by = _find_appointer(facts, mapper) if role == Role.AUDITOR else ""
+    values["appointed_by"] = appointed_by and member
     source_text = "\n".join(entry.read)
     if facts.get(MentionKind.NAME) == mentions.VACANT:
         return ImportRow(VACANT.name, values, source_text, entry.where, origins={"": get_origins(*facts.values())})
@@ -153,9 +157,16 @@ def _build_person_row(
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_list_missing_field_doubts(values, context, is_asked_about=body in groups.values())) | doubts
-    origins = _list_origins(facts)
+    origins = {**_list_origins(facts), "appointed_by": get_origins(appointed_by)}
     row = ImportRow(SEATS.name, values, source_text, entry.where, doubts, left_out="former" in facts, origins=origins)
     return row if role else _ask_for_role(row, heading, context, is_asked_about=groups.get(heading) == "")
+
+
+def _find_appointer(facts: Facts, mapper: Mapper) -> str:
+    """Return who appointed a person without a member's seat. Under any other heading it may be an employer."""
+    member = facts.get(MentionKind.MEMBER, "")
+    headings = {comparison_key(mapper.column_names.get(origin.cell.origin, "")) for origin in get_origins(member)}
+    return member if headings & _APPOINTED_BY else ""
 
 
 def _list_origins(facts: Facts) -> Origins:
@@ -230,6 +241,10 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
             list_included_rows(rows, group.name), key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0)
         )
         names = [field.name for field in group.fields if field.type is not Type.ANSWER]
-        return [row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0} for row in sorted_rows]
+        return [
+            row.as_json(*(name for name in names if name != "appointed_by" or row[name]))
+            | {"order_of_call": row["order_of_call"] or 0}
+            for row in sorted_rows
+        ]
 
     return {group.name: list_sorted_json(group) for group in (SEATS, VACANT)}

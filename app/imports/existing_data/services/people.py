@@ -90,6 +90,7 @@ def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
         valid_to=row["valid_to"],
         body_id=body_id,
         member_organisation_id=_find_or_create_member(saving, row["member_organisation"]),
+        appointed_by=row.values.get("appointed_by") or "",
         order_of_call=max(row["order_of_call"] or 0, 0),
     )
     try:

@@ -6,9 +6,11 @@ import io
 import re
 
 import docx
+from sqlalchemy import select
 
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services.strong import compute_totp_code
+from app.association.organisation.models import Seat
 from app.association.reminders import services as reminders
 from app.kernel.core.clock import now
 from app.kernel.health import heartbeat
@@ -30,6 +32,7 @@ TABLES = {
         ("Moa Gran", "Ersättare", AF),
     ],
     GROUP: [("Namn", "Organisation"), ("Lars Lund", KOMMUN), ("Malin Lind", AF)],
+    "Revisorer": [("Namn", "Uppdrag", "Utsedd av"), ("Rut Ring", "Revisor", REGION)],
 }
 PASSWORDS = dict.fromkeys(("password", "again"), "sju blåa båtar gungar")
 
@@ -121,6 +124,7 @@ def test_a_new_association_meets_no_false_alarm(new_client, db_session, clock, o
     go_to("2027-02-10T09:00")
     set_up(director)
     import_people(director)
+    assert db_session.scalars(select(Seat.appointed_by).filter_by(role="auditor")).all() == [REGION]
     director.open("/forbundet")
     summon(director)
     for name in ("Bengt", "Kjell", "Sara"):
