@@ -94,9 +94,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         """Validate the amounts, showing each error beside its cell (rule PART)."""
         is_valid = bool(super().validate(extra_validators))
         if self.kind.data is DecisionKind.GRANT and self._has_edited_amount():
-            message = "Du har ändrat ett belopp. Välj Bevilja delvis, eller skriv det sökta igen."
-            self.kind.errors = [message]
-            return False
+            self.kind.data = DecisionKind.GRANT_IN_PART  # as in the minutes
         if self.kind.data is not DecisionKind.GRANT_IN_PART:
             return is_valid
         errors = domain.check_amounts(self.lines, self.ruling.amounts)

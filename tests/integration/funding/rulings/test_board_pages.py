@@ -95,10 +95,11 @@ def test_agenda_page_warns_when_proposal_changes_after_summons(office, db_sessio
     assert others in words
 
 
-def test_a_lowered_amount_is_not_dropped_by_a_whole_grant(office, application):
+def test_a_lowered_amount_makes_the_grant_partial(office, db_session, application):
     address = f"/ansokningar/{application.id}/forslag"
-    page = office.post(address, data=_proposal_form(kind="grant", ore_2017_0="100 000"))
-    assert "Du har ändrat ett belopp" in page.words
+    office.post(address, data=office.get(address).form() | _proposal_form(kind="grant", ore_2017_0="100 000"))
+    ruling = queries.read_ruling(queries.find_proposal(db_session, application.id))
+    assert (ruling.kind, ruling.amounts[2017, 0]) == (DecisionKind.GRANT_IN_PART, 10_000_000)
 
 
 def test_rule_part_error_is_shown_at_cell(office, db_session, application):
@@ -275,7 +276,7 @@ def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(office, db_s
     board.post_decision(db_session, world, application)
     words = office.get(url, follow_redirects=True).words
     assert until in words
-    assert "Ingen e-postserver är inställd" in words
+    assert "sparas som filer och når ingen" in words
 
     before = len(outbox())
     office.post(url)
