@@ -53,7 +53,7 @@ from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.db import RetryingFlask
 from app.kernel.database.storage_factory import create_storage
-from app.kernel.http import authz, base_url, health_page, logs, mail_warning, menu, metrics_page, ui, web
+from app.kernel.http import authz, base_url, health_page, logs, menu, metrics_page, ui, web
 from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda
@@ -187,7 +187,6 @@ def create_app(settings: Settings | None = None) -> Flask:
     web.init_app(app)
     health_page.init_app(app)
     base_url.init_app(app)
-    mail_warning.init_app(app)
     cli.init_app(app)
     for package in PACKAGES:
         package.init_app(app)

@@ -132,7 +132,7 @@ def plan_press(rows: Sequence[Row], choices: Iterable[str]) -> Plan:
     plan = Plan([], [])
     for row in sort_rows(rows):
         if row.key not in ticked_keys:
-            reason = NOT_TICKED if row.stage is Stage.READY else ""
+            reason = NOT_TICKED if row.stage is Stage.READY and row.is_ticked else ""
         elif row.stage is not Stage.READY:
             reason = ALREADY_DONE if row.is_done else NEEDS_CHOICE
         elif row.choice not in ticked:

@@ -63,6 +63,7 @@ def advance_application(
     if "completion_open" not in facts:
         facts["completion_open"] = queries.find_open_completion_request(session, application.id) is not None
     _transition(session, actor, application, event, log_text, ApplicationFacts(**facts), note_text=reason)
+    arrivals.forget_arrivals(session, actor=actor, path=build_application_path(application))
 
 
 def create_collaborator(

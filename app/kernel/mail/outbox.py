@@ -28,7 +28,6 @@ SUBJECT_TABLES = {
     "notice_request": "minutes_version",
     "notice_board": "posting",
 }
-_LAST_QUEUED = "last_queued_mail"  # a key in Session.info
 
 
 class OutboxMessage(Base):
@@ -101,15 +100,8 @@ def queue_mail(
         next_try_at=now,
     )
     session.add(message)
-    session.info[_LAST_QUEUED] = message
     bell.ring_after_commit(session)
     return message
-
-
-def has_queued_mail(session: Session) -> bool:
-    """Return whether this session has stored an e-mail that was not rolled back."""
-    message = session.info.get(_LAST_QUEUED)
-    return message is not None and sa.inspect(message).persistent
 
 
 def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:

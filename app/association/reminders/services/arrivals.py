@@ -3,6 +3,7 @@
 A package calls :func:`record_arrival` in the transaction that receives something.
 """
 
+from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -26,6 +27,12 @@ def record_arrival(session: Session, *, actor: Actor | None, about: HasIdentity,
         if case := find_secret_case(session, about.__tablename__, about.id):
             text = f"Nytt i ärende {case.number}" if case.number else "Nytt i ett ärende med sekretessmarkering"
         session.add(Arrival(came_at=clock.now(), text=text, place=path))
+
+
+def forget_arrivals(session: Session, *, actor: Actor | None, path: str) -> None:
+    """Drop what is still to be e-mailed about a page, if it is the office that has now acted there."""
+    if actor is not None and is_office(actor, None):
+        session.execute(delete(Arrival).filter_by(place=path))
 
 
 def send_arrival_digest(session: Session) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import date, datetime
+from datetime import date, datetime, time
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, ColumnExpressionArgument, exists, or_, select
@@ -174,6 +174,8 @@ class AheadRow(NamedTuple):
     serves_for: str | None
     body_name: str
     body_kind: BodyKind
+    ends_on: date | None
+    ends_at: time
 
 
 def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
@@ -196,6 +198,8 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
             regular.name.label("serves_for"),
             Body.name.label("body_name"),
             Body.kind.label("body_kind"),
+            Meeting.ends_on,
+            Meeting.ends_at,
         )
         .join(Reply, Reply.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)

@@ -101,8 +101,10 @@ def _iter_offline_reading_tasks(rows: list[AheadRow], actor: Actor, today: date)
 
 
 def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
-    """Yield a task for each meeting whose quorum is at risk (rule F13/K11)."""
-    for _, group in groupby(rows, key=lambda row: row.meeting_id):
+    """Yield a task for each meeting whose quorum is at risk (rule F13/K11), until its end."""
+    now = (today, clock.local_now().time())
+    ahead = (row for row in rows if now < (row.ends_on or row.held_on, row.ends_at))
+    for _, group in groupby(ahead, key=lambda row: row.meeting_id):
         meeting_replies = list(group)
         held_on, body_id = meeting_replies[0].held_on, meeting_replies[0].body_id
         seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)

@@ -30,14 +30,15 @@ def test_recipients_need_an_address_and_a_login_or_a_link(db_session, world):
     ("fault", "warnings"),
     [
         ({}, 0),
-        ({"has_mail_server": False}, 1),
-        ({"has_public_address": False}, 1),
+        ({"has_mail_server": False}, 0),
+        ({"has_public_address": False}, 0),
         ({"without_address": ("Åsa",), "locked_out": ("Bo",)}, 2),
     ],
 )
-def test_each_fault_is_one_warning(app, fault, warnings):
+def test_each_fault_is_stated_and_only_those_of_recipients_warn(app, fault, warnings):
     check = SendCheck(has_mail_server=True, has_public_address=True, without_address=(), locked_out=())
     source = '{% from "components/sending.html" import send_warnings %}{{ send_warnings(check) }}'
     with app.test_request_context():
         html = render_template_string(source, check=replace(check, **fault))
     assert html.count("notice-heading") == warnings
+    assert bool(html.strip()) is bool(fault)

@@ -51,7 +51,7 @@ def test_rule_f19_the_summons_announces_the_meeting_and_opens_the_proposal(
 ):
     anyone = new_client()
     assert anyone.get(PROPOSAL).status_code == 404
-    assert "Ingen e-postserver" in desk.client.get("/sammantraden/2017-02-24/kallelse").words
+    assert "sparas som filer och når ingen" in desk.client.get("/sammantraden/2017-02-24/kallelse").words
 
     summons = summon(desk, meeting)
 

@@ -437,7 +437,7 @@ def test_the_agreement_is_called_sent_only_with_a_mail_server(
     after = office.post(f"{url}/steg", data=before.form(f"{url}/steg"), follow_redirects=True)
     workspace = office.get(f"/ansokningar/{application.id}")
 
-    assert ["Ingen e-postserver" in page.words for page in (before, after)] == [not smtp_host] * 2
+    assert ["når ingen" in before.words, "Ingen e-post har nått" in after.words] == [not smtp_host] * 2
     assert ("skickad för underskrift" in after.words.lower()) is bool(smtp_host)
     assert ("skickade överenskommelsen" in workspace.words) is bool(smtp_host)
 

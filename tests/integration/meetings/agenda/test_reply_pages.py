@@ -273,6 +273,12 @@ class TestTasks:
         assert task.text == "Se till att styrelsen blir beslutsför fre 24 feb 2017"
         assert task.href == f"{DAY}/svar"
 
+    def test_the_quorum_is_no_task_when_the_meeting_has_ended(self, app, db_session, director, summoned, clock):
+        for moment, count in ((summoned.starts_at, 1), (summoned.ends_at, 0)):
+            clock.stop(f"2017-02-24T{moment:%H:%M}")
+            listed = self.list_tasks(app, db_session, director, date(2017, 2, 24))
+            assert sum("beslutsför" in task.text for task in listed) == count
+
 
 def test_revising_from_the_page_keeps_the_links(office, db_session, world, summoned, link, outbox):
     address = link(world.chair)

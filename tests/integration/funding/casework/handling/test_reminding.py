@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -10,11 +9,11 @@ import pytest
 from app.association.reminders import services
 from app.association.reminders.services import arrivals
 from app.funding.agreements import services as agreement_services
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications import services as applications
+from app.funding.applications.domain import ApplicationEvent, ApplicationState, Stance
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions
 from app.kernel.core.actor import Role
-from app.kernel.http import mail_warning
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import (
     create_application_in_preparation,
@@ -54,19 +53,14 @@ def post(browser, path, **data):
     return browser.post(f"{PAGE}/{path}", data=data, follow_redirects=True).text
 
 
-@pytest.mark.parametrize(("smtp_host", "warnings"), [("", 1), ("127.0.0.1", 0)])
-def test_the_office_is_warned_when_queued_mail_has_no_server(
-    app, monkeypatch, browser, db_session, make, ask, smtp_host, warnings
-):
-    settings = replace(app.extensions["settings"], smtp_host=smtp_host)
-    monkeypatch.setitem(app.extensions, "settings", settings)
+def test_a_send_does_not_repeat_the_warning_about_the_mail_server(browser, db_session, make, ask, outbox):
     ask(make())
     (state,) = services.list_awaited_states(db_session)
-    key = ":".join(map(str, state.awaited.key))
+    earlier = len(outbox())
 
-    sent, refused = post(browser, "skicka", om=key), post(browser, "skicka", om=key)
+    sent = post(browser, "skicka", om=":".join(map(str, state.awaited.key)))
 
-    assert [page.count(mail_warning.MESSAGE) for page in (sent, refused)] == [warnings, 0]
+    assert (len(outbox()) - earlier, "e-postserver" in sent) == (1, False)
 
 
 def test_each_goes_once_on_working_days_and_never_at_night(make, ask, count_emails_at, outbox):
@@ -183,6 +177,18 @@ def test_arrivals_are_batched_into_one_email_to_office(db_session, world, clock,
     clock.move(minutes=30)
     arrivals.send_arrival_digest(db_session)
     assert len(outbox()) == 2
+
+
+def test_office_is_not_notified_of_an_application_that_it_has_taken_up(db_session, make, clock, outbox, office_actor):
+    taken, other = make(S.SUBMITTED), make(S.SUBMITTED)
+    for application, text in ((taken, "Ny ansökan: Ett"), (other, "Ny ansökan: Två")):
+        applications.notify_office(db_session, None, application, text)
+    applications.advance_application(db_session, office_actor, taken, ApplicationEvent.REGISTER, "registrerade")
+    clock.move(minutes=11)
+
+    arrivals.send_arrival_digest(db_session)
+
+    assert [f"Ny ansökan: {name}" in outbox()[-1].body for name in ("Ett", "Två")] == [False, True]
 
 
 def test_office_is_not_notified_of_own_acts_or_when_opted_out(browser, db_session, world, clock, outbox, office_actor):
