@@ -8,6 +8,7 @@ from app.kernel.core.actor import is_office, permission
 SENTENCES = {
     "circulation.nobody": "Protokollet är redan skickat till dem som har en e-postadress.",
     "circulation.unpublished": "Protokollet innehåller uppgifter som ska prövas. Publicera det maskat först.",
+    "circulation.uncorrected": "Det publicerade protokollet saknar rättelsen. Publicera den först.",
 }
 
 
@@ -37,6 +38,7 @@ class Recipient:
     name: str
     email: str  # empty if none is known
     member_id: int | None = None  # of a member organisation
+    person_id: int | None = None
 
 
 # Send the signed minutes, and see to whom they have gone.

@@ -17,11 +17,14 @@ class Circulation(Base):
     __table_args__ = (
         enum_check("audience", Audience),
         CheckConstraint("(audience = 'members') = (member_organisation_id IS NOT NULL)", name="members_one_by_one"),
-        UniqueConstraint("minutes_version_id", "member_organisation_id"),
+        UniqueConstraint(
+            "minutes_version_id", "member_organisation_id", "correction_count", name="uq_circulation_member"
+        ),
         Index(
             "uq_circulation_audience",
             "minutes_version_id",
             "audience",
+            "correction_count",
             unique=True,
             sqlite_where=text("member_organisation_id IS NULL"),
             postgresql_where=text("member_organisation_id IS NULL"),
@@ -33,6 +36,7 @@ class Circulation(Base):
     audience: Mapped[Audience]
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
     sent_at: Mapped[datetime]
+    correction_count: Mapped[int]  # how many rättelser the minutes had then
 
 
 append_only(Circulation)

@@ -1,38 +1,105 @@
 """Queries about who gets signed minutes, and who has got them."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date
+from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.models import MemberOrganisation, NoticeBoard
+from app.association.register.models import Case
 from app.decisions.circulation.domain import Audience, Recipient
 from app.decisions.circulation.models import Circulation
+from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
+from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.signing.models import AttestedDocument
 
 
 def map_recipients(session: Session, meeting: Meeting, today: date) -> dict[Audience, list[Recipient]]:
     """Return those who hold the seats today. Only the board's minutes go outside the body."""
     seats = organisation.list_all_seats_on(session, today)
-    in_body = {seat.person_id: Recipient(seat.name, seat.email) for seat in seats if seat.body_id == meeting.body_id}
+    people = {seat.person_id: Recipient(seat.name, seat.email, person_id=seat.person_id) for seat in seats}
+    in_body = {seat.person_id: people[seat.person_id] for seat in seats if seat.body_id == meeting.body_id}
     if meeting.body.kind is not BodyKind.BOARD:
         return {Audience.BODY: list(in_body.values())}
-    auditors = {seat.person_id: Recipient(seat.name, seat.email) for seat in seats if seat.role is Role.AUDITOR}
-    boards = organisation.list_notice_boards(session, today)
-    registrars = {board.member_organisation_id: board.registrar_email for board in boards if board.registrar_email}
-    members = [
-        Recipient(member.name, member.email or registrars.get(member.id, ""), member.id)
-        for member in organisation.list_members(session, today)
-    ]
+    auditors = {seat.person_id: people[seat.person_id] for seat in seats if seat.role is Role.AUDITOR}
     return {
         Audience.BODY: list(in_body.values()),
         Audience.AUDITORS: list(auditors.values()),
-        Audience.MEMBERS: members,
+        Audience.MEMBERS: list_member_recipients(session, today),
     }
+
+
+def list_member_recipients(session: Session, today: date) -> list[Recipient]:
+    statement = select_member_addresses(today).order_by(MemberOrganisation.position, MemberOrganisation.id)
+    return [Recipient(row.name, row.email, row.id) for row in session.execute(statement)]
+
+
+def select_member_addresses(today: date) -> Select[str, str, int]:
+    """Select each member organisation's name, its own address or else its registrar's, and its id."""
+    registrar = (
+        select(NoticeBoard.registrar_email)
+        .where(NoticeBoard.member_organisation_id == MemberOrganisation.id, NoticeBoard.registrar_email != "")
+        .where(or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= today))
+        .order_by(NoticeBoard.id.desc())
+        .limit(1)
+        .scalar_subquery()
+    )
+    address = func.coalesce(func.nullif(MemberOrganisation.email, ""), registrar, "")
+    return select(MemberOrganisation.name, address.label("email"), MemberOrganisation.id).where(
+        or_(MemberOrganisation.left_on.is_(None), MemberOrganisation.left_on >= today)
+    )
+
+
+class ParagraphMarks(NamedTuple):
+    """What has to be known of a § beside its frozen text."""
+
+    id: int
+    number: int | None
+    provision: str  # of its item or its case
+    is_corrected: bool
+    meeting_has_secret_annexes: bool
+
+
+def map_paragraph_marks(session: Session, meeting_id: int) -> dict[int | None, ParagraphMarks]:
+    """Return the marks of a meeting's §§ by their numbers."""
+    provision = func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "")
+    is_corrected = exists().where(Correction.paragraph_id == Paragraph.id)
+    has_secret_annexes = exists().where(Annex.meeting_id == meeting_id, Annex.secrecy != "")
+    statement = (
+        select(
+            Paragraph.id,
+            Paragraph.number,
+            provision.label("provision"),
+            is_corrected.label("is_corrected"),
+            has_secret_annexes.label("meeting_has_secret_annexes"),
+        )
+        .select_from(Paragraph)
+        .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
+        .outerjoin(Case, Case.id == Paragraph.case_id)
+        .where(Paragraph.meeting_id == meeting_id)
+    )
+    return {row.number: row for row in db.fetch_all(session, ParagraphMarks, statement)}
+
+
+def map_signed_versions(session: Session, checksums: Collection[str]) -> dict[str, MinutesVersion]:
+    """Return the signed minutes among some files, as frozen or with the signatures filled in, by SHA-256."""
+    rows = session.execute(
+        select(FileVersion.sha256, MinutesVersion)
+        .select_from(MinutesVersion)
+        .join(AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id)
+        .join(FileVersion, FileVersion.id.in_([AttestedDocument.file_version_id, MinutesVersion.file_version_id]))
+        .where(FileVersion.sha256.in_(checksums))
+    )
+    return {row.sha256: row.MinutesVersion for row in rows}
 
 
 def list_circulations(session: Session, version_id: int) -> Sequence[Circulation]:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services.send_check import check_before_send
 from app.decisions.after_meeting.domain import Action, Row, Topic, describe_mail
 from app.decisions.circulation import domain, queries, services
 from app.decisions.circulation.domain import Audience, Delivery, Recipient
@@ -24,7 +25,8 @@ if TYPE_CHECKING:
 
 _HOW = {
     Delivery.ATTACHED: "",
-    Delivery.AFTER_LOGIN: " Det innehåller känsliga uppgifter och bifogas inte, utan läses efter inloggning.",
+    Delivery.AFTER_LOGIN: " Det innehåller känsliga uppgifter och bifogas inte, utan läses efter inloggning."
+    " Den som saknar konto får en länk för att välja ett lösenord.",
     Delivery.PUBLISHED: " De får en länk till det publicerade, maskade protokollet.",
 }
 
@@ -37,8 +39,9 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
     for audience in minutes.recipients:
         unsent = minutes.list_unsent(audience)
         reachable = [recipient for recipient in unsent if recipient.email]
+        on_paper = _describe_paper_copies(session, minutes, audience)
         if reachable:
-            yield _build_unsent_row(session, actor, minutes, audience, reachable)
+            yield _build_unsent_row(session, actor, minutes, audience, reachable, on_paper)
         sent = [circulation for circulation in minutes.circulations if circulation.audience is audience]
         if sent:
             sent_ids = {circulation.id for circulation in sent}
@@ -49,7 +52,8 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
                 f"minutes-{audience}{'-sent' if reachable else ''}",
                 Topic.MINUTES,
                 _build_title(minutes, audience),
-                note=f"{ui.date_and_time(sent[-1].sent_at)}: {count}".removesuffix(": "),
+                note=f"{ui.date_and_time(sent[-1].sent_at)}: {count}".removesuffix(": ")
+                + (on_paper and f".{on_paper}"),
                 state=word,
                 mark=mark,
                 is_done=is_done,
@@ -63,18 +67,35 @@ def _build_title(minutes: SignedMinutes, audience: Audience) -> str:
     return f"Protokollet till {minutes.name_audience(audience)}"
 
 
+def _describe_paper_copies(session: Session, minutes: SignedMinutes, audience: Audience) -> str:
+    """Name the people to whom the e-mail does not give the minutes."""
+    people = {row.person_id: row for row in minutes.recipients[audience] if row.person_id}
+    note = ""
+    if names := [row.name for row in people.values() if not row.email]:
+        note += f" {join_words(names)} saknar e-postadress och behöver få det på papper."
+    if minutes.get_delivery(audience) is Delivery.AFTER_LOGIN and (
+        locked_out := check_before_send(session, people, with_entry_links=True).locked_out
+    ):
+        note += f" {join_words(locked_out)} kan inte logga in och behöver få det på papper."
+    return note
+
+
 def _build_unsent_row(
-    session: Session, actor: Actor, minutes: SignedMinutes, audience: Audience, recipients: Sequence[Recipient]
+    session: Session,
+    actor: Actor,
+    minutes: SignedMinutes,
+    audience: Audience,
+    recipients: Sequence[Recipient],
+    on_paper: str,
 ) -> Row:
     meeting, delivery = minutes.meeting, minutes.get_delivery(audience)
     key, title = f"minutes-{audience}", _build_title(minutes, audience)
-    if delivery is Delivery.PUBLISHED and not minutes.is_published:
-        return Row(key, Topic.MINUTES, title, domain.SENTENCES["circulation.unpublished"], "Inte skickat")
+    if is_correction := minutes.has_sent_uncorrected(audience):
+        title = f"Det rättade protokollet till {minutes.name_audience(audience)}"
+    if obstacle := minutes.get_obstacle(audience):
+        return Row(key, Topic.MINUTES, title, domain.SENTENCES[obstacle], "Inte skickat")
     names = (f"{row.name} ({row.email})" if row.member_id else row.name for row in recipients)
-    note = f"Till {join_words(names)}.{_HOW[delivery]}"
-    on_paper = [row.name for row in minutes.list_unsent(audience) if not row.email and not row.member_id]
-    if on_paper:
-        note += f" {join_words(on_paper)} saknar e-postadress och behöver få det på papper."
+    note = f"Till {join_words(names)}.{_HOW[delivery]}{on_paper}"
     return Row(
         key,
         Topic.MINUTES,
@@ -82,8 +103,9 @@ def _build_unsent_row(
         note,
         actions=[Action("Läs protokollet", url_for("minutes.read", day=meeting.day))],
         run=lambda _: services.send_minutes(session, actor=actor, meeting_id=meeting.id, audience=audience),
-        version=editing.content_version([recipients, delivery]),
-        is_ticked=meeting.state is not MeetingState.FINAL,  # old minutes have probably gone another way
+        version=editing.content_version([recipients, delivery, len(minutes.corrections)]),
+        # Old minutes have probably gone another way.
+        is_ticked=is_correction or meeting.state is not MeetingState.FINAL,
     )
 
 

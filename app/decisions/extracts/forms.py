@@ -84,6 +84,12 @@ def _parse_ids(text: str | None) -> tuple[int, ...]:
     return tuple(int(part) for part in (text or "").split(",") if part.isdecimal())
 
 
+class ResendForm(Form):
+    """The reason for sending again what has become sensitive since."""
+
+    release_reason = ApprovalReasonField()
+
+
 class PostedForm(Form):
     """The day when a letter was posted."""
 

@@ -5,21 +5,20 @@ from datetime import date, datetime
 from itertools import chain
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, and_, literal, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.models import Person
-from app.association.register.models import Case
+from app.decisions.circulation.queries import select_member_addresses
 from app.decisions.extracts.domain import Contact, DeliveryFacts, DeliveryMethod, is_applicant
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
+from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
-from app.meetings.agenda.models import AgendaItem, Meeting
-from app.meetings.corrections.models import Correction
-from app.meetings.minutes.models import Dissent, Extract, MinutesVersion, Motion, Paragraph, Statement
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 
 
 class WaitingLine(NamedTuple):
@@ -62,48 +61,6 @@ applicant_contacts: Hook[[Session], list[Contact]] = Hook()
 """The people behind each application, to suggest as recipients."""
 
 
-def list_sensitive_findings(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
-    """List content in these §§ that may be too sensitive to e-mail (rules O3, GDPR)."""
-    paragraphs_by_id = {paragraph.id: paragraph for paragraph in paragraphs}
-    rows = session.execute(_select_secrecy_and_texts(list(paragraphs_by_id))).all()
-    findings: list[SensitiveFinding] = []
-    for paragraph in paragraphs_by_id.values():
-        place, where = f"paragraph:{paragraph.id}", f"§ {paragraph.number}"
-        paragraph_rows = [row for row in rows if row.id == paragraph.id]
-        findings += secrecy_findings(max(row.secrecy for row in paragraph_rows), place=place, where=where)
-        texts = [
-            paragraph.heading,
-            paragraph.background,
-            paragraph.notes,
-            *(clause.text for clause in paragraph.clauses),
-        ]
-        findings += scan_data([*texts, *sorted(row.said for row in paragraph_rows)], place=place, where=where)
-    return findings
-
-
-def _select_secrecy_and_texts(paragraph_ids: Sequence[int]) -> db.Statement:
-    """Select each §'s secrecy provision, motions, dissents, statements and rättelser."""
-    provision = func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "")
-    marks = (
-        select(Paragraph.id, provision.label("secrecy"), literal("").label("said"))
-        .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
-        .outerjoin(Case, Case.id == Paragraph.case_id)
-        .where(Paragraph.id.in_(paragraph_ids))
-    )
-    acts = (
-        select(id_column, literal(""), text_column).where(id_column.in_(paragraph_ids))
-        for id_column, text_column in (
-            (Motion.paragraph_id, Motion.text),
-            (Dissent.paragraph_id, Dissent.motivation),
-            (Statement.paragraph_id, Statement.text),
-            (Correction.paragraph_id, Correction.was),
-            (Correction.paragraph_id, Correction.should_be),
-            (Correction.paragraph_id, Correction.reason),
-        )
-    )
-    return union_all(marks, *acts)
-
-
 def list_recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
     """Return everybody that the §§ of a meeting go to, in the order of the minutes."""
     return session.scalars(
@@ -135,6 +92,11 @@ def get_frozen_paragraphs(version: MinutesVersion) -> list[dict[str, Any]]:
     """Return the §§ of a frozen version as they were printed."""
     rows: list[dict[str, Any]] = (version.file_version.data or {}).get("paragrafer") or []
     return rows
+
+
+def list_numbers(extract: Extract) -> list[int]:
+    """List the numbers of the §§ that an extract prints."""
+    return [row["tal"] for row in (extract.file_version.data or {}).get("paragrafer", ())]
 
 
 def build_delivery_facts(dispatch: Dispatch) -> DeliveryFacts:
@@ -272,13 +234,17 @@ def list_decision_letters(session: Session, case_ids: Iterable[int]) -> list[Let
 
 
 def list_contacts(session: Session) -> list[Contact]:
-    """Return everybody who can be written to: people, and those behind each application."""
-    people = (
-        select(Person.name.label("name"), Person.organisation, Person.email)
-        .where(Person.email != "")
-        .order_by(Person.sort_key, Person.id)
-    )
-    return [*db.fetch_all(session, Contact, people), *chain.from_iterable(applicant_contacts(session))]
+    """Return everybody who can be written to: people, the members, and those behind each application."""
+    members = select_member_addresses(clock.today()).subquery()
+    known = union_all(
+        select(
+            Person.name.label("name"), Person.organisation, Person.email, Person.sort_key.label("sort_key"), Person.id
+        ),
+        select(members.c.name, literal(""), members.c.email, literal(""), members.c.id),
+    ).subquery()
+    statement = select(known.c.name, known.c.organisation, known.c.email).where(known.c.email != "")
+    contacts = db.fetch_all(session, Contact, statement.order_by(known.c.sort_key, known.c.id))
+    return [*contacts, *chain.from_iterable(applicant_contacts(session))]
 
 
 def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:

@@ -13,9 +13,10 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
 from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
+from app.decisions.circulation.services.sensitivity import format_front_place, list_extract_findings
 from app.decisions.extracts import domain, queries, services
 from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, DeliveryState
-from app.decisions.extracts.forms import PostedForm, SendForm
+from app.decisions.extracts.forms import PostedForm, ResendForm, SendForm
 from app.decisions.extracts.models import DispatchRecipient
 from app.decisions.extracts.queries import LetterRow
 from app.decisions.notice_board import queries as notice_board
@@ -162,12 +163,12 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
         return
     may_send = actor.may(domain.SEND_EXTRACTS, meeting)
     sections = build_sections(session, meeting)
-    open_paragraphs = [section.paragraph for section in sections if section.open and may_send]
-    contacts = queries.list_contacts(session) if open_paragraphs else []
-    findings = queries.list_sensitive_findings(session, open_paragraphs) if open_paragraphs else []
+    open_numbers = _list_numbers(section for section in sections if section.open and may_send)
+    contacts = queries.list_contacts(session) if open_numbers else []
+    findings = list_extract_findings(session, meeting, open_numbers) if open_numbers else []
     held_places = {finding.place for finding in screening.list_unapproved_findings(session, findings)}
     for section in sections:
-        is_held = f"paragraph:{section.paragraph.id}" in held_places
+        is_held = bool(held_places & {f"paragraph:{section.paragraph.id}", format_front_place(meeting.id)})
         for line in section.lines:
             if line.state is DeliveryState.DECISION_LETTER:
                 continue
@@ -186,6 +187,10 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
                 obstacle = domain.find_obstacle(suggestion, is_held=is_held)
                 row = _prepare_row(session, actor, meeting, row, line.row, suggestion, obstacle)
             yield row
+
+
+def _list_numbers(sections: Iterable[Section]) -> list[int]:
+    return [db.require(section.paragraph.number) for section in sections]
 
 
 def _prepare_row(
@@ -274,7 +279,7 @@ def send(day: date) -> ViewResponse:
             services.send_extracts,
             actor=require_actor(),
             meeting_id=meeting.id,
-            numbers=[section.paragraph.number or 0 for section in chosen],
+            numbers=_list_numbers(chosen),
             choices=form.choices(),
             release_reason=form.release_reason.data or "",
         )
@@ -285,7 +290,7 @@ def send(day: date) -> ViewResponse:
         for name, _, labels in lines
         if (fields := form.row_of(name)) is not None
     ]
-    findings = queries.list_sensitive_findings(db.session(), [section.paragraph for section in chosen])
+    findings = list_extract_findings(db.session(), meeting, _list_numbers(chosen))
     unapproved = screening.list_unapproved_findings(db.session(), findings)
     return form.render("decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved)
 
@@ -308,17 +313,16 @@ def again(day: date, dispatch_id: int) -> ViewResponse:
     dispatch = queries.get_dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if dispatch.way is not DeliveryMethod.MAIL:
         raise NotFound
-    form = Form()
-    if form.validate_on_submit():
-        with db.transaction() as session:
-            services.resend_extract(session, actor=require_actor(), meeting_id=meeting.id, dispatch_id=dispatch_id)
+    form = ResendForm()
+    if form.run_on_submit(services.resend_extract, meeting_id=meeting.id, dispatch_id=dispatch_id):
         return flash_and_redirect("Utdraget skickas igen.", "after.index", day=day)
-    return render_template(
+    findings = list_extract_findings(db.session(), meeting, queries.list_numbers(dispatch.extract))
+    return form.render(
         "decisions/extracts/again.html",
         meeting=meeting,
         dispatch=dispatch,
         arrived=domain.derive_state(queries.build_delivery_facts(dispatch)) is DeliveryState.SENT,
-        form=form,
+        inside=screening.list_unapproved_findings(db.session(), findings),
     )
 
 

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries
 from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
@@ -126,13 +127,7 @@ def send_extracts(
         validate_address(choice.way, choice.address, lines[0].name)
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
     if any(choice.way is DeliveryMethod.MAIL for choice, _ in picked):
-        paragraphs = queries.map_paragraphs_by_number(session, meeting_id)  # also a § that has nobody left to go to
-        findings = queries.list_sensitive_findings(
-            session, [paragraph for number, paragraph in paragraphs.items() if number in numbers]
-        )
-        screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
-        if screening_queries.list_unapproved_findings(session, findings):
-            raise DomainError("dispatch.secret", field="release_reason")
+        _require_release(session, actor, meeting, numbers, release_reason)
     _mark_not_needed(session, actor, meeting, picked)
     if not deliveries:
         return Outcome(0, 0)
@@ -142,6 +137,16 @@ def send_extracts(
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
+
+
+def _require_release(
+    session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], reason: str
+) -> None:
+    """Refuse to e-mail sensitive §§ unless somebody says, or has said, why they may go."""
+    findings = list_extract_findings(session, meeting, numbers)
+    screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
+    if screening_queries.list_unapproved_findings(session, findings):
+        raise DomainError("dispatch.secret", field="release_reason")
 
 
 def _map_unsent_recipients(session: Session, meeting_id: int, numbers: Sequence[int]) -> dict[int, DispatchRecipient]:
@@ -183,10 +188,10 @@ def _mark_not_needed(session: Session, actor: Actor | None, meeting: Meeting, pi
 def _get_or_create_extract(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Extract]:
-    """Return the extract of these §§: the one that was made before, or a new one."""
+    """Return the extract of these §§: the one that was made before, unless a § has been corrected since."""
     version, context = minutes_services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     existing = queries.find_extract(session, version_id=version.id, paragraphs=str(context["paragrafspann"]))
-    if existing is not None:
+    if existing is not None and (existing.file_version.data or {}).get("rattelser", []) == context["rattelser"]:
         return version, existing
     extract = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     session.flush()
@@ -299,13 +304,15 @@ class _Sending:
             )
 
 
-def resend_extract(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
+def resend_extract(
+    session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int, release_reason: str = ""
+) -> None:
     """Send the same extract once more to the same address.
 
     An e-mail that was never sent is retried at once.
 
     Raises:
-        DomainError: ``dispatch.is_letter``.
+        DomainError: ``dispatch.is_letter``; ``dispatch.secret`` as when it was first sent.
         NotFound: when the sending is not about this meeting.
     """
     agenda_queries.lock_meeting(session, meeting_id)
@@ -314,6 +321,7 @@ def resend_extract(session: Session, *, actor: Actor | None, meeting_id: int, di
     if message is None:
         raise DomainError("dispatch.is_letter")
     meeting = agenda_queries.get_meeting(session, meeting_id)
+    _require_release(session, actor, meeting, queries.list_numbers(dispatch.extract), release_reason)
     if message.sent_at:
         sending = _Sending(session, actor, meeting, dispatch.extract)
         mail = ExtractEmail(message.heading, message.body)

@@ -10,7 +10,7 @@ from operator import attrgetter
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Row, Select, and_, case, func, or_, select
-from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
+from sqlalchemy.orm import Session, aliased, contains_eager, joinedload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
@@ -417,11 +417,11 @@ def _load_attested_versions(session: Session, meeting_id: int) -> list[MinutesVe
         .order_by(MinutesVersion.id)
         .options(
             joinedload(MinutesVersion.file_version),
-            selectinload(MinutesVersion.signers),
-            selectinload(MinutesVersion.attestations),
+            joinedload(MinutesVersion.signers),
+            joinedload(MinutesVersion.attestations),
         )
     )
-    return list(rows)
+    return list(rows.unique())
 
 
 def _select_unsigned() -> Select[*tuple[int]]:

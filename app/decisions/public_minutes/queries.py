@@ -330,12 +330,6 @@ def map_confidentiality_marks(session: Session, numbers: Iterable[str]) -> dict[
     return provisions_by_case
 
 
-def map_paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
-    """Return the numbers of a meeting's numbered §§ by their ids."""
-    rows = session.execute(select(Paragraph.id, Paragraph.number).filter_by(meeting_id=meeting_id))
-    return {paragraph_id: number for paragraph_id, number in rows if number is not None}
-
-
 def list_corrected_since(session: Session, minutes_version_id: int, moment: datetime) -> list[tuple[int, datetime]]:
     """Return the numbers of the §§ corrected after a moment, and when each was last corrected."""
     rows = session.execute(

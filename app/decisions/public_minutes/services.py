@@ -91,17 +91,25 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
         DomainError: ``disclosure.not_attested`` before that (rule O5).
     """
     version = minutes.find_current_version(session, meeting_id)
-    if version is None or (meeting := agenda_queries.get_meeting(session, meeting_id)).state not in ATTESTED:
+    if version is None or agenda_queries.get_meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
+    return build_masking_review(session, version, has_corrections=True, has_secret_annexes=True)
+
+
+def build_masking_review(
+    session: Session, version: MinutesVersion, *, has_corrections: bool, has_secret_annexes: bool
+) -> MaskingReview:
+    """Build the review of a version that everybody has signed. What it is known not to have is not loaded."""
+    meeting = version.meeting
     frozen = version.file_version.data or {}
-    snapshot = domain.build_public_snapshot(
-        frozen, signed=_list_signatures(version), corrections=_map_correction_sentences(session, meeting_id)
-    )
+    sentences = _map_correction_sentences(session, meeting.id) if has_corrections else {}
+    snapshot = domain.build_public_snapshot(frozen, signed=_list_signatures(version), corrections=sentences)
     marks = queries.map_confidentiality_marks(
         session, [snapshot["dnr"], *(paragraph["dnr"] for paragraph in snapshot["paragrafer"])]
     )
     decisions = masking.map_decisions_in_force(queries.list_masking_decisions(session, version.id))
-    provisions = {annex.number: annex.secrecy for annex in list_annexes(session, meeting.id)}
+    annexes = list_annexes(session, meeting.id) if has_secret_annexes else ()
+    provisions = {annex.number: annex.secrecy for annex in annexes}
     names = queries.list_marked_names(session, meeting.held_on)
     return MaskingReview(
         version,
@@ -123,10 +131,9 @@ def _list_signatures(version: MinutesVersion) -> list[tuple[str, str, str, str]]
 
 def _map_correction_sentences(session: Session, meeting_id: int) -> dict[int, list[str]]:
     """Return the rättelser as sentences, by the number of the §."""
-    numbers = queries.map_paragraph_numbers(session, meeting_id)
     sentences_by_number: dict[int, list[str]] = {}
     for row in corrections.list_meeting_corrections(session, meeting_id):
-        sentences_by_number.setdefault(numbers[row.paragraph_id], []).append(_describe_correction(row))
+        sentences_by_number.setdefault(row.paragraph_number, []).append(_describe_correction(row))
     return sentences_by_number
 
 

@@ -5,16 +5,22 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import PersonRow
+from app.association.accounts.services import entry_links
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import get_association_name
+from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.meetings.corrections.models import CorrectionProposal
 
 
 def queue_signature_requests(
-    session: Session, proposal: CorrectionProposal, seats: Iterable[SeatRow], *, heading: str, link: str
+    session: Session, actor: Actor, proposal: CorrectionProposal, seats: Iterable[SeatRow], *, heading: str, path: str
 ) -> None:
-    _queue(session, proposal, seats, render_email("meetings/corrections/email/sign.txt", heading=heading, link=link))
+    """Ask for signatures, with a link that also works for somebody who has only signed on paper."""
+    for seat in seats:
+        link = entry_links.issue_link(session, actor=actor, person_id=seat.person_id, target=path)
+        email = render_email("meetings/corrections/email/sign.txt", heading=heading, link=link)
+        _queue(session, proposal, [seat], email)
 
 
 def queue_called_off(

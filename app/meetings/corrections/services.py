@@ -277,8 +277,10 @@ def _propose(
     session.add(proposal)
     _add_signature(session, actor, meeting, proposal, role or CorrectorRole.DIRECTOR, assurance)
     awaited = [seat for seat, role in correctors.items() if role in list_awaited_roles(proposal)]
-    link = f"{settings().base_url}/sammantraden/{meeting.day.slug}/paragraf/{number}/ratta/vantar"
-    notifications.queue_signature_requests(session, proposal, awaited, heading=prepared.context["rubrik"], link=link)
+    path = f"/sammantraden/{meeting.day.slug}/paragraf/{number}/ratta/vantar"
+    notifications.queue_signature_requests(
+        session, actor, proposal, awaited, heading=prepared.context["rubrik"], path=path
+    )
     return proposal
 
 

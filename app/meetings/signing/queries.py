@@ -1,6 +1,6 @@
 """Queries on signed documents and on requests to external signing services."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import and_, func, or_, select, union
@@ -83,18 +83,6 @@ def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[
         select(Record.confidentiality_provision).where(Record.id.in_(record_ids)),
     )
     return sorted(filter(None, session.scalars(provisions)))
-
-
-def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return the SHA-256s among these that are attested minutes now marked as secret."""
-    rows = session.execute(
-        select(FileVersion.sha256, FileVersion.id, MinutesVersion.file_version_id.label("frozen_id"), Meeting)
-        .join(AttestedDocument, AttestedDocument.file_version_id == FileVersion.id)
-        .join(MinutesVersion, MinutesVersion.id == AttestedDocument.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(FileVersion.sha256.in_(checksums))
-    ).all()
-    return {row.sha256 for row in rows if list_provisions(session, row.Meeting, row.id, row.frozen_id)}
 
 
 def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersion | None:

@@ -27,7 +27,6 @@ def init_app(app: Flask) -> None:
     signed_copies.subscribe(queries.map_signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     annex_offers.subscribe(offers.offer_previous_minutes)
-    marked_documents.subscribe(queries.list_marked_minutes)
     unlocked.subscribe(services.cancel_open_requests)
     may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify_signed_files)

@@ -145,6 +145,8 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
         agreements.prepare_and_offer(session, actor=actor, application_id=application.id)
 
     note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
+    if unnumbered := [party["namn"] for party in (context["forbund"], context["huvudman"]) if not party["orgnr"]]:
+        note += f" Organisationsnummer saknas för {join_words(unnumbered)} och behöver fyllas i för hand."
     return replace(
         row, note=note, run=offer, version=editing.content_version([context, note]), needs=letter.key if letter else ""
     )

@@ -10,6 +10,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
+from app.decisions.circulation.services.sensitivity import map_secrecy_in_files
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -43,6 +44,7 @@ def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
     return [
         *sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where),
         *screening_queries.list_file_findings(session, names, scan_all=True),
+        *dict.fromkeys(finding for found in map_secrecy_in_files(session, names).values() for finding in found),
     ]
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -11,24 +12,38 @@ from threading import Barrier
 import pytest
 from sqlalchemy import func, select
 
+from app.association.accounts.models import User
 from app.association.organisation import services as organisation
 from app.association.organisation.queries import get_charter
-from app.association.register.models import Record
+from app.association.organisation.services import SeatValues
+from app.association.register.models import Record, RecordFile
 from app.decisions.circulation.models import Circulation
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import queries as published
+from app.documents.files.models import FileVersion
 from app.funding.agreements import services as agreements
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts
 from app.funding.rulings.models import DecisionLetter
 from app.kernel.core import clock as kernel_clock
+from app.kernel.core.actor import Role
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.services import marked_documents
+from app.meetings.minutes.models import Paragraph
+from app.meetings.signing.models import AttestedDocument
+from app.records.record_requests.services.answering import list_findings
 from tests.factories import board, cycle
-from tests.factories.people import create_applicant, create_member_boards, create_world
+from tests.factories.people import create_applicant, create_member_boards, create_person, create_world
 from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
-from tests.integration.decisions.public_minutes.minutes import SECRET, attest_with_background
+from tests.integration.decisions.public_minutes.minutes import (
+    PLACE,
+    SECRET,
+    attest_with_background,
+    draft_with_background,
+)
+from tests.integration.meetings.corrections.test_correction import sign_correction
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/efter"
@@ -59,6 +74,14 @@ def granted(db_session, world):
 def name_signatory(session, world, application):
     terms = replace(drafts.build_default_terms(session, application), owner_signatory="Gunvor Hedlund")
     agreements.save_agreement(session, actor=cycle.office(world), application_id=application.id, version=0, terms=terms)
+
+
+def mask_and_publish(office):
+    review = office.get(f"{DAY}/publicering")
+    for action in (form.get("action") for form in review.tree.iter("form") if "/fynd/" in form.get("action", "")):
+        office.post(action, data={"verdict": "mask", f"f{action[-12:]}-provision": "26 kap. 1 § OSL"})
+    publish = f"{DAY}/publicering/forhandsgranska"
+    office.post(publish, data=office.get(f"{DAY}/publicering").form(publish))
 
 
 def count(session, model):
@@ -130,7 +153,7 @@ def test_two_people_who_press_at_once_send_everything_once(db_session, world, gr
 def test_a_notice_is_registered_only_when_somebody_says_that_it_is_up(db_session, world, granted, as_user):
     after = press(as_user(world.director), PAGE)
 
-    assert "Anslag lämnades utan åtgärd. Raden var inte markerad." in after.words
+    assert ("Klart: beslutsmeddelanden" in after.words, "utan åtgärd" in after.words) == (True, False)
     assert len(notice_board.list_waiting_boards(db_session, kernel_clock.today())) == 3
 
 
@@ -186,11 +209,7 @@ def test_rule_o3_sensitive_minutes_are_linked_to_and_members_wait_for_the_masked
     office = as_user(world.director)
 
     assert "Publicera det maskat först" in map_rows(press(office, PAGE), WAITING)["minutes-members"]
-    review = office.get(f"{DAY}/publicering")
-    for action in (form.get("action") for form in review.tree.iter("form") if "/fynd/" in form.get("action", "")):
-        office.post(action, data={"verdict": "mask", f"f{action[-12:]}-provision": "26 kap. 1 § OSL"})
-    publish = f"{DAY}/publicering/forhandsgranska"
-    office.post(publish, data=office.get(f"{DAY}/publicering").form(publish))
+    mask_and_publish(office)
     press(office, PAGE)
 
     copies = [message for message in outbox() if message.subject_type == "circulation"]
@@ -233,3 +252,84 @@ def test_the_notice_has_a_button_of_its_own_that_sends_nothing(db_session, world
 
     assert notice_board.list_waiting_boards(db_session, kernel_clock.today()) == []
     assert count(db_session, DecisionLetter) == count(db_session, Circulation) == 0
+
+
+def test_rule_o3_closed_doors_hold_back_every_part_of_the_minutes(db_session, world, as_user, outbox):
+    meeting = draft_with_background(db_session, world, "Kim Sjö är sjukskriven.", date(2017, 2, 24), doors=True)
+    paragraphs = cycle.load_minutes_facts(db_session, meeting).paragraphs
+    for place in (PLACE, PLACE + 1):
+        db_session.get_one(Paragraph, paragraphs[place].id).dispatch_to = world.members[2].name
+    cycle.freeze_and_sign(db_session, world, meeting)
+    office, earlier = as_user(world.director), len(outbox())
+
+    after = press(office, PAGE)
+
+    (held,) = (words for key, words in map_rows(after, WAITING).items() if key.startswith("extract"))
+    assert held.startswith("Utdrag av § 5 ")
+    assert "behöver prövas" in held
+    attached = [(message.recipient, "§ 6" in message.heading) for message in outbox()[earlier:] if message.attachments]
+    assert attached == [("registrator1@alvbygden.example", True)]
+    send = f"{DAY}/expediering/skicka?p=5"
+    refused = office.post(send, data=office.get(send).form())
+    assert (refused.status_code, "stängda dörrar" in refused.words) == (422, True)
+
+    signed = db_session.get_one(FileVersion, db_session.scalars(select(AttestedDocument.file_version_id)).one())
+    assert set().union(*marked_documents(db_session, [signed.sha256])) == {signed.sha256}
+    frozen_id = notice_board.list_attested_versions(db_session, meeting.id)[0].file_version_id
+    record_id = db_session.scalars(select(RecordFile.record_id).filter_by(file_version_id=frozen_id)).first()
+    assert [found.where for found in list_findings(db_session, db_session.get_one(Record, record_id))] == ["§ 5"]
+
+
+def test_a_reader_without_an_account_gets_in_and_one_who_cannot_is_named(
+    db_session, world, as_user, new_client, outbox
+):
+    attest_with_background(db_session, world, SECRET, held_on=date(2017, 2, 24))
+    auditor = create_person(db_session, "Rut Revisor", email="rut@revision.example")
+    organisation.add_seat(db_session, actor=None, values=SeatValues(auditor.id, Role.AUDITOR, date(2017, 1, 1)))
+    db_session.get_one(User, world.auditor.id).closed_at = kernel_clock.now()
+
+    after = press(as_user(world.director), PAGE)
+
+    assert f"{world.auditor.person.name} kan inte logga in" in map_rows(after, DONE)["minutes-auditors"]
+    (body,) = (message.body for message in outbox() if message.recipient == auditor.email)
+    link, browser = re.search(r"/svara/konto/\S+", body)[0], new_client()
+    passwords = dict.fromkeys(("password", "again"), "sju blåa båtar gungar")
+    minutes = browser.post(link, data=browser.get(link).form() | passwords, follow_redirects=True)
+    assert (minutes.status_code, minutes.request.path) == (200, f"{DAY}/protokoll")
+
+
+def test_a_correction_is_offered_to_all_who_got_the_minutes_and_is_attached(db_session, world, as_user, outbox):
+    meeting, _ = cycle.create_attested_minutes(db_session, world, date(2017, 2, 24))
+    office = as_user(world.director)
+    press(office, PAGE)
+    sign_correction(db_session, world, meeting)
+    earlier = len(outbox())
+
+    assert map_rows(office.get(PAGE), READY)["minutes-auditors"].startswith("Det rättade protokollet till revisorerna")
+    after = press(office, PAGE)
+
+    sent = outbox()[earlier:]
+    assert len(sent) == len(world.board_users) + 1 + 3
+    assert {(message.heading[:16], len(message.attachments)) for message in sent} == {("Rättat protokoll", 2)}
+    assert "§ 5 rättats" in " ".join(sent[0].body.split())
+    assert [key for key in map_rows(after, READY) if key.startswith("minutes")] == []
+
+
+def test_members_get_no_link_to_a_publication_that_lacks_a_correction(db_session, world, as_user, clock):
+    meeting = attest_with_background(db_session, world, SECRET, held_on=date(2017, 2, 24))
+    office = as_user(world.director)
+    mask_and_publish(office)
+    assert "minutes-members" in map_rows(office.get(PAGE), READY)
+    clock.move(minutes=1)
+    sign_correction(db_session, world, meeting)
+
+    assert "saknar rättelsen" in map_rows(press(office, PAGE), WAITING)["minutes-members"]
+    mask_and_publish(office)
+    assert "minutes-members" in map_rows(office.get(PAGE), READY)
+
+
+def test_the_row_says_that_an_agreement_lacks_an_organisation_number(world, granted, as_user):
+    office, sentence = as_user(world.director), f"Organisationsnummer saknas för {granted.organisation} och"
+    for number in ("", "802000-0009"):
+        granted.organisation_number = number
+        assert (sentence in map_rows(office.get(PAGE), READY)[f"agreement-{granted.id}"]) is (not number)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select, update
 
+from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.documents.screening.models import FindingApproval
@@ -70,19 +71,47 @@ def test_rule_gdpr_statements_are_screened_too(db_session, world):
     )
     statement = StatementFacts(0, next(iter(StatementKind)), "Det gäller 850101-1236.")
     save_statement(db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, statement=statement)
+    cycle.freeze_and_sign(db_session, world, meeting)
 
-    assert [finding.place for finding in queries.list_sensitive_findings(db_session, [fifth, sixth])] == [
-        f"paragraph:{fifth.id}"
-    ]
+    findings = list_extract_findings(db_session, meeting, [fifth.number, sixth.number])
+    assert [finding.place for finding in findings] == [f"paragraph:{fifth.id}"]
 
 
 def test_rule_gdpr_corrections_are_screened_too(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     paragraph = db_session.get_one(Paragraph, immediately.get_case_paragraph(db_session, meeting).id)
-    assert queries.list_sensitive_findings(db_session, [paragraph]) == []
+    assert list_extract_findings(db_session, meeting, [paragraph.number]) == []
 
     sign_correction(db_session, world, meeting, CorrectionRequest.of(CORRECTION.was, "850101-1236", "Fel."))
 
-    assert [finding.where for finding in queries.list_sensitive_findings(db_session, [paragraph])] == [
+    assert [finding.where for finding in list_extract_findings(db_session, meeting, [paragraph.number])] == [
         f"§ {paragraph.number}"
+    ]
+
+
+def test_rule_o3_an_extract_that_has_become_secret_is_sent_again_only_with_a_reason(
+    db_session, world, decided, as_user, outbox
+):
+    send(db_session, world, decided, TO_ASA)
+    recipient = map_recipients(db_session, decided)[5, TO_ASA[1]]
+    outbox()[0].sent_at = outbox()[0].created_at
+    db_session.get_one(AgendaItem, recipient.paragraph.agenda_item_id).secrecy = "26 kap. 1 § OSL"
+    office, again = as_user(world.director), f"/sammantraden/2016-11-18/expediering/{recipient.dispatch_id}/igen"
+    form = office.get(again).form()
+
+    assert (office.post(again, data=form).status_code, len(outbox())) == (422, 1)
+    assert (office.post(again, data=form | {"release_reason": "Prövat."}).status_code, len(outbox())) == (303, 2)
+
+
+def test_an_extract_that_is_sent_after_a_correction_has_it(db_session, world, decided):
+    send(db_session, world, decided, TO_ASA)
+    assert immediately.get_case_paragraph(db_session, decided).number == 5
+    sign_correction(db_session, world, decided)
+
+    send(db_session, world, decided, (5, "Akten", DeliveryMethod.LETTER, ""))
+
+    sent = map_recipients(db_session, decided)
+    assert [len(sent[5, name].dispatch.extract.file_version.data["rattelser"]) for name in (TO_ASA[1], "Akten")] == [
+        0,
+        1,
     ]

@@ -7,6 +7,7 @@ from datetime import date, timedelta
 import pytest
 from sqlalchemy import select
 
+from app.association.accounts.models import EntryLink, User
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters import queries
@@ -167,6 +168,17 @@ def test_two_people_correct_the_reasons_of_a_voted_rejection(db_session, world, 
 
     in_effect = find_matter(db_session, application.case_id).find_latest_ruling()
     assert (in_effect.verdict, in_effect.terms) == (Verdict.REJECT, {"reasons": "Ramen för året är förbrukad."})
+
+
+def test_a_signer_without_a_password_is_asked_with_a_link_that_lets_them_in(db_session, world, sitting, office):
+    sitting.attest()
+    _, _, attester = cycle.signers(world)
+    db_session.get_one(User, attester.id).password_hash = None
+
+    write_and_sign(sitting, office, world.director, **grant(100_000))
+
+    links = db_session.execute(select(EntryLink.person_id, EntryLink.target)).all()
+    assert links == [(attester.person_id, f"{get_address(sitting)}/vantar")]
 
 
 def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, sitting, application, office, as_user):

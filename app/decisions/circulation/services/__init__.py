@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
+from app.association.accounts.services import entry_links
 from app.association.organisation.domain import format_mid_sentence
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.circulation import domain, queries
 from app.decisions.circulation.domain import Audience, Delivery, Recipient
 from app.decisions.circulation.models import Circulation
+from app.decisions.circulation.services.sensitivity import list_sensitive_findings
 from app.decisions.public_minutes import queries as published_queries
-from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -25,16 +25,17 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, queue_rendered, render_email
-from app.kernel.text.sensitive import scan_data
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries as corrections
+from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.signing import queries as signing
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
     from app.meetings.agenda.models import Meeting
+    from app.meetings.corrections.queries import CorrectionRow
     from app.meetings.minutes.models import MinutesVersion
 
 
@@ -46,14 +47,24 @@ class SignedMinutes:
     version: MinutesVersion
     document: FileVersion  # with the signatures filled in
     is_sensitive: bool
-    is_published: bool
+    publication_fault: str  # the code of what keeps a link to the published minutes from being sent
+    corrections: Sequence[CorrectionRow]
     recipients: dict[Audience, list[Recipient]]
     circulations: Sequence[Circulation]
 
     def list_unsent(self, audience: Audience) -> list[Recipient]:
-        """List those who have not got them, with or without an address."""
-        sent = {row.member_organisation_id for row in self.circulations if row.audience is audience}
+        """List those who have not got them with every rättelse, with or without an address."""
+        current = (row for row in self.circulations if row.correction_count == len(self.corrections))
+        sent = {row.member_organisation_id for row in current if row.audience is audience}
         return [recipient for recipient in self.recipients.get(audience, ()) if recipient.member_id not in sent]
+
+    def has_sent_uncorrected(self, audience: Audience) -> bool:
+        count = len(self.corrections)
+        return any(row.audience is audience and row.correction_count < count for row in self.circulations)
+
+    def get_obstacle(self, audience: Audience) -> str:
+        """Return the code of what has to be done before the audience gets them; "" if nothing."""
+        return self.publication_fault if self.get_delivery(audience) is Delivery.PUBLISHED else ""
 
     def get_delivery(self, audience: Audience) -> Delivery:
         return domain.choose_delivery(audience, is_sensitive=self.is_sensitive)
@@ -67,27 +78,29 @@ def find_signed_minutes(session: Session, meeting: Meeting) -> SignedMinutes | N
     """Return None until all have signed, and for minutes that were signed in another installation."""
     if meeting.state not in ATTESTED:
         return None
-    review = publishing.load_masking_review(session, meeting.id)
-    version = review.version
+    version = db.require(minutes_queries.find_current_version(session, meeting.id))
     document = signing.find_attested_document(session, version.id)
     if document is None:
         return None
-    is_sensitive = (
-        any(finding.kind in {Kind.CONFIDENTIALITY, Kind.PERSONAL_NUMBER} for finding in review.findings)
-        or any(decision.verdict is Verdict.MASK for decision in review.decisions.values())
-        or any(scan_data(document.data, place="minutes", where="Protokollet"))
-        or bool(signing.list_provisions(session, meeting, document.id, version.file_version_id))
-    )
-    status = published_queries.find_latest_version_status(session, meeting.id)
+    is_sensitive = bool(list_sensitive_findings(session, version))
+    made = corrections.list_meeting_corrections(session, meeting.id)
     return SignedMinutes(
         meeting,
         version,
         document,
         is_sensitive=is_sensitive,
-        is_published=status is not None and status[1] is None,
+        publication_fault=_find_publication_fault(session, version, made) if is_sensitive else "",
+        corrections=made,
         recipients=queries.map_recipients(session, meeting, clock.today()),
         circulations=queries.list_circulations(session, version.id),
     )
+
+
+def _find_publication_fault(session: Session, version: MinutesVersion, made: Sequence[CorrectionRow]) -> str:
+    newest = next(iter(published_queries.list_versions(session, version.id)), None)
+    if newest is None or newest.unpublished_at:
+        return "circulation.unpublished"
+    return "circulation.uncorrected" if any(row.made_at > newest.published_at for row in made) else ""
 
 
 def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: Audience) -> None:
@@ -98,18 +111,17 @@ def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: A
     recipients = [recipient for recipient in minutes.list_unsent(audience) if recipient.email]
     if not recipients:
         raise DomainError("circulation.nobody")
-    delivery = minutes.get_delivery(audience)
-    if delivery is Delivery.PUBLISHED and not minutes.is_published:
-        raise DomainError("circulation.unpublished")
-    files = [_choose_file(session, minutes.document)] if delivery is Delivery.ATTACHED else []
+    if obstacle := minutes.get_obstacle(audience):
+        raise DomainError(obstacle)
+    files = _list_files(session, minutes) if minutes.get_delivery(audience) is Delivery.ATTACHED else []
     sender = get_sender_name(session)
-    email = _render_email(session, minutes, audience, sender)
     circulations = {
         member_id: Circulation(
             minutes_version_id=minutes.version.id,
             audience=audience,
             member_organisation_id=member_id,
             sent_at=clock.now(),
+            correction_count=len(minutes.corrections),
         )
         for member_id in dict.fromkeys(recipient.member_id for recipient in recipients)
     }
@@ -118,7 +130,7 @@ def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: A
     for recipient in recipients:
         queue_rendered(
             session,
-            email,
+            _render_email(minutes, audience, sender, _issue_link(session, actor, minutes, audience, recipient)),
             sender=sender,
             address=recipient.email,
             name="" if recipient.member_id else recipient.name,
@@ -127,6 +139,7 @@ def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: A
             attachments=[outbox.to_attachment(file) for file in files],
         )
     is_to_members = audience is Audience.MEMBERS
+    what = "Justerat protokoll med rättelse" if minutes.corrections else "Justerat protokoll"
     register.register_record(
         session,
         actor=actor,
@@ -135,7 +148,7 @@ def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: A
         counterpart="; ".join(row.name for row in recipients)
         if is_to_members
         else _name_counterpart(minutes, audience),
-        content=f"Justerat protokoll, {'expedierat' if files else 'länk skickad'} med e-post",
+        content=f"{what}, {'expedierat' if files else 'länk skickad'} med e-post",
         is_public=True,
         file_version_ids=[file.id for file in files],
     )
@@ -147,13 +160,30 @@ def _name_counterpart(minutes: SignedMinutes, audience: Audience) -> str:
     return minutes.meeting.body.name if audience is Audience.BODY else "Revisorerna"
 
 
+def _list_files(session: Session, minutes: SignedMinutes) -> list[FileVersion]:
+    """List the minutes and each rättelse of them, since the signed document never changes."""
+    notes = (
+        corrections.get_correction(session, meeting_id=row.meeting_id, number=row.number).file_version
+        for row in minutes.corrections
+    )
+    return [_choose_file(session, document) for document in (minutes.document, *notes)]
+
+
+def _issue_link(session: Session, actor: Actor, minutes: SignedMinutes, audience: Audience, to: Recipient) -> str:
+    """Return a link that also lets in a reader who has no account yet; "" if no login is needed."""
+    if minutes.get_delivery(audience) is not Delivery.AFTER_LOGIN:
+        return ""
+    target = f"/sammantraden/{minutes.meeting.day.slug}/protokoll"
+    return entry_links.issue_link(session, actor=actor, person_id=db.require(to.person_id), target=target)
+
+
 def _choose_file(session: Session, document: FileVersion) -> FileVersion:
     """Return the sealed PDF if the worker has made it, or else the Word file."""
     export = sealing.find_export(session, document.id, sealed=True)
     return export.file_version if export and export.file_version else document
 
 
-def _render_email(session: Session, minutes: SignedMinutes, audience: Audience, association: str) -> Email:
+def _render_email(minutes: SignedMinutes, audience: Audience, association: str, link: str) -> Email:
     meeting = minutes.meeting
     return render_email(
         "decisions/circulation/email/minutes.txt",
@@ -164,5 +194,6 @@ def _render_email(session: Session, minutes: SignedMinutes, audience: Audience, 
         span=minutes.version.data["paragrafspann"],
         audience=minutes.name_audience(audience),
         delivery=minutes.get_delivery(audience),
-        is_corrected=bool(corrections.list_meeting_corrections(session, meeting.id)),
+        link=link,
+        corrected=join_words(f"§ {number}" for number in sorted({row.paragraph_number for row in minutes.corrections})),
     )

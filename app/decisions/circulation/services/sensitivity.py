@@ -1,0 +1,112 @@
+"""The gate that signed minutes, whole or in part, pass before they are e-mailed (rules O3, GDPR)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.decisions.circulation import queries
+from app.decisions.notice_board.queries import list_attested_versions
+from app.decisions.public_minutes import services as publishing
+from app.decisions.public_minutes.domain import Kind, Verdict
+from app.kernel.database import db
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
+from app.meetings.signing import queries as signing
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import MinutesVersion
+
+_MASKED = "maskat vid publiceringen"
+
+
+def list_sensitive_findings(
+    session: Session, version: MinutesVersion, numbers: Collection[int] | None = None
+) -> list[SensitiveFinding]:
+    """List what may be too sensitive to e-mail on the first page and in these §§, or in all of them."""
+    by_number = db.memoize(session, f"findings of minutes {version.id}", lambda: _map_findings(session, version))
+    findings = [
+        finding
+        for number, found in by_number.items()
+        if numbers is None or number is None or number in numbers
+        for finding in found
+    ]
+    if numbers is None and not any(finding.what is SensitiveKind.SECRECY for finding in findings):
+        findings += _list_marks_on_files(session, version)
+    return findings
+
+
+def list_extract_findings(session: Session, meeting: Meeting, numbers: Collection[int]) -> list[SensitiveFinding]:
+    """List the findings in an extract, which may be of a § that was attested at once."""
+    signed = list_attested_versions(session, meeting.id)
+    versions = [version for version in signed if version.paragraph_id is None] or signed
+    findings = (finding for version in versions for finding in list_sensitive_findings(session, version, numbers))
+    return list(dict.fromkeys(findings))
+
+
+def map_secrecy_in_files(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
+    """Return the secrecy in those of these files that are signed minutes. A file's scan finds the rest."""
+    return {
+        sha256: [found for found in list_sensitive_findings(session, version) if found.what is SensitiveKind.SECRECY]
+        for sha256, version in queries.map_signed_versions(session, checksums).items()
+    }
+
+
+def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
+    return {sha256 for sha256, findings in map_secrecy_in_files(session, checksums).items() if findings}
+
+
+def format_front_place(meeting_id: int) -> str:
+    """Return the place of the findings that belong to no §."""
+    return f"minutes:{meeting_id}"
+
+
+def _list_marks_on_files(session: Session, version: MinutesVersion) -> list[SensitiveFinding]:
+    """List the marks that concern the whole document, such as that of another case where it is registered."""
+    document = signing.find_attested_document(session, version.id)
+    file_ids = [version.file_version_id, *([document.id] if document else [])]
+    provisions = signing.list_provisions(session, version.meeting, *file_ids)
+    return _scan((), provisions, place=format_front_place(version.meeting_id), where="Protokollet")
+
+
+def _map_findings(session: Session, version: MinutesVersion) -> dict[int | None, list[SensitiveFinding]]:
+    """Return the findings by the number of their §; those of the first page by None."""
+    marks = queries.map_paragraph_marks(session, version.meeting_id)
+    review = publishing.build_masking_review(
+        session,
+        version,
+        has_corrections=any(row.is_corrected for row in marks.values()),
+        has_secret_annexes=any(row.meeting_has_secret_annexes for row in marks.values()),
+    )
+    front = {name: value for name, value in version.data.items() if name != "paragrafer"}
+    by_number: dict[int | None, list[SensitiveFinding]] = {
+        None: _scan(
+            front, [*_iter_grounds(review, None)], place=format_front_place(version.meeting_id), where="Protokollet"
+        )
+    }
+    for index, printed in enumerate(version.data["paragrafer"]):
+        number = printed["tal"]
+        by_number[number] = _scan(
+            [printed, review.data["paragrafer"][index]["rattelser"]],
+            [marks[number].provision, *_iter_grounds(review, index)],
+            place=f"paragraph:{marks[number].id}",
+            where=f"§ {number}",
+        )
+    return by_number
+
+
+def _iter_grounds(review: publishing.MaskingReview, index: int | None) -> Iterator[str]:
+    """Yield the reasons for secrecy that the review before publication finds, or that the office has added there."""
+    for finding in review.findings:
+        if finding.kind is Kind.CONFIDENTIALITY and finding.passage.place == index:
+            yield from [finding.provision] if finding.provision else finding.grounds
+    for decision in review.decisions.values():
+        if decision.verdict is Verdict.MASK and decision.passage.place == index:
+            yield decision.provision or _MASKED
+
+
+def _scan(data: object, grounds: list[str], *, place: str, where: str) -> list[SensitiveFinding]:
+    secrecy = (finding for ground in grounds for finding in secrecy_findings(ground, place=place, where=where))
+    return list(dict.fromkeys([*secrecy, *scan_data(data, place=place, where=where)]))
