@@ -870,6 +870,8 @@ class Office:
     @action(3, meetings_in("attested", where=lambda meeting: not meeting.is_public))
     def open_previews(self, meeting):
         address = f"/sammantraden/{meeting.day}/publicering/forhandsgranska"
+        if public_minutes.load_masking_review(self.session, meeting.id).left:
+            return  # the page has no button until every finding is decided
         for writer in WRITERS:
             form = self.get_writer(writer).get(address.removesuffix("/forhandsgranska")).form(address)
             self.previews[writer] = (meeting, meeting.withdrawals, address, form)

@@ -111,7 +111,7 @@ def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
 def test_a_damaged_pdf_a_picture_and_an_unknown_type_are_flagged_unread():
     assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
     assert scan_file(b"", "image/png") == [(SensitiveKind.UNREAD, "", "bild")]
-    assert scan_file(b"Text", "application/msword") == [(SensitiveKind.UNREAD, "", "")]
+    assert scan_file(b"Text", "application/zip") == [(SensitiveKind.UNREAD, "", "")]
 
 
 @pytest.mark.parametrize(

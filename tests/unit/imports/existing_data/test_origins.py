@@ -219,7 +219,8 @@ def test_nobody_joins_an_existing_group_by_a_guess(headings, options, seat):
 @pytest.mark.parametrize(
     ("title", "answers", "term"),
     [
-        ("", {}, (None, date(2027, 3, 31))),
+        ("", {}, (None, date(2030, 3, 31))),
+        ("", {"mandatperiod": "/2027-03-31"}, (None, date(2027, 3, 31))),
         ("", {"mandatperiod": "2027-04-01/2031-03-31"}, (date(2027, 4, 1), date(2031, 3, 31))),
         ("", {"mandatperiod": "open"}, (None, None)),
         ("2023-2026", {}, (date(2023, 4, 1), date(2026, 12, 31))),
