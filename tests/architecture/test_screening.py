@@ -34,6 +34,9 @@ EXEMPT = {
         finance.budget.routes.consulting:proposal_by_link reporting.goals.routes.documents:public_word
         funding.calls.routes.word_form:public_blank funding.calls.routes.word_form:public_blank_pdf
     """,
+    "a picture without metadata, part of a socialt bokslut that the office has chosen to publish": """
+        reporting.goals.routes.documents:picture
+    """,
     "served only with published_on, which publish_audit and set_published set after the gate": """
         reporting.annual_report.routes.audits:public_audit
     """,

@@ -53,6 +53,8 @@ BY_ENDPOINT: dict[str, Maker] = {
     "social_documents.word": _DOCUMENTS,
     "social_documents.excel": _DOCUMENTS,
     "social_documents.public_word": lambda _session: [],  # no year is final in that demonstration
+    "social_documents.picture": lambda _session: [],
+    "social_pictures.index": _YEARS,
     "social_figures.measure": _sample_per_goal_year(lambda plan: [{}, {"measure_id": plan.measures[0].id}]),
     "social_figures.scb_excel": _YEARS,
     "social_figures.read_file": _YEARS,

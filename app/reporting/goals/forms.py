@@ -22,6 +22,7 @@ from app.reporting.goals.domain import gender, goals
 from app.reporting.goals.domain.examples import PARTS
 
 _PROSE_LIMIT = 20_000  # characters
+INTRO = "inledning"
 
 
 def _group_choices(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
@@ -59,6 +60,25 @@ class IntroForm(EditForm):
 
     text_owner = "goal_year"
     text = RichTextField("Inledning", limit=_PROSE_LIMIT)
+
+
+class PictureForm(Form):
+    """A new picture in the socialt bokslut."""
+
+    file = FileField(
+        "Bild",
+        [FileRequired("Välj en bild.")],
+        description="JPEG eller PNG, högst 25 MB. Bilden förminskas, och uppgifter om plats och kamera tas bort.",
+        render_kw={"accept": "image/jpeg,image/png"},
+    )
+    place = SelectField("Avsnitt", default=INTRO)
+    alt_text = TextField(
+        "Alternativtext",
+        "Beskriv vad bilden visar.",
+        limit=300,
+        description="Vad bilden visar, för den som inte ser den. Läses upp av skärmläsare.",
+    )
+    caption = TextField("Bildtext", limit=300, description="Skrivs ut. Ange gärna fotografen.")
 
 
 class AreaForm(OrderedForm):

@@ -9,6 +9,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.documents.files.models import FileVersion
 from app.kernel.database import db, holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
@@ -41,13 +42,14 @@ class GoalYear(Base):
 
     areas: Mapped[list[GoalArea]] = relationship(order_by="GoalArea.position", cascade="all, delete-orphan")
     measures: Mapped[list[GenderMeasure]] = relationship(order_by="GenderMeasure.id", cascade="all, delete-orphan")
+    pictures: Mapped[list[GoalPicture]] = relationship(order_by="GoalPicture.id", cascade="all, delete-orphan")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
     def is_empty(self) -> bool:
         """Whether the year has nothing but area names."""
-        return not (self.goals or self.measures or any(area.text for area in self.areas))
+        return not (self.goals or self.measures or self.pictures or any(area.text for area in self.areas))
 
     @property
     def goals(self) -> list[YearGoal]:
@@ -73,6 +75,25 @@ class GoalArea(Base):
     goals: Mapped[list[YearGoal]] = relationship(order_by="YearGoal.position", lazy="selectin", cascade="all")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class GoalPicture(Base):
+    """A picture after an area's text or, without one, after the introduction. Its size is in pixels."""
+
+    __tablename__ = "goal_picture"
+    __table_args__ = (CheckConstraint("alt_text <> ''", name="has_alt_text"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"), index=True)
+    area_id: Mapped[int | None] = mapped_column(ForeignKey("goal_area.id"))
+    file_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    width: Mapped[int]
+    height: Mapped[int]
+    alt_text: Mapped[str] = mapped_column(info=holds.typed("Beskrivning av en bild i det sociala bokslutet"))
+    caption: Mapped[str] = mapped_column(info=holds.typed("Bildtext i det sociala bokslutet"))
+
+    area: Mapped[GoalArea | None] = relationship()
+    file: Mapped[FileVersion] = relationship(lazy="joined")
 
 
 class YearGoal(Base):

@@ -12,13 +12,14 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
+from app.documents.files.models import Document, FileVersion
 from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
 from app.funding.figures.domain import Gender, display, prose, secrecy, snapshots
-from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
+from app.funding.figures.domain.exhibits import Chapter, Picture, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.funding.initiatives.queries import list_secret_names
 from app.funding.ledger.domain import Measure, Stage
@@ -334,6 +335,24 @@ def list_prose_remarks(sources: Sources, goal_areas: Sequence[Area]) -> list[tup
     ]
 
 
+def to_exhibit(year: int, picture: models.GoalPicture) -> Picture:
+    file, href = picture.file, f"/resultat/{year}/bilder/{picture.file.sha256}"
+    return Picture(file.sha256, file.media_type, picture.width, picture.height, picture.alt_text, picture.caption, href)
+
+
+def _map_pictures_by_area(plan: GoalYear) -> dict[str | None, list[Picture]]:
+    pictures: dict[str | None, list[Picture]] = {}
+    for picture in plan.pictures:
+        pictures.setdefault(picture.area.name if picture.area else None, []).append(to_exhibit(plan.year, picture))
+    return pictures
+
+
+def find_picture_file(session: Session, sha256: str) -> FileVersion | None:
+    """Return a picture by its checksum, also a removed one that a locked årsredovisning still shows."""
+    statement = select(FileVersion).join(FileVersion.document).where(Document.kind == "bild")
+    return session.scalar(statement.where(FileVersion.sha256 == sha256).order_by(FileVersion.id).limit(1))
+
+
 def build_draft_paper(sources: Sources, document: GoalDocument, goal_areas: Sequence[Area]) -> WholeDocument:
     """Build a goal document from today's figures, with secret names masked (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_LABELS[document]
@@ -353,6 +372,7 @@ def build_draft_paper(sources: Sources, document: GoalDocument, goal_areas: Sequ
                     sources.equivalents[0], list_kommun_names(session), year, sources.equivalents[1]
                 ),
                 examples=[example.texts for example in sources.examples],
+                pictures=_map_pictures_by_area(sources.plan),
             )
         )
     masked = secrecy.mask_chapters(document_chapters, list_secret_names(session))

@@ -6,13 +6,13 @@ from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
 from app.reporting.goals import domain, routes
-from app.reporting.goals.routes import documents, examples, figures
+from app.reporting.goals.routes import documents, examples, figures, pictures
 from app.reporting.indicators.services import public_offers
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    blueprints = [module.pages for module in (routes, documents, examples, figures)]
+    blueprints = [module.pages for module in (routes, documents, examples, figures, pictures)]
     for blueprint in blueprints:
         app.register_blueprint(blueprint)
     tasks.subscribe(examples.list_example_tasks)

@@ -27,7 +27,10 @@ DEFAULT_AREAS = {
     "bokslut": ("Samhälls- och medlemsnytta", "Samordning", "Deltagarnytta", "Medarbetarnöjdhet", "Jämlik samverkan"),
 }
 
+MAX_PICTURES = 10  # they follow the årsredovisning, which is sent by e-mail
+
 SENTENCES = {
+    "social.many_pictures": f"Bokslutet har redan {MAX_PICTURES} bilder, och fler ryms inte. Ta bort en först.",
     "social.begun": "Målen för {year} är redan påbörjade.",
     "social.no_start": "Välj vad året ska börja med.",
     "social.final": (

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from types import MappingProxyType
 
 from app.funding.figures.domain import Gender, display
-from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Picture, Row, RowWeight, Table
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.text.swedish import pluralize
@@ -99,10 +100,12 @@ def _build_area_table(area: Area, previous_goals: Sequence[JudgedGoal], year: in
     return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
 
 
-def _build_area_chapter(area: Area, previous_goals: Sequence[JudgedGoal], year: int) -> Chapter:
+def _build_area_chapter(
+    area: Area, previous_goals: Sequence[JudgedGoal], year: int, pictures: Sequence[Picture]
+) -> Chapter:
     text = [area.text] if area.text else []
     table = [_build_area_table(area, previous_goals, year)] if area.goals else []
-    return Chapter(area.name, (*text, *table, *format_comments(area.goals, include_reached=True)), level=2)
+    return Chapter(area.name, (*text, *pictures, *table, *format_comments(area.goals, include_reached=True)), level=2)
 
 
 def build_example_chapter(texts: Mapping[str, str]) -> Chapter:
@@ -121,17 +124,21 @@ def build_social_accounts(
     measures: Sequence[gender.GenderComparison],
     equivalents: Sequence[Table | Chart],
     examples: Sequence[Mapping[str, str]],
+    pictures: Mapping[str | None, Sequence[Picture]] = MappingProxyType({}),
 ) -> Iterator[Chapter]:
-    """Yield the chapters of the socialt bokslut, omitting empty ones."""
-    if intro:
-        yield Chapter("Inledning", (intro,))
+    """Yield the chapters of the socialt bokslut, omitting empty ones; ``pictures`` go by area name."""
+    if intro or None in pictures:
+        text = [intro] if intro else []
+        yield Chapter("Inledning", (*text, *pictures.get(None, ())))
     if participants:
         yield Chapter(_PARTICIPANTS, tuple(participants))
     if equivalents:
         yield Chapter("Helårsekvivalenter", (_EQUIVALENTS, *equivalents))
     yield Chapter(_RESULTS, (summarize_goals(flatten_goals(areas)),))
     yield from (
-        _build_area_chapter(area, flatten_goals(previous_areas), year) for area in areas if area.goals or area.text
+        _build_area_chapter(area, flatten_goals(previous_areas), year, pictures.get(area.name, ()))
+        for area in areas
+        if area.goals or area.text or area.name in pictures
     )
     if measures:
         index = gender.compute_index(measures)

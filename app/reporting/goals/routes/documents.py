@@ -11,8 +11,8 @@ from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
-from app.kernel.http.authz import PUBLIC, requires
-from app.kernel.http.web import ViewResponse, download, download_xlsx
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.web import ViewResponse, download, download_stored, download_xlsx
 from app.reporting.goals import queries, routes
 from app.reporting.goals.domain import DOCUMENT_LABELS, SEE_GOALS, GoalDocument
 from app.reporting.goals.models import GoalYear
@@ -87,6 +87,17 @@ def public_word(year: int, name: str) -> ViewResponse:
         raise NotFound
     paper = queries.find_public_paper(db.session(), year, GoalDocument(name))
     return _download_word(db.or_404(paper))
+
+
+@pages.get(f"/resultat/{routes.YEAR_SEGMENT}/bilder/<sha256>")
+@requires(PUBLIC)
+def picture(year: int, sha256: str) -> ViewResponse:
+    """Send a picture to those who may read the goals, and to anybody while it is published."""
+    plan = routes.get_goal_year_or_404(year)
+    is_printed = any(row.file.sha256 == sha256 for row in plan.pictures)
+    if not (SEE_GOALS.allows(current_actor()) or (is_printed and _is_public(plan, GoalDocument.ACCOUNTS))):
+        raise NotFound
+    return download_stored(db.or_404(queries.find_picture_file(db.session(), sha256)))
 
 
 def list_public_offers(session: Session, year: int) -> list[Offer]:

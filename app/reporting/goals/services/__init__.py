@@ -117,10 +117,11 @@ def save_area(
 
 
 def remove_area(session: Session, *, actor: Actor, plan: GoalYear, area: GoalArea) -> None:
-    """Remove an area that has no goals."""
+    """Remove an area that has no goals, with its pictures."""
     lock_open_year(session, plan)
     if area.goals:
         raise DomainError("social.area_in_use")
+    plan.pictures = [picture for picture in plan.pictures if picture.area is not area]
     plan.areas.remove(area)
     message = f"tog bort målområdet {area.name}"
     _record_audit(session, actor, plan, "area_removed", message, replaced=[("Text", area.text)])

@@ -236,6 +236,7 @@ PAGE_SECTIONS = {
     "social_figures": "mal#läs-in-helårsekvivalenter",
     "social_figures.index": "mal#skriv-och-följ-upp-målen",
     "social_figures.measure": "mal#skriv-och-följ-upp-målen",
+    "social_pictures": "mal#skriv-och-följ-upp-målen",
     "statements": "arsredovisning#stäm-av-bokslutet",
     "surveys": "enkater#skapa-en-enkät",
     "surveys.bundle": "enkater#samla-in-svaren",

@@ -60,6 +60,13 @@ def copy_row(session, table, row_id, **changes):
     return insert_row(session, table, **values)
 
 
+def add_year_documents(session, director):
+    writing.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
+    year_id, file_id = session.execute(text("SELECT max(y.id), max(file_id) FROM goal_year y, year_picture")).one()
+    picture = {"width": 1, "height": 1, "alt_text": "En älv", "caption": ""}
+    insert_row(session, "goal_picture", year_id=year_id, file_id=file_id, **picture)
+
+
 def add_missing_objects(session):
     director, owner = (actor_of(session, find_user(session, key)) for key in ("helena", "fatima"))
     file = {"filename": "Underlag.pdf", "content": one_page_pdf("Underlag")}
@@ -83,7 +90,7 @@ def add_missing_objects(session):
     freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
     freezing.freeze_minutes(session, actor=director, meeting=frozen)
     session.execute(text("UPDATE pdf_export SET state = 'done', file_version_id = source_id"))
-    writing.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
+    add_year_documents(session, director)
     add = partial(insert_row, session)
     paragraph = session.execute(
         text(
@@ -349,6 +356,9 @@ BY_ENDPOINT = {
     "signing.signed_file": _RETURNED,
     "signing.signed_pdf": _RETURNED,
     "signing.take_back": _REQUESTS,
+    "social_pictures.remove": query(
+        "SELECT year, p.id AS picture_id FROM goal_picture p JOIN goal_year y ON y.id = p.year_id"
+    ),
     "year.unwaive": _STAGES,
     "year.waive": _STAGES,
 }
