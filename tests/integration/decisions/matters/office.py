@@ -869,7 +869,7 @@ class Office:
 
     @action(3, meetings_in("attested", where=lambda meeting: not meeting.is_public))
     def open_previews(self, meeting):
-        address = f"/sammantraden/{meeting.day}/publicering/forhandsgranska"
+        address = f"/sammantraden/{self.get_meeting(meeting).day.slug}/publicering/forhandsgranska"
         if public_minutes.load_masking_review(self.session, meeting.id).left:
             return  # the page has no button until every finding is decided
         for writer in WRITERS:
@@ -883,7 +883,8 @@ class Office:
     def publish(self, writer):
         meeting, withdrawals, address, form = self.previews.pop(writer)
         self._post(writer, address, form)
-        meeting.is_public = self.visitor.get(f"/protokoll/{YEAR}/{meeting.day}").status_code == 200
+        slug = self.get_meeting(meeting).day.slug
+        meeting.is_public = self.visitor.get(f"/protokoll/{YEAR}/{slug}").status_code == 200
         if meeting.is_public and withdrawals != meeting.withdrawals:
             raise BrokenInvariant([("I10", "published from a page older than the withdrawal")])
         self.counts["published"] += meeting.is_public
