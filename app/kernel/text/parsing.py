@@ -5,6 +5,7 @@ with a message that names the cause.
 """
 
 import re
+import unicodedata
 from contextlib import suppress
 from datetime import date, time
 from decimal import Decimal
@@ -290,7 +291,9 @@ _AREA_CODE = re.compile(
 
 def parse_phone(text: str) -> str:
     """Normalize "+46 70 174 06 11", "070/1740611" or Excel's "701740611" to "070-174 06 11"."""
-    normalized = _PHONE_LABEL.sub("", fold_for_search(text).lower().lstrip("'")).replace("(0)", "")
+    normalized = _PHONE_LABEL.sub("", fold_for_search(unicodedata.normalize("NFKC", text)).lower().lstrip("'")).replace(
+        "(0)", ""
+    )
     digits = re.sub(r"[\s()./-]", "", normalized).rstrip(",;")
     digits = re.sub(r"^(?:\+460?|00460?|46(?=\d{9}$))", "0", digits)
     if re.fullmatch(r"(?:\+|00)\d{7,15}", digits):
