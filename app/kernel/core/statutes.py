@@ -156,7 +156,7 @@ STATUTES = (
             "9 kap. 9 §": "A note gives the average useful life of each item of tangible fixed assets.",
             "9 kap. 10 §": "A note gives the reasons if an intangible asset's useful life is over five years.",
             "11 kap. 6 §": "Sick leave is disclosed, unless the last two years' staff averaged ten or fewer.",
-            "11 kap. 11 §": "The report says how a negative balanskravsresultat is restored, and how earlier ones were.",
+            "11 kap. 11 §": "The report says how a negative balanskravsresultat is restored, and earlier ones were.",
         },
         "Lag (2003:1210) 24 § applies it to preparing the årsredovisning. It does not mention the seven years for "
         "which accounts are kept (3 kap. 13 §) or the delårsrapport (13 kap. 1 §); Klubba follows both all the same.",
