@@ -23,8 +23,10 @@ from pathlib import Path
 import pytest
 
 from app import create_app
+from app.finance.activities.queries import list_projects
 from app.finance.books.queries import find_outcome
 from app.finance.statements import queries as statements
+from app.funding.initiatives.queries import list_all_initiatives
 from app.funding.ledger.domain import Measure
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -59,6 +61,9 @@ def test_rows_matched_by_name_are_migrated_to_one_activity(tmp_path):
         with app.app_context(), db.new_session(read_only=True) as session:
             staff = find_outcome(session, 2016).lines["staff"]
             remarks = statements.build_closing_statements(session, 2024).remarks
+            initiatives = {row.name: row for row in list_all_initiatives(session)}
+            own_ids = {row.activity_id for row in initiatives.values() if row.is_own and not row.is_described}
+            project_ids = {project.project_id for project in list_projects(session)}
     app.extensions["engine"].dispose()
 
     # budget, granted, returned, paid for, paid in, used, booked, forecast
@@ -76,5 +81,7 @@ def test_rows_matched_by_name_are_migrated_to_one_activity(tmp_path):
     assert before_cut["Stegen vidare"] == "– 300 0 60 85 – – 290"
     assert years[2016]["ESF Brygga till jobb"] == "– – – – – – 3800 3800"
     assert years[2016]["Kunskapslyftet"] == "– – – – – – 650 650"
+    assert own_ids == project_ids
+    assert (initiatives["Samordnare"].is_own, initiatives["Stegen vidare"].is_own) == (True, False)
     assert staff == 4_544_000_00
     assert remarks == ()  # the signed årsredovisning still has today's figures

@@ -159,6 +159,10 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         row_counts = backup_database.count_rows(connection)
+        # The upgrade makes an initiative of each own project.
+        row_counts["initiative"] -= connection.exec_driver_sql(
+            "SELECT count(*) FROM activity WHERE application_id IS NULL"
+        ).scalar_one()
         assert schema.current_revision(connection) == schema.head_revision()
     assert manifest.seal
     assert len(manifest.files) > 100

@@ -268,7 +268,7 @@ class ApplicationPlayer:
         initiative = initiatives.find_initiative_for_application(self.session, application.id)
         if initiative is None:
             return
-        begins = max(initiative.starts_on, initiative.agreement_signed_on)  # rule AGR
+        begins = max(initiative.starts_on, initiative.grant.signed_on)  # rule AGR
         for day, service in (
             (begins, initiative_services.start_initiative),
             (initiative.ends_on, initiative_services.end_initiative),

@@ -16,6 +16,7 @@ from app.devtools.demo import (
     earlier_years,
     following_goals,
     frozen_on,
+    own_projects,
     paying,
     public_records,
     reporting,
@@ -53,6 +54,7 @@ def load(session: Session) -> None:
     bookkeeping.play_bookkeeping(session, office, today)
     surveys.play_surveys(session, office, today)
     budgeting.play_budgets(session, office, today)
+    own_projects.play_own_projects(session, office, today)
     surveys.enter_national_results(session, office)
     following_goals.play_goals(cast, today)
     annual.play_annual_report(player)

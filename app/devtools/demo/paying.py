@@ -22,11 +22,11 @@ def play_payments(cast: Cast, today: date) -> None:
     clerk, director = build_actor(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
     session, ready = cast.session, []
     for initiative in initiatives.list_initiatives(session, director, everything=True):
-        if initiative.moved_in:  # paid and settled with its own years
+        if initiative.moved_in or initiative.is_own:  # paid with its own years, or never
             continue
         _enter_past_payments(session, clerk, initiative, today)
         due = queries.compute_due_now(session, initiative, queries.get_account(session, initiative))
-        signed = initiative.agreement_signed_on < today - timedelta(days=9)
+        signed = initiative.grant.signed_on < today - timedelta(days=9)
         if due.ore and signed and not queries.check_overdue_reports(session, initiative):
             ready.append((initiative, due.ore // 200 * 100))
     # Owners who can log in are left their own requests to write.
@@ -46,7 +46,7 @@ def play_payments(cast: Cast, today: date) -> None:
 def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative, today: date) -> None:
     plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
     for number, (planned, ore) in enumerate(plan):
-        day = max(planned, initiative.agreement_signed_on)
+        day = max(planned, initiative.grant.signed_on)
         if day.year < today.year and (amounts := spread_over_lines(queries.get_account(session, initiative), ore)):
             entry = adjusting.Adjustment(clerk, initiative, number, f"Verifikation A{initiative.id}{number}")
             adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)

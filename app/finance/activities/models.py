@@ -9,10 +9,10 @@ from app.kernel.database.db import Base, enum_check
 
 
 class StoredActivity(Base):
-    """An own project, or with ``application_id`` a granted initiative (ADR 54).
+    """Points at a grant by its application, or is pointed at by an own project's initiative (ADR 54).
 
-    A granted initiative takes its name and direction from its grant. The stored ones apply again if
-    the grant was imported by mistake and the import is undone.
+    The name and the direction are the initiative's. The stored ones are what an own project begins
+    with, also when a grant was imported by mistake and the import is undone.
     """
 
     __tablename__ = "activity"

@@ -1,12 +1,14 @@
 """The stored activities, and those that costs can be placed on."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 
-from sqlalchemy import extract, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy import extract, func, select
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.finance.activities.domain import Activities
 from app.finance.activities.models import ActivityJoin, StoredActivity
+from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
@@ -20,10 +22,12 @@ _YEARS_OF_LATE_BILLS = 2
 @db.prepared
 def _select_stored_activities() -> db.Statement:
     """Select the activities with their grant columns: one row per join, at least one."""
-    stored, join = StoredActivity, ActivityJoin
+    stored, join, own = StoredActivity, ActivityJoin, aliased(Initiative)
+    name, direction = func.coalesce(own.name, stored.name), func.coalesce(own.direction, stored.direction)
     statement = (
-        select(stored.id, stored.name, stored.direction, join.year, join.target_id)
+        select(stored.id, name.label("name"), direction.label("direction"), join.year, join.target_id)
         .outerjoin_from(stored, join, join.activity_id == stored.id)
+        .outerjoin(own, own.activity_id == stored.id)
         .outerjoin(Application, Application.id == stored.application_id)
     )
     return add_activity_columns(statement).order_by(stored.id)
@@ -51,11 +55,27 @@ def list_projects(session: Session) -> list[Activity]:
     return sorted(projects, key=lambda activity: activity.sort_key)
 
 
+def list_activities_without_initiative(session: Session) -> list[tuple[int, str, InitiativeDirection]]:
+    """List (id, name, direction) of the activities that neither a grant nor an own project has."""
+    stored = StoredActivity
+    is_own = select(Initiative.id).where(Initiative.activity_id == stored.id).exists()
+    rows = select(stored.id, stored.name, stored.direction).where(stored.application_id.is_(None), ~is_own)
+    return [(row.id, row.name, row.direction) for row in session.execute(rows.order_by(stored.id))]
+
+
+def list_counted_project_ids(session: Session, uses: Iterable[tuple[int | None, int]]) -> list[int]:
+    """List the own projects that some (activity id, year) count as, after their joins."""
+    activities = read_activities(session)
+    counted = (activities.resolve(activity_id, year) for activity_id, year in uses)
+    return [activity.project_id for activity in counted if activity and activity.project_id]
+
+
 @db.prepared
 def _select_initiatives_with_possible_costs(*, year: int) -> db.Statement:
-    """Select the initiatives begun by a year and ended at most two years before it."""
+    """Select the granted initiatives begun by a year and ended at most two years before it."""
     return (
         select(Initiative)
+        .where(Initiative.application_id.is_not(None))
         .where(extract("year", Initiative.starts_on) <= year)
         .where(extract("year", Initiative.ends_on) + _YEARS_OF_LATE_BILLS >= year)
         .options(joinedload(Initiative.case))
@@ -66,7 +86,7 @@ def list_granted_activities(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
     initiatives = db.execute(session, _select_initiatives_with_possible_costs(year=year)).scalars()
     signed = [
-        replace(build_initiative_activity(initiative), case_number=initiative.case.number) for initiative in initiatives
+        replace(build_initiative_activity(initiative), case_number=initiative.case_number) for initiative in initiatives
     ]
     granted = read_grants(session, [year]).list_activities(year, [Measure.GRANTED])
     unsigned = (activity for activity in granted if not activity.initiative_id)

@@ -7,6 +7,7 @@ from app.finance.activities import queries
 from app.finance.activities.models import ActivityJoin, StoredActivity
 from app.finance.books.domain.lines import normalize_name
 from app.funding.applications.domain import InitiativeDirection
+from app.funding.initiatives import services as initiatives
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import counters
 
@@ -33,7 +34,15 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
     row = StoredActivity(name=activity.name, direction=activity.direction, application_id=activity.application_id)
     session.add(row)
     session.flush()
+    if not activity.is_funded:
+        create_missing_initiatives(session)
     return row.id
+
+
+def create_missing_initiatives(session: Session) -> None:
+    """Make an own project of each activity that is no grant, or no longer one."""
+    for activity_id, name, direction in queries.list_activities_without_initiative(session):
+        initiatives.create_own_project(session, activity_id=activity_id, name=name, direction=direction)
 
 
 def resolve_activity(session: Session, activity: Activity) -> Activity:
@@ -45,9 +54,9 @@ def resolve_activity(session: Session, activity: Activity) -> Activity:
 
 
 def set_direction(session: Session, activity: Activity | None, line: str | None) -> None:
-    """Set an own project's direction from the report line that it was last placed on."""
+    """Set an own project's direction from the report line that it was last placed on, until it is described."""
     if activity and activity.project_id and line in set(InitiativeDirection):
-        session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)
+        initiatives.suggest_own_direction(session, activity_id=activity.project_id, direction=InitiativeDirection(line))
 
 
 def join_project(session: Session, project_id: int, year: int, other_activity: Activity | None) -> None:

@@ -2,6 +2,11 @@
 
 from flask import Flask
 
+from app.finance.books.queries import list_booked_project_ids
+from app.finance.budget.queries import list_budgeted_project_ids
+from app.funding.initiatives.queries import projects_with_money
+
 
 def init_app(_app: Flask) -> None:
-    """Do nothing: importing the package already registers its tables."""
+    projects_with_money.subscribe(list_budgeted_project_ids)
+    projects_with_money.subscribe(list_booked_project_ids)

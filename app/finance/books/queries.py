@@ -14,7 +14,12 @@ from app.association.organisation.domain import PartyType
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
 from app.finance.activities.domain import Activities
-from app.finance.activities.queries import list_granted_activities, list_projects, read_activities
+from app.finance.activities.queries import (
+    list_counted_project_ids,
+    list_granted_activities,
+    list_projects,
+    read_activities,
+)
 from app.finance.books.domain import PENDING_STATES, BookState, charts, checks
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
@@ -452,3 +457,15 @@ def _list_placement_suggestions(session: Session, placed_book: _PlacedBook) -> l
     )
     reviewed_placements = {(row.key, row.line) for row in session.execute(statement)}
     return [place for place in candidates if (place.account, place.current.key) not in reviewed_placements]
+
+
+def list_booked_project_ids(session: Session, first_year: int) -> list[int]:
+    """List the own projects that something is placed on in the books from a year on."""
+    rows = (
+        select(Placement.activity_id, Book.ends_on)
+        .join_from(Placement, Book)
+        .where(Book.ends_on >= date(first_year, 1, 1))
+    )
+    return list_counted_project_ids(
+        session, [(row.activity_id, row.ends_on.year) for row in session.execute(rows.distinct())]
+    )

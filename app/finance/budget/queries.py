@@ -12,14 +12,14 @@ from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import MeetingAhead
-from app.finance.activities.queries import read_activities
+from app.finance.activities.queries import list_counted_project_ids, read_activities
 from app.finance.books import queries as books
 from app.finance.books.models import Book
 from app.finance.budget import models
 from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, analysis, consulting, sharing
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.budget.domain.sharing import EntryKind, Member, MemberShare
-from app.finance.budget.models import Budget, BudgetYear, Consultation, Contribution, ContributionYear
+from app.finance.budget.models import Budget, BudgetLine, BudgetYear, Consultation, Contribution, ContributionYear
 from app.funding.figures.domain.exhibits import Chapter, Table
 from app.funding.ledger.domain.activities import build_funded_activity
 from app.funding.rulings.queries import select_granted_years
@@ -346,3 +346,9 @@ def describe_changes_since_consultation(session: Session, consultation: Consulta
     """Return a notice if the budget changed after it was sent to the members, or ""."""
     current_plan = load_plan(session, session.get_one(Budget, consultation.budget_id))
     return consulting.describe_budget_changes(load_consulted_plan(session, consultation), current_plan)
+
+
+def list_budgeted_project_ids(session: Session, first_year: int) -> list[int]:
+    """List the own projects that have a row in a budget from a year on."""
+    rows = select(BudgetLine.activity_id, Budget.year).join_from(BudgetLine, Budget).where(Budget.year >= first_year)
+    return list_counted_project_ids(session, [(row.activity_id, row.year) for row in session.execute(rows.distinct())])

@@ -21,6 +21,7 @@ from app.finance.statements.domain import (
     balance_requirement,
     balance_sheet,
     checks,
+    directions,
     fields,
     income_statement,
     notes,
@@ -38,9 +39,11 @@ from app.finance.statements.domain.operations import OVERVIEW_YEARS, Expected
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Stage
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
+from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
@@ -63,17 +66,27 @@ def build_statements(
     money_statements = build_money_statements(session, kind, year, signed=signed, until=until)
     year_books = _load_books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
     as_of = year_books.now.ends_on if year_books else date(year, 12, 31)
-    participation = _load_participation(session, year, as_of)
-    annex_parts = build_annex(participation)
+    initiatives = _list_initiatives(session, year, as_of)
+    participation = _load_participation(session, initiatives, year, as_of)
+    cost = _find_participant_cost(year_books, initiatives, participation)
+    annex_parts = build_annex(participation, cost.sentence if cost else "")
+    undescribed = {build_initiative_activity(row): row.id for row in initiatives if not row.is_described}
+    if undescribed and Feature.APPLICATIONS in organisation.get_hidden_features(session):
+        undescribed = {}  # the pages of initiatives are hidden
+    prose_fields = [
+        *fields.build_participation_fields(participation),
+        *directions.build_fields(money_statements.fields, cost),
+    ]
     return replace(
         money_statements,
         as_of=as_of,
         exhibits={**money_statements.exhibits, "initiatives": annex_parts}
         if annex_parts
         else money_statements.exhibits,
-        fields={**money_statements.fields, **_index_by_name(*fields.build_participation_fields(participation))},
+        fields={**money_statements.fields, **_index_by_name(*prose_fields)},
         lacks=(
             *money_statements.lacks,
+            *(directions.list_undescribed(year_books.now, undescribed) if year_books else ()),
             *(list_incomplete_reports(participation, year_books.now.ends_on) if year_books else ()),
         ),
     )
@@ -250,7 +263,7 @@ def _build_exhibits(
         "notes": numbered_notes,
         "costs": (
             operations.build_costs_chart(year_books, planned, forecast),
-            *filter(None, [operations.build_project_results_table(year_books)]),
+            *filter(None, [directions.build_table(year_books), operations.build_project_results_table(year_books)]),
         ),
     }
 
@@ -336,17 +349,30 @@ def _list_possible_duplicates(
         yield domain.MissingInput(text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False)
 
 
-def _load_participation(session: Session, year: int, as_of: date) -> Participation:
-    """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
+def _list_initiatives(session: Session, year: int, as_of: date) -> list[Initiative]:
+    """List by name the initiatives of a year and the one before, and the own projects that have no period."""
     statement = (
         select(Initiative)
         .where(Initiative.starts_on <= as_of)
-        .where(Initiative.ends_on >= date(year - 1, 1, 1))
+        .where((Initiative.ends_on >= date(year - 1, 1, 1)) | Initiative.case_id.is_(None))
         .options(selectinload(Initiative.extensions))
     )
-    active_initiatives = sorted(
-        session.scalars(statement), key=lambda initiative: (initiative.name.casefold(), initiative.id)
-    )
+    return sorted(session.scalars(statement), key=lambda initiative: (initiative.name.casefold(), initiative.id))
+
+
+def _find_participant_cost(
+    year_books: Books | None, initiatives: Sequence[Initiative], participation: Participation
+) -> directions.ParticipantCost | None:
+    lines = participation.results.lines  # a hidden count is None, and is somebody
+    counted = {key for key, line in lines.items() if line["participants"] != 0 or line["volume"] != 0}
+    activities = [build_initiative_activity(initiative) for initiative in initiatives if initiative.id in counted]
+    return directions.find_participant_cost(year_books.now, activities) if year_books else None
+
+
+def _load_participation(
+    session: Session, active_initiatives: Sequence[Initiative], year: int, as_of: date
+) -> Participation:
+    """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
     min_group_size = organisation.get_charter(session).smallest_group
     schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
     year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)

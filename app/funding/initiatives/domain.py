@@ -1,10 +1,12 @@
 """An initiative's life: agreed, running, ended. Pure."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
+from typing import Any
 
+from app.funding.applications.domain import InitiativeDirection
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.hooks import Task
 from app.kernel.core.state_machine import StateMachine, Transition
@@ -108,6 +110,52 @@ def get_status_label(state: InitiativeState, ends_on: date, today: date) -> str:
     return "Beviljad" if state is InitiativeState.AGREED else STATE_WORDS[state]
 
 
+NO_DAY = date.min
+"""The first and last day of an own project that is not described, so that it runs in no year."""
+
+
+def get_own_status(starts_on: date, ends_on: date, today: date) -> tuple[str, str]:
+    """Return an own project's status as (icon, label). Nobody starts or ends it: its period does."""
+    if starts_on == NO_DAY:
+        return "draft", "Saknar beskrivning"
+    if today < starts_on:
+        return "coming", "Planerad"
+    return ("current", "Pågår") if today <= ends_on else ("done", "Avslutad")
+
+
+@dataclass(frozen=True, slots=True)
+class OwnAnswers:
+    """What an application would have said of an own project."""
+
+    summary: str = ""
+    target_group: str = ""
+    women: int | None = None
+    men: int | None = None
+    method: str = ""
+    is_esf: bool = False
+
+    @property
+    def sections(self) -> dict[str, dict[str, Any]]:
+        """The answers where an application has them."""
+        return {
+            "initiative": {"summary": self.summary},
+            "target_group": {"description": self.target_group, "women": self.women, "men": self.men},
+            "follow_up": {"method": self.method},
+        }
+
+
+@dataclass(frozen=True, slots=True)
+class OwnDescription:
+    """All that the office enters about an own project."""
+
+    direction: InitiativeDirection
+    starts_on: date
+    ends_on: date
+    first_report_year: int
+    answers: OwnAnswers = OwnAnswers()
+    goals: Sequence[Mapping[str, str]] = ()
+
+
 HANDED_OVER = (
     "{owner} har tagit över insatsen {name}. Era ansökningar och rekvisitioner kan ni läsa som "
     "förut. Kansliet lämnar ut det övriga."
@@ -125,6 +173,9 @@ SENTENCES = {
     "initiative.described": (
         "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en ändring har påbörjats."
     ),
+    "initiative.period": "Slutdatum kan inte vara före startdatum.",
+    "initiative.reported": "Uppgiften går inte att ändra, eftersom en rapport är påbörjad.",
+    "initiative.reported_to": "Projektet är rapporterat till och med {day}. Välj den dagen eller en senare.",
     "initiative.other_direction": (
         "Ansökan har en annan inriktning än insatsen. Inriktningen är låst från start, så den "
         "delen behöver bli en egen insats."

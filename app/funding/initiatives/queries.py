@@ -1,12 +1,12 @@
 """Queries for initiatives, in a deterministic order."""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Subquery, case, func, select, union
+from sqlalchemy import ColumnElement, Select, Subquery, case, func, null, select, true, union
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -22,15 +22,19 @@ from app.funding.applications.domain import GRANTED, WriterPart
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Line, Topic, sum_by_year
 from app.funding.applications.queries import TOPIC
-from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess
+from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import open_data
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db
 from app.kernel.mail.templating import SecretCase
+
+projects_with_money: Hook[[Session, int], Sequence[int]] = Hook()
+"""Answers with the ``activity_id`` of the own projects that are budgeted or booked in a year or later."""
 
 
 def get_initiative(session: Session, initiative_id: int) -> Initiative:
@@ -48,12 +52,21 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 
 
 def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
-    """List initiatives, unfinished first; only the actor's own unless ``everything``."""
-    ended_last = case((Initiative.state.in_(FINISHED_STATES), 1), else_=0)
+    """List initiatives, unfinished first; only the actor's own unless ``everything``.
+
+    An own project that is not described is listed while it has money, as its name may be left from a draft.
+    """
+    today = clock.today()
+    is_over = Initiative.application_id.is_(None) & Initiative.case_id.is_not(None) & (Initiative.ends_on < today)
+    ended_last = case((Initiative.state.in_(FINISHED_STATES) | is_over, 1), else_=0)
     statement = select(Initiative).order_by(ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id)
     if not everything:
         statement = statement.where(build_owned_filter(actor.person_id))
-    return session.scalars(statement.options(joinedload(Initiative.case))).all()
+    rows = session.scalars(statement.options(joinedload(Initiative.case))).all()
+    if all(row.is_described for row in rows):
+        return rows
+    with_money = {key for keys in projects_with_money(session, today.year - 1) for key in keys}
+    return [row for row in rows if row.is_described or row.activity_id in with_money]
 
 
 def list_all_initiatives(session: Session) -> Sequence[Initiative]:
@@ -88,6 +101,7 @@ def select_signed_applications() -> Subquery:
     """Build a subquery of (application id, initiative id) for every signed application."""
     return (
         select(Initiative.application_id, Initiative.id.label("initiative_id"))
+        .where(Initiative.application_id.is_not(None))
         .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
         .subquery()
     )
@@ -161,11 +175,21 @@ def is_marked_case() -> ColumnElement[bool]:
     signed = select_signed_applications()
     application, its_case = aliased(models.Application), aliased(Case)
     return Initiative.id.in_(
-        select(signed.c.initiative_id)
-        .join(application, application.id == signed.c.application_id)
-        .join(its_case, its_case.id == application.case_id)
-        .where(its_case.confidentiality_provision != "")
+        union(
+            select(signed.c.initiative_id)
+            .join(application, application.id == signed.c.application_id)
+            .join(its_case, its_case.id == application.case_id)
+            .where(its_case.confidentiality_provision != ""),
+            _select_own_ids(),
+        )
     )
+
+
+def _select_own_ids(case_id: int | None = None) -> Select[int]:
+    """Select the own project of one case, or those of all confidential cases."""
+    own, its_case = aliased(Initiative), aliased(Case)
+    is_wanted = its_case.id == case_id if case_id else its_case.confidentiality_provision != ""
+    return select(own.id).join(its_case, its_case.id == own.case_id).where(own.application_id.is_(None), is_wanted)
 
 
 def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
@@ -194,7 +218,7 @@ def get_current_owner_application(initiative: Initiative) -> models.Application:
     handovers = [
         extension.application for extension in initiative.extensions if extension.application.topic is Topic.OWNER
     ]
-    return handovers[-1] if handovers else initiative.application
+    return handovers[-1] if handovers else initiative.first_application
 
 
 def find_initiative_for_application(session: Session, application_id: int) -> Initiative | None:
@@ -203,6 +227,11 @@ def find_initiative_for_application(session: Session, application_id: int) -> In
     return session.scalar(
         select(Initiative).where((Initiative.application_id == application_id) | Initiative.id.in_(extended_ids))
     )
+
+
+def find_own_project(session: Session, activity_id: int) -> Initiative | None:
+    """Return the initiative that budgets and books mean by an activity, if it is an own project."""
+    return session.scalar(select(Initiative).filter_by(activity_id=activity_id))
 
 
 def find_imported_application_id(session: Session, case_id: int) -> int | None:
@@ -256,27 +285,27 @@ def list_secret_names(session: Session) -> frozenset[str]:
 @db.prepared
 def _select_secret_names(*, unnamed_ids: Sequence[int]) -> db.Statement:
     is_marked = models.Application.case.has(Case.confidentiality_provision != "")
-    return _select_names(is_marked | models.Application.id.in_(unnamed_ids))
+    return _select_names(is_marked | models.Application.id.in_(unnamed_ids), _select_own_ids())
 
 
 def list_names_hidden_by(session: Session, case_id: int) -> frozenset[str]:
     """Return the names that a mark on one case makes secret."""
-    return _list_names(session, _select_names(models.Application.case_id == case_id))
+    return _list_names(session, _select_names(models.Application.case_id == case_id, _select_own_ids(case_id)))
 
 
 def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -> frozenset[str]:
     return frozenset(name for name in db.fetch_rows(session, statement).scalars() if name.strip())
 
 
-def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
-    """Select the names of matching grants, their initiatives and related applications."""
+def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> db.Statement:
+    """Select the names of matching grants, their initiatives and related applications, and of some own projects."""
     application, signed = models.Application, select_signed_applications()
     secret_ids = select(signed.c.initiative_id).where(
         signed.c.application_id.in_(select(application.id).where(is_secret))
     )
     their_applications = select(signed.c.application_id).where(signed.c.initiative_id.in_(secret_ids))
     return union(
-        select(Initiative.name).where(Initiative.id.in_(secret_ids)),
+        select(Initiative.name).where(Initiative.id.in_(secret_ids) | Initiative.id.in_(own_ids)),
         select(application.name).where(application.id.in_(their_applications)),
         select(application.name).where(is_secret, application.outcome.in_(GRANTED)),
     )
@@ -317,17 +346,26 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
     """List the grant and initiative names of one case, or of all confidential cases."""
     application, signed = models.Application, select_signed_applications()
     first = aliased(application)
+    is_wanted = Case.number == case_number if case_number else Case.confidentiality_provision != ""
+    # An own project had its name before its case, and since when is not known.
+    own_projects = (
+        select(Initiative.name, Initiative.name, Case.number, Case.confidentiality_provision, Case.opened_on)
+        .add_columns(null(), true(), null(), Initiative.id)
+        .join(Initiative.case)
+        .where(Initiative.application_id.is_(None), is_wanted)
+    )
     rows = session.execute(
         select(application.name, Initiative.name.label("initiative_name"))
         .add_columns(Case.number, Case.confidentiality_provision, Case.opened_on)
-        .add_columns(first.created_at, first.moved_in, first.extends_id)
+        .add_columns(first.created_at, first.moved_in, first.extends_id, application.id.label("place"))
         .select_from(application)
         .join(Case, Case.id == application.case_id)
         .outerjoin(signed, signed.c.application_id == application.id)
         .outerjoin(Initiative, Initiative.id == signed.c.initiative_id)
         .join(first, first.id == func.coalesce(Initiative.application_id, application.id))
-        .where(Case.number == case_number if case_number else Case.confidentiality_provision != "")
-        .order_by(application.id)
+        .where(is_wanted)
+        .union_all(own_projects)
+        .order_by("place")
     )
     return [
         MarkedName(name, row.number, row.confidentiality_provision, _get_first_day(row))
@@ -366,14 +404,28 @@ def get_permitted_initiative(session: Session, actor: Actor, initiative_id: int,
     return initiative
 
 
+def get_permitted_grant(session: Session, actor: Actor, initiative_id: int, permission: Permission) -> Initiative:
+    """Return an initiative for the pages about a grant's money, which an own project does not have."""
+    initiative = get_permitted_initiative(session, actor, initiative_id, permission)
+    if initiative.is_own:
+        raise NotFound
+    return initiative
+
+
+def map_first_answers(session: Session, initiatives: Sequence[Initiative]) -> dict[int, Mapping[str, Any]]:
+    """Map initiative ids to the sections of their first application, or what the office entered in its place."""
+    answers = applications.map_answers_by_application(
+        session, [row.grant.application_id for row in initiatives if not row.is_own]
+    )
+    return {
+        row.id: OwnAnswers(**row.own_answers).sections if row.is_own else answers[row.grant.application_id]
+        for row in initiatives
+    }
+
+
 def list_owner_people(session: Session, initiative: Initiative) -> Sequence[Person]:
     """List the people now on the owner's side, who get e-mail about the initiative."""
     return [collaborator.person for collaborator in list_owner_side(session, initiative)]
-
-
-def list_application_ids(initiative: Initiative) -> list[int]:
-    """List the ids of the applications that fund an initiative, the original first."""
-    return [initiative.application_id, *(extension.application_id for extension in initiative.extensions)]
 
 
 @db.prepared
@@ -382,7 +434,9 @@ def _select_agreements(*, ids: list[int]) -> db.Statement:
 
 
 def _list_agreement_ids(initiative: Initiative) -> list[int]:
-    return [initiative.agreement_id, *(row.agreement_id for row in initiative.extensions)]
+    if initiative.is_own:
+        return []
+    return [initiative.grant.agreement_id, *(row.agreement_id for row in initiative.extensions)]
 
 
 def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence[Agreement]:
@@ -418,8 +472,8 @@ def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
 
 
 def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[ReportDayRow]]:
-    """Map initiative ids to their report due dates, after all changes."""
-    ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives}
+    """Map the ids of granted initiatives to their report due dates, after all changes."""
+    ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives if not initiative.is_own}
     if not ids:
         return {}
     agreement_ids = [key for keys in ids.values() for key in keys]
@@ -507,13 +561,13 @@ def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
         agreement.id: agreement
         for agreement in session.scalars(
             select(Agreement)
-            .where(Agreement.application_id.in_(list_application_ids(initiative)))
+            .where(Agreement.application_id.in_(initiative.application_ids))
             .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
         )
     }
-    original = initiative.application
+    original = initiative.first_application
     return [
-        GrantRow(original, agreements[initiative.agreement_id], original.granted_ore or 0, original.ends_on),
+        GrantRow(original, agreements[initiative.grant.agreement_id], original.granted_ore or 0, original.ends_on),
         *(
             GrantRow(
                 extension.application,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterable
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
@@ -17,17 +17,25 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import get_applicant_status_label
+from app.funding.applications.domain.form import FOLLOW_UP_METHODS
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import map_granted_totals, read_grants, read_initiative, sum_granted
+from app.funding.ledger.queries import (
+    build_initiative_activity,
+    map_granted_totals,
+    read_grants,
+    read_initiative,
+    read_year,
+    sum_granted,
+)
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import NotFound
-from app.kernel.core.features import filter_shown
+from app.kernel.core.features import Feature, filter_shown
 from app.kernel.core.hooks import PanelLink, sort_tasks
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
@@ -50,6 +58,7 @@ STATE_MARKS = {
     InitiativeState.CANCELLED: "skipped",
 }
 _PAGE_SIZE = 50
+_LAST_MONTH_OF_YEAR_END = 3  # until then, the office is reporting last year
 
 
 @pages.get("")
@@ -69,8 +78,7 @@ def index() -> ViewResponse:
         initiatives=page_initiatives,
         page=page,
         page_count=page_count,
-        word=_get_status_label,
-        marks=STATE_MARKS,
+        status=_get_status,
         granted=granted,
         total=sum(granted.get(initiative.id, 0) for initiative in running),
     )
@@ -83,46 +91,73 @@ def initiative(initiative_id: int) -> ViewResponse:
     session = db.session()
     shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
     actor, access = require_actor(), queries.load_access(session, shown_initiative)
+    build_values = _build_own_values if shown_initiative.is_own else _build_grant_values
+    panels, values = build_values(session, shown_initiative, actor)
+    builders = filter_shown(services.initiative_panels, get_hidden_features(session))
+    panels += filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders))
+    return render_template(
+        f"funding/initiatives/{'own' if shown_initiative.is_own else 'granted'}.html",
+        initiative=shown_initiative,
+        status=_get_status(shown_initiative),
+        panels=_render_panels(shown_initiative, panels),
+        tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
+        today=clock.today(),
+        may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
+        events=[
+            *queries.list_events(session, actor, shown_initiative),
+            *_list_import_entries(session, shown_initiative),
+        ],
+        **values,
+    )
+
+
+_GOALS_PANEL = InitiativePanel(40, "funding/initiatives/_goals.html")
+_PageValues = tuple[list[InitiativePanel], dict[str, Any]]
+
+
+def _build_own_values(session: Session, project: Initiative, actor: Actor) -> _PageValues:
+    """Build an own project's part of the page: its description and its money."""
+    is_closed = project.id in queries.list_closed_ids(session, actor)
+    answers = None if is_closed or not project.is_described else domain.OwnAnswers(**project.own_answers)
+    money = [] if Feature.MONEY in get_hidden_features(session) else [_build_own_money_panel(session, project)]
+    return [*money, _GOALS_PANEL], {"answers": answers, "methods": FOLLOW_UP_METHODS}
+
+
+def _build_own_money_panel(session: Session, project: Initiative) -> InitiativePanel:
+    """Build the panel of this year's money, or that of the project's nearest year."""
+    year = clock.today().year
+    if project.is_described:
+        year = min(max(year, project.starts_on.year), project.ends_on.year)
+    ledger, activity = read_year(session, year), build_initiative_activity(project)
+    measures = (Measure.BUDGET, Measure.BOOKED, Measure.FORECAST)
+    amounts = {measure.heading(year): ledger.amount(measure, year, activity) for measure in measures}
+    return InitiativePanel(20, "funding/initiatives/_own_money.html", {"year": year, "amounts": amounts})
+
+
+def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> _PageValues:
+    """Build a granted initiative's part of the page: its decisions, changes and people."""
+    access = queries.load_access(session, shown_initiative)
     grants = queries.list_grants(session, shown_initiative)
     decision_urls = map_decision_urls(session, actor, {grant.application.decision_cited for grant in grants})
-    ids = queries.list_application_ids(shown_initiative)
+    ids = shown_initiative.application_ids
     changes = [
         *agreement_queries.list_changes_under_way(session, ids),
         *agreement_queries.list_draft_changes(session, ids),
     ]
     readable_ids = application_queries.filter_readable_ids(session, actor, [*ids, *(change.id for change in changes)])
-    builders = filter_shown(services.initiative_panels, get_hidden_features(session))
-    panels = [
-        InitiativePanel(40, "funding/initiatives/_goals.html"),
-        InitiativePanel(
-            80, "funding/initiatives/_grants.html", {"grants": grants, "places": decision_urls, "opens": readable_ids}
-        ),
-        *filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders)),
-    ]
-    return render_template(
-        "funding/initiatives/initiative.html",
-        initiative=shown_initiative,
-        word=_get_status_label(shown_initiative),
-        mark=STATE_MARKS[shown_initiative.state],
-        steps=_build_step_rows(shown_initiative),
-        grants=grants,
-        panels=_render_panels(shown_initiative, panels),
-        tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
-        today=clock.today(),
-        may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
-        extends=actor.may(domain.EXTEND_INITIATIVE, access) and _can_be_changed(session, shown_initiative, actor),
-        changes=[_build_change_link(change) for change in changes if change.id in readable_ids],
-        describes=services.can_be_described(session, shown_initiative),
-        owners=queries.list_owner_people(session, shown_initiative),
-        home=queries.get_current_owner_application(shown_initiative),
-        opens=readable_ids,
-        reasons=_list_start_blockers(shown_initiative),
-        states=InitiativeState,
-        events=[
-            *queries.list_events(session, require_actor(), shown_initiative),
-            *_list_import_entries(session, shown_initiative),
-        ],
-    )
+    decisions = {"grants": grants, "places": decision_urls, "opens": readable_ids}
+    may_extend = actor.may(domain.EXTEND_INITIATIVE, access)
+    return [_GOALS_PANEL, InitiativePanel(80, "funding/initiatives/_grants.html", decisions)], {
+        "steps": _build_step_rows(shown_initiative),
+        "extends": may_extend and _can_be_changed(session, shown_initiative, actor),
+        "changes": [_build_change_link(change) for change in changes if change.id in readable_ids],
+        "describes": services.can_be_described(session, shown_initiative),
+        "owners": queries.list_owner_people(session, shown_initiative),
+        "home": queries.get_current_owner_application(shown_initiative),
+        "opens": readable_ids,
+        "reasons": _list_start_blockers(shown_initiative),
+        "states": InitiativeState,
+    }
 
 
 @public.get("/<int:initiative_id>", endpoint="show")
@@ -131,7 +166,9 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     """Show an initiative's public page; a confidential one has none."""
     session = db.session()
     shown_initiative = queries.get_initiative(session, initiative_id)
-    ids = queries.list_application_ids(shown_initiative)
+    if shown_initiative.is_own:  # nothing has been granted
+        raise NotFound
+    ids = shown_initiative.application_ids
     changes = agreement_queries.list_changes_under_way(session, ids)
     unsigned = [change.id for change in changes if change.awaits_agreement]
     grants = open_data_queries.list_public_grants(session, among=[*ids, *unsigned])
@@ -191,10 +228,16 @@ def _get_status_label(shown_initiative: Initiative) -> str:
     return domain.get_status_label(shown_initiative.state, shown_initiative.ends_on, clock.today())
 
 
+def _get_status(shown_initiative: Initiative) -> tuple[str, str]:
+    if shown_initiative.is_own:
+        return domain.get_own_status(shown_initiative.starts_on, shown_initiative.ends_on, clock.today())
+    return STATE_MARKS[shown_initiative.state], _get_status_label(shown_initiative)
+
+
 def _can_be_changed(session: Session, shown_initiative: Initiative, actor: Actor) -> bool:
-    current = in_force.find_in_force(session, shown_initiative.application_id)
+    current = in_force.find_in_force(session, shown_initiative.grant.application_id)
     can_write = is_office(actor, None) or (current is not None and current.is_written_by(actor))
-    return can_write and in_force.check_change_allowed(session, shown_initiative.application, current) is None
+    return can_write and in_force.check_change_allowed(session, shown_initiative.first_application, current) is None
 
 
 def _build_change_link(application: Application) -> PanelLink:
@@ -219,7 +262,7 @@ def _render_panels(shown_initiative: Initiative, panels: Iterable[InitiativePane
 
 def _list_import_entries(session: Session, shown_initiative: Initiative) -> list[audit_log.AuditEntry]:
     """Return the audit entry about the initiative's import, from its case's log."""
-    entries = audit_log.list_entries(session, shown_initiative.case) if shown_initiative.moved_in else ()
+    entries = audit_log.list_entries(session, db.require(shown_initiative.case)) if shown_initiative.moved_in else ()
     return [entry for entry in entries if entry.action == "initiative.moved_in"][:1]
 
 
@@ -253,7 +296,7 @@ def _build_step_rows(shown_initiative: Initiative) -> list[dict[str, str]]:
         return [first | {"state": "done"}, *(step_row | {"state": "skipped"} for step_row in rest)]
     labels = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if shown_initiative.moved_in else {})
     agreed_on = (
-        shown_initiative.application.decided_on if shown_initiative.moved_in else shown_initiative.agreement_signed_on
+        shown_initiative.first_application.decided_on if shown_initiative.moved_in else shown_initiative.grant.signed_on
     )
     days = (agreed_on, shown_initiative.starts_on, shown_initiative.ends_on)
     dates = {labels[state]: str(day or "") for state, day in zip(order, days, strict=True)}
@@ -271,10 +314,12 @@ def _list_start_blockers(shown_initiative: Initiative) -> list[str]:
 @pages.route("/<int:initiative_id>/mal", methods=GET_POST)
 @requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> ViewResponse:
-    """Edit an imported initiative's direction and goals, which lists seldom include."""
+    """Describe an own project, or give an imported initiative the direction and goals that lists seldom include."""
     imported_initiative = queries.get_permitted_initiative(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
+    if imported_initiative.is_own:
+        return _describe_own_project(imported_initiative)
     form = forms.DescriptionForm(data={"direction": imported_initiative.direction, "goals": imported_initiative.goals})
     if form.run_on_submit(services.describe_imported_initiative, initiative_id=imported_initiative.id):
         return flash_and_redirect(
@@ -284,11 +329,23 @@ def describe(initiative_id: int) -> ViewResponse:
     return form.render("funding/initiatives/describe.html", initiative=imported_initiative, still=is_editable)
 
 
+def _describe_own_project(project: Initiative) -> ViewResponse:
+    today = clock.today()
+    data = {"direction": project.direction, "goals": project.goals, "method": "", **project.own_answers}
+    data["first_report_year"] = project.first_report_year or today.year - (today.month <= _LAST_MONTH_OF_YEAR_END)
+    if project.is_described:
+        data |= {"starts_on": project.starts_on, "ends_on": project.ends_on}
+    form = forms.OwnProjectForm(data=data)
+    if form.run_on_submit(services.describe_own_project, initiative_id=project.id):
+        return flash_and_redirect("Uppgifterna är sparade.", "followup.initiative", initiative_id=project.id)
+    return form.render("funding/initiatives/describe_own.html", initiative=project)
+
+
 @pages.post("/<int:initiative_id>")
 @requires(domain.HANDLE_INITIATIVE)
 def step(initiative_id: int) -> ViewResponse:
     """Start or end the initiative."""
-    target_initiative = queries.get_permitted_initiative(
+    target_initiative = queries.get_permitted_grant(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
     steps = {

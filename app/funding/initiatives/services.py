@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
+from app.association.register import services as register
 from app.funding.agreements import exchange as agreement_exchange
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import SignedAgreement
@@ -21,10 +24,10 @@ from app.funding.ledger.queries import sum_granted
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
@@ -139,7 +142,7 @@ def apply_revised_decision(session: Session, actor: Actor | None, initiative: In
     granted_ore = sum_granted(session, initiative)
     log_text = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
     _record_audit(session, actor, initiative, "revised", log_text)
-    if initiative.application.outcome in GRANTED or initiative.state in domain.FINISHED_STATES:
+    if initiative.first_application.outcome in GRANTED or initiative.state in domain.FINISHED_STATES:
         return
     is_running = initiative.state is InitiativeState.RUNNING
     event = InitiativeEvent.END if is_running else InitiativeEvent.CANCEL
@@ -170,14 +173,14 @@ def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGr
     session.flush()
     # Logged on the case: if the import is undone, the initiative's id may be reused.
     log_text = f"importerade insatsen {grant.name}, {format_kronor(sum_granted(session, initiative))}"
-    _record_audit(session, actor, initiative.case, "moved_in", log_text)
+    _record_audit(session, actor, db.require(initiative.case), "moved_in", log_text)
     return initiative
 
 
 def delete_imported_initiative(session: Session, *, actor: Actor | None, initiative: Initiative) -> None:
     """Undo an initiative's import; the database refuses if anything references it."""
-    application, log_text = (initiative.application, f"ångrade importen av insatsen {initiative.name}")
-    _record_audit(session, actor, initiative.case, "moved_out", log_text)
+    application, log_text = (initiative.first_application, f"ångrade importen av insatsen {initiative.name}")
+    _record_audit(session, actor, db.require(initiative.case), "moved_out", log_text)
     session.delete(initiative)
     session.flush()
     agreement_exchange.delete_imported_grant(session, application)
@@ -190,7 +193,7 @@ def can_be_described(session: Session, initiative: Initiative) -> bool:
     """
     if not initiative.moved_in or initiative.extensions or report_queries.has_begun_reporting(session, initiative):
         return False
-    application_ids = [initiative.application_id]
+    application_ids = initiative.application_ids
     return not (
         agreement_queries.list_changes_under_way(session, application_ids)
         or agreement_queries.list_draft_changes(session, application_ids)
@@ -210,10 +213,66 @@ def describe_imported_initiative(
         raise DomainError("initiative.described")
     initiative.direction, initiative.goals = direction, goals
     agreement_exchange.set_direction_and_goals(
-        session, actor=actor, application=initiative.application, direction=direction, goals=goals
+        session, actor=actor, application=initiative.first_application, direction=direction, goals=goals
     )
     log_text = "angav insatsens inriktning och mål"
     _record_audit(session, actor, initiative, "described", log_text)
+
+
+def create_own_project(session: Session, *, activity_id: int, name: str, direction: InitiativeDirection) -> None:
+    """Make the initiative of a name that a budget or the books use, and that no grant has."""
+    session.add(
+        Initiative(
+            activity_id=activity_id,
+            name=name,
+            owner="",
+            direction=direction,
+            starts_on=domain.NO_DAY,
+            ends_on=domain.NO_DAY,
+            goals=[],
+            state=InitiativeState.RUNNING,
+        )
+    )
+    session.flush()
+
+
+def suggest_own_direction(session: Session, *, activity_id: int, direction: InitiativeDirection) -> None:
+    """Set an own project's direction, unless the office has said what it is."""
+    initiative = queries.find_own_project(session, activity_id)
+    if initiative and not initiative.is_described:
+        initiative.direction = direction
+
+
+def describe_own_project(
+    session: Session, *, actor: Actor, initiative_id: int, description: domain.OwnDescription
+) -> None:
+    """Save what the office says of an own project, and open the case for its reports.
+
+    Raises:
+        DomainError: ``initiative.period``, or ``initiative.reported`` and ``initiative.reported_to``
+            for a change to what its reports rest on (rule TYPE).
+    """
+    initiative = queries.get_initiative(session, initiative_id)
+    if not initiative.is_own:
+        raise NotFound
+    if description.ends_on < description.starts_on:
+        raise DomainError("initiative.period", field="ends_on")
+    schedule = report_queries.get_schedule(session, initiative)
+    for name in ("direction", "starts_on", "first_report_year") if schedule.rows else ():
+        if getattr(description, name) != getattr(initiative, name):
+            raise DomainError("initiative.reported", field=name)
+    for row in reversed(schedule.rows.values()):
+        if row.versions and description.ends_on < row.ends_on:
+            raise DomainError("initiative.reported_to", field="ends_on", day=row.ends_on)
+    if not initiative.is_described:
+        heading = f"Eget projekt: {initiative.name}"
+        initiative.case = register.open_case(session, actor=actor, heading=heading, responsible_id=actor.person_id)
+    initiative.owner = organisation.get_association(session).name
+    initiative.direction, initiative.first_report_year = description.direction, description.first_report_year
+    initiative.starts_on, initiative.ends_on = description.starts_on, description.ends_on
+    initiative.own_answers, initiative.goals = asdict(description.answers), list(description.goals)
+    _record_audit(session, actor, initiative, "described", "beskrev projektet")
+    session.flush()
 
 
 def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
@@ -244,9 +303,9 @@ def _apply_event(
 
 def load_initiative_facts(session: Session, initiative: Initiative) -> InitiativeFacts:
     """Load the facts that the initiative's state machine guards check (rule AGR)."""
-    changes = agreement_queries.list_changes_under_way(session, queries.list_application_ids(initiative))
+    changes = agreement_queries.list_changes_under_way(session, initiative.application_ids)
     return InitiativeFacts(
-        agreement_signed=initiative.agreement_signed_on <= clock.today(),
+        agreement_signed=initiative.grant.signed_on <= clock.today(),
         starts_on=initiative.starts_on,
         today=clock.today(),
         being_changed=bool(changes),

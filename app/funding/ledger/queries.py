@@ -32,7 +32,7 @@ from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
-from app.funding.ledger.domain.activities import Activity, build_funded_activity
+from app.funding.ledger.domain.activities import Activity, build_funded_activity, build_project_activity
 from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
     ClaimYear,
@@ -102,6 +102,8 @@ def to_activity(row: Any) -> Activity:
 
 
 def build_initiative_activity(initiative: Initiative) -> Activity:
+    if initiative.is_own:
+        return build_project_activity(initiative.name, initiative.activity_id, initiative.direction)
     return build_funded_activity(
         initiative.name,
         initiative_id=initiative.id,
@@ -422,7 +424,7 @@ def read_initiative(
     session: Session, initiative: Initiative, as_of: date | None = None, *, reports: bool = False
 ) -> Ledger:
     """Return the ledger of one initiative in all its years, without budget and books."""
-    ids = [initiative.application_id, *(row.application_id for row in initiative.extensions)]
+    ids = initiative.application_ids
     entries = db.memoize(
         session,
         f"entries of applications {ids} {reports}",
@@ -441,7 +443,7 @@ def map_granted_totals(session: Session, initiatives: Collection[Initiative]) ->
     extended = select(InitiativeExtension.application_id).where(
         InitiativeExtension.initiative_id.in_({initiative.id for initiative in initiatives})
     )
-    ids = {*(initiative.application_id for initiative in initiatives), *session.scalars(extended)}
+    ids = {*filter(None, (initiative.application_id for initiative in initiatives)), *session.scalars(extended)}
     entries = _load_entries(session, _Scope.APPLICATIONS, sorted(ids), reports=False)
     return Ledger.on(entries, None).by_initiative(Measure.GRANTED)
 

@@ -60,7 +60,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
     for line in initiatives.list_granted_lines(session, initiative):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
-    signed_ids = initiatives.list_application_ids(initiative)
+    signed_ids = initiative.application_ids
     unsigned_ids = _list_unsigned_change_ids(session, signed_ids)
     for change in (line_change for line_change in list_line_changes(session, initiative) if not line_change.struck_on):
         if change.target is None:
@@ -169,7 +169,7 @@ def sum_already_returned_by_year(
 
 def has_offered_change_agreement(session: Session, initiative: Initiative) -> bool:
     """Return whether a change's agreement, with a new budget, is waiting to be signed."""
-    changes = agreement_queries.list_changes_under_way(session, initiatives.list_application_ids(initiative))
+    changes = agreement_queries.list_changes_under_way(session, initiative.application_ids)
     agreements = (agreement_queries.find_agreement(session, change.id) for change in changes if change.topic)
     return any(agreement and agreement.state is AgreementState.OFFERED for agreement in agreements)
 
@@ -208,7 +208,7 @@ def _select_doubted() -> db.Statement:
 
 def find_last_ruling_day(session: Session, initiative: Initiative) -> date | None:
     """Return the day of the latest ruling on an initiative, also on a change that is not yet signed."""
-    ids = initiatives.list_application_ids(initiative)
+    ids = initiative.application_ids
     last_day = select(func.max(Application.decided_on))
     return session.scalar(last_day.where(Application.id.in_(ids) | Application.extends_id.in_(ids)))
 
@@ -259,7 +259,7 @@ def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Appli
             for year, ore in line.years.items()
             if ore < 0
         }
-        for change in agreement_queries.list_changes_under_way(session, initiatives.list_application_ids(initiative))
+        for change in agreement_queries.list_changes_under_way(session, initiative.application_ids)
     }
 
 

@@ -68,7 +68,7 @@ def build_report_context(
         "dokumenttyp": period.name,
         "organ": initiative.owner,
         "datum": today.isoformat(),
-        "dnr": initiative.case.number,
+        "dnr": initiative.case_number,
         "rubrik": f"{period.title}: {initiative.name}",
         "huvudman": initiative.owner,
         "period": period.span + (since_start_text if period.final and period.number > 1 else ""),
@@ -269,7 +269,7 @@ def iter_situation_rows(situation: Situation, ledger: Ledger) -> Iterator[Row]:
         line = situation.results.lines.get(initiative_year.initiative.id)
         yield (
             initiative_year.initiative.name,
-            initiative_year.initiative.case.number,
+            initiative_year.initiative.case_number,
             initiative_year.initiative.owner,
             initiative_year.reporting,
             *(_format_count_cell(line[name]) if line else None for name in COLUMNS),

@@ -89,10 +89,11 @@ def iter_awaited(
     """Yield each initiative's next owed report, once it is near, overdue or returned.
 
     An owner who is far behind gets one e-mail, so later reports follow only after those that are ``stopped``.
+    An own project has no owner to remind.
     """
     charter = organisation.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
-    behind = [schedule for schedule in schedules if schedule.owed]
+    behind = [schedule for schedule in schedules if schedule.owed and not schedule.initiative.is_own]
     map_recipients = cache(partial(queries.list_recipients, session, [schedule.initiative for schedule in behind]))
     for schedule in behind:
         owed = [period for period in schedule.periods if period.owed]

@@ -25,8 +25,8 @@ from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
-from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_log, db, editing
 from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.stored_text import pack_texts, spell_out_links
 
@@ -114,6 +114,8 @@ def save_report(
 def send_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Validate a report, freeze its figures, register it and notify the office.
 
+    The office writes an own project's report itself, so that one is accepted at once.
+
     Raises:
         DomainError: the first of its faults, ``report.changed``, or why it is closed.
     """
@@ -135,7 +137,8 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
         reason=sheet.text("reason"),
     )
     association = organisation.get_association(session)
-    submitted_by = f"{actor.name}, förbundets kansli, åt insatsägaren" if is_office(actor, None) else actor.name
+    is_for_owner = is_office(actor, None) and not initiative.is_own
+    submitted_by = f"{actor.name}, förbundets kansli, åt insatsägaren" if is_for_owner else actor.name
     context = documents.build_report_context(
         sheet, initiative, association, by=submitted_by, serial=serial, today=clock.today()
     )
@@ -145,28 +148,35 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
         context,
         actor=actor,
         filename=documents.build_filename(f"{title} {initiative.name}"),
-        case_id=initiative.case_id,
+        case_id=db.require(initiative.case_id),
         content=f"{title} om {initiative.name}, {sheet.period.span}",
         after=previous_version.file_version if previous_version else None,
-        direction=RecordDirection.IN,
-        counterpart=initiative.owner,
+        direction=RecordDirection.INTERNAL if initiative.is_own else RecordDirection.IN,
+        counterpart="" if initiative.is_own else initiative.owner,
     )
     # The reason belongs to this version: the next correction has to give its own.
     row.answers = {name: value for name, value in row.answers.items() if name != "reason"}
     row.versions.append(ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document))
     _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
+    if initiative.is_own:
+        _mark_accepted(session, actor, row)
+        return
     text = f"{initiative.name}: {title.lower()} har kommit in"
     record_arrival(
         session, actor=actor, about=initiative, text=text, path=notifications.build_report_path(initiative, number)
     )
 
 
+def _mark_accepted(session: Session, actor: Actor, row: ProgressReport) -> None:
+    _transition(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
+    row.versions[-1].accepted_at = clock.now()
+
+
 def accept_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Accept a report and e-mail the owner; start the initiative if it is due."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
-    _transition(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
-    row.versions[-1].accepted_at = clock.now()
-    has_begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
+    _mark_accepted(session, actor, row)
+    has_begun = max(initiative.starts_on, initiative.grant.signed_on) <= clock.today()
     if has_begun and initiative.state is InitiativeState.AGREED:
         initiatives.start_initiative(session, actor=actor, initiative_id=initiative.id)
     notifications.queue_accepted(session, initiative, row)
@@ -214,8 +224,10 @@ def extend_deadline(
 ) -> None:
     """Extend a report's deadline and e-mail the owner.
 
-    Lateness, reminders and the payment hold follow the new deadline.
+    Lateness, reminders and the payment hold follow the new deadline. An own project has none of them.
     """
+    if initiative.is_own:
+        raise NotFound
     schedule = queries.get_schedule(session, initiative)
     day = domain.validate_extension(schedule.period(number), day, clock.today())
     _validate_reason(reason)

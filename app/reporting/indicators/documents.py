@@ -102,7 +102,7 @@ def list_initiative_offers(session: Session, year: int) -> list[Offer]:
 
     @cache
     def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:
-        ids = [key for row in year_initiatives for key in initiatives.list_application_ids(row)]
+        ids = [key for row in year_initiatives for key in row.application_ids]
         schedules = {schedule.initiative.id: schedule for schedule in reports.load_schedules(session, year_initiatives)}
         return schedules, open_data_queries.list_public_grants(session, among=ids)
 
@@ -126,7 +126,7 @@ def _build_initiative_chapters(
 ) -> list[Chapter]:
     """Build an initiative's public chapter: purpose, unmasked grants and results."""
     initiative = schedule.initiative
-    ids = initiatives.list_application_ids(initiative)
+    ids = initiative.application_ids
     grants = [grant for grant in all_grants if grant.application_id in ids]
     purpose = next((candidate.summary for candidate in grants if candidate.open and candidate.summary), "")
     ledger = read_initiative(session, initiative)

@@ -60,7 +60,7 @@ def restate(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
     restated = []
     for table in today:
         if table.key not in frozen_rows:
-            if not table.key.startswith(("note_", "balance_requirement", "projects")):
+            if not table.key.startswith(("note_", "balance_requirement", "projects", "directions")):
                 restated.append(table)
         elif table.key in _RESTATEMENTS:
             statutory_row, restate_table = _RESTATEMENTS[table.key]

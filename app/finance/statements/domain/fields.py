@@ -110,7 +110,7 @@ def build_participation_fields(participation: Participation | None) -> Iterator[
         )
     initiatives = participation.initiatives if participation else ()
     count = format_count(len(initiatives) + len(participation.outside)) if participation else None
-    yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
+    yield ProseField("insatser", "Antal insatser med överenskommelse eller beskrivning under året", count)
     goals = describe_goals_reached([goal for initiative in initiatives for goal in initiative.goals])
     yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 

@@ -147,7 +147,7 @@ def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResul
     return Table(f"goals-{initiative.id}", f"Mål för {initiative.name}", columns, rows, remark)
 
 
-def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
+def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exhibit, ...]:
     """Build the initiatives annex: summary, participants, charts and goal tables."""
     missing_by_reason: Mapping[str, Sequence[str]] = {
         "Utan rapport för året": [
@@ -157,6 +157,7 @@ def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
     }
     sentences = [
         participation.summary,
+        about_cost,
         *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
     ]
     participant_exhibits: tuple[Exhibit, ...] = (

@@ -256,8 +256,10 @@ def build_project_results_table(books: Books) -> Table | None:
 
 
 def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity) -> Table:
-    """Build the table of an initiative's granted, returned and used amounts for a year."""
-    measures = (Measure.GRANTED, Measure.RETURNED, Measure.USED)
+    """Build the table of an initiative's granted, returned and used amounts; an own project's budget and cost."""
+    measures = (
+        (Measure.GRANTED, Measure.RETURNED, Measure.USED) if activity.is_funded else (Measure.BUDGET, Measure.BOOKED)
+    )
     items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
     amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
     column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})

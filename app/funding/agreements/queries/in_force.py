@@ -98,7 +98,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
     moves = _without_zeros(payments.map_moved_by_line(session, initiative))
     used = _without_zeros(reports.map_used_so_far(session, initiative))
     released = _without_zeros(payments.map_released_by_line(session, initiative))
-    applications = [initiative.application, *(extension.application for extension in initiative.extensions)]
+    applications = [initiative.first_application, *(extension.application for extension in initiative.extensions)]
     agreed_ids = {agreement.application_id for agreement in agreements}
     return InForce(
         grant=Grant(initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines).plus(moves),

@@ -30,6 +30,15 @@ _MOST_NAMED = 5
 
 
 @dataclass(frozen=True, slots=True)
+class Caveat:
+    """Why a field misleads in a text that has the field ``beside`` too, ``unless`` it has a third."""
+
+    text: str
+    beside: str
+    unless: str
+
+
+@dataclass(frozen=True, slots=True)
 class ProseField:
     """What prose may hold as ``{{name}}``; ``value`` is None while the figure is not known."""
 
@@ -37,6 +46,7 @@ class ProseField:
     explanation: str
     value: str | None
     source: str = ""  # where a missing value is entered, unless that goes without saying
+    caveat: Caveat | None = None
 
 
 def _normalise_field_name(raw_name: str) -> str:
@@ -84,6 +94,7 @@ def check_prose(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
         if field and " av " in (field.value or ""):
             message = f"{{{{{raw_name}}}}} blir ”{field.value}”, så ”av” efter fältet behövs inte."
             findings.append(Remark(message, stops=False))
+    findings += _list_caveats(text, fields)
     remaining_text = _FIELD.sub(" ", text)
     single_braced = [
         match[0] for match in _SINGLE.finditer(remaining_text) if _normalise_field_name(match[1]) in fields
@@ -102,6 +113,16 @@ def check_prose(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
     if _has_typed_table(substitute(_FIELD, lambda _: "fält", text)):
         findings.append(Remark(TYPED_TABLE, stops=False))
     return findings
+
+
+def _list_caveats(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
+    names = dict.fromkeys(map(_normalise_field_name, _FIELD.findall(text)))
+    return [
+        Remark(caveat.text, stops=False)
+        for name in names
+        if name in fields and (caveat := fields[name].caveat) and caveat.unless not in names
+        if any(other.startswith(caveat.beside) for other in names)
+    ]
 
 
 TYPED_TABLE = (

@@ -28,7 +28,7 @@ class Activity:
     direction: InitiativeDirection = field(compare=False, default=InitiativeDirection.INDIVIDUAL)
     application_id: int | None = field(compare=False, default=None)  # the first one
     initiative_id: int | None = field(compare=False, default=None)  # once the agreement is signed
-    project_id: int | None = field(compare=False, default=None)
+    project_id: int | None = field(compare=False, default=None)  # the ``activity_id`` of an own project
     payments_missing: bool = field(compare=False, default=False)  # from before a move or upgrade
     case_number: str = field(compare=False, default="")
 

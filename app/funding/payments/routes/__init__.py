@@ -203,8 +203,10 @@ def list_former_request_links(session: Session, application_id: int, actor: Acto
     ]
 
 
-def build_money_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
+def build_money_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
     """Build the initiative page's panel with yearly amounts, requests and the user's tasks."""
+    if initiative.is_own:
+        return None
     panel_tasks = (
         *(task for initiative_id, task in _iter_association_tasks(session, actor) if initiative_id == initiative.id),
         *_iter_owner_tasks(session, actor, initiative),

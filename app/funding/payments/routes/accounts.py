@@ -37,7 +37,7 @@ pages = Blueprint("money", __name__, url_prefix="/insatser/<int:initiative_id>/p
 def show(initiative_id: int) -> ViewResponse:
     """Show an initiative's budget lines, payments and changes, and what each § has paid."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, READ_MONEY)
+    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, READ_MONEY)
     grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
     cutting = [
         change
@@ -73,14 +73,14 @@ def show(initiative_id: int) -> ViewResponse:
 def workbook(initiative_id: int) -> ViewResponse:
     """Download the initiative's payments as an Excel file."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, READ_MONEY)
+    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, READ_MONEY)
     payments = withhold_notes(session, actor, queries.list_payments(session, initiative))
     content = documents.render_paid_payments("Betalningar", payments)
     return download_xlsx(content, f"Betalningar {clean_filename_part(initiative.name)}")
 
 
 def _load_initiative_and_account(initiative_id: int) -> tuple[Initiative, rules.Account]:
-    initiative = initiatives.get_permitted_initiative(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
+    initiative = initiatives.get_permitted_grant(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
     return initiative, queries.get_account(db.session(), initiative)
 
 
@@ -260,7 +260,7 @@ def _render_claim_form(form: forms.StepForm, initiative: Initiative, **values: A
 def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     """Void an entry that the office has made; a payment needs a second person."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, APPROVE_REQUEST)
+    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, APPROVE_REQUEST)
     entry = queries.map_voidable_entries(session, initiative).get((kind, entry_id))
     if entry is None:
         raise NotFound("Posten finns inte, eller är redan makulerad.")

@@ -82,7 +82,7 @@ def _get_request_or_404(initiative_id: int, number: int, permission: Permission)
         for payment_request in queries.list_requests(session, initiatives.get_initiative(session, initiative_id)):
             if payment_request.number == number and _is_former_payee(payment_request):
                 return payment_request
-    initiative = initiatives.get_permitted_initiative(session, require_actor(), initiative_id, permission)
+    initiative = initiatives.get_permitted_grant(session, require_actor(), initiative_id, permission)
     payment_request = queries.get_request(session, initiative, number)
     if not payment_request.sent_on and not routes.can_write_request(session, require_actor(), initiative):
         raise NotFound
@@ -112,7 +112,7 @@ def _is_text_withheld(payment_request: PaymentRequest) -> bool:
 def write(initiative_id: int) -> ViewResponse:
     """Write a new payment request, prefilled from the agreement, or edit the open one."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, domain.WRITE_REQUEST)
+    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.can_write_request(session, actor, initiative):
         abort(403)
     open_request = queries.find_open_request(session, initiative)

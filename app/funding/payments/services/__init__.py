@@ -91,7 +91,7 @@ def register_outgoing_text(
     register.register_record(
         session,
         actor=actor,
-        case_id=initiative.case_id,
+        case_id=db.require(initiative.case_id),
         direction=RecordDirection.OUT,
         counterpart=initiative.owner,
         content=title,

@@ -143,8 +143,8 @@ def _validate_payment_day(initiative: Initiative, day: date) -> None:
     """Refuse a date in the future, or before the agreement was signed (rule AGR)."""
     if day > clock.today():
         raise DomainError("payment.future", field="day")
-    if day < initiative.agreement_signed_on:  # rule AGR
-        raise DomainError("payment.before_agreement", field="day", day=initiative.agreement_signed_on)
+    if day < initiative.grant.signed_on:  # rule AGR
+        raise DomainError("payment.before_agreement", field="day", day=initiative.grant.signed_on)
 
 
 def record_earlier_payment(

@@ -31,7 +31,7 @@ from app.funding.payments.services import (
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.database import audit_log, counters
+from app.kernel.database import audit_log, counters, db
 from app.kernel.mail.templating import render_email
 from app.kernel.text.sensitive import mask_personal_numbers
 
@@ -187,7 +187,7 @@ def _freeze_and_register(
     register.register_record(
         session,
         actor=actor,
-        case_id=payment_request.initiative.case_id,
+        case_id=db.require(payment_request.initiative.case_id),
         direction=direction,
         counterpart=payment_request.payee if is_incoming else actor.name,
         content=(

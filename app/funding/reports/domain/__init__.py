@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 
-from app.funding.agreements.domain import ReportDay
+from app.funding.agreements.domain import PlannedReport, ReportDay
 from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
@@ -165,6 +165,20 @@ def compute_periods(
             Period(len(all_periods) + 1, min(covered_until + _DAY, period_end), period_end, final_on, final=True)
         )
     return all_periods
+
+
+_TIME_TO_REPORT = timedelta(days=46)
+
+
+def plan_own_reports(starts_on: date, ends_on: date, *, individual: bool) -> list[PlannedReport]:
+    """Plan an own project's reports: each year, and with participants each half-year too."""
+    days = [
+        PlannedReport(period_end + _TIME_TO_REPORT, final=False)
+        for year in range(starts_on.year, ends_on.year + 1)
+        for period_end in ([date(year, 6, 30)] if individual else []) + [date(year, 12, 31)]
+        if starts_on <= period_end < ends_on
+    ]
+    return [*days, PlannedReport(ends_on + _TIME_TO_REPORT, final=True)] if starts_on <= ends_on else []
 
 
 def merge_past_periods(all_periods: Sequence[Period], today: date) -> Period | None:

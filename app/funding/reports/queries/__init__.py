@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Record, RecordFile
+from app.funding.agreements.domain import ReportDay
 from app.funding.agreements.models import AgreementReport
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import InitiativeDirection, WriterPart
@@ -19,7 +20,7 @@ from app.funding.figures.domain.goals import JudgedGoal, recompute_goal
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.initiatives.queries import ReportDayRow, list_report_days
+from app.funding.initiatives.queries import list_report_days
 from app.funding.reports import domain
 from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
@@ -96,11 +97,18 @@ def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
     )
 
 
-def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDayRow]) -> Schedule:
+def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDay]) -> Schedule:
+    if not initiative.is_described:
+        return Schedule(initiative, [], rows)
+    starts_on = initiative.starts_on
+    if initiative.first_report_year:
+        starts_on = max(starts_on, date(initiative.first_report_year, 1, 1))
+        is_individual = initiative.direction is InitiativeDirection.INDIVIDUAL
+        days = domain.plan_own_reports(starts_on, initiative.ends_on, individual=is_individual)
     periods = domain.compute_periods(
         [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
         days,
-        starts_on=initiative.starts_on,
+        starts_on=starts_on,
         ends_on=initiative.ends_on,
     )
     periods = [
@@ -184,7 +192,7 @@ def _list_writers(session: Session, initiative_rows: Sequence[Initiative]) -> di
     """Map initiative ids to the owner's collaborator rows that may write or submit."""
     sides = initiatives.list_owner_sides(session, initiative_rows)
     people = {key: {row.person_id for row in side} for key, side in sides.items()}
-    initiative_ids = {key: row.id for row in initiative_rows for key in initiatives.list_application_ids(row)}
+    initiative_ids = {key: row.id for row in initiative_rows for key in row.application_ids}
     by_initiative: dict[int, list[Collaborator]] = {row.id: [] for row in initiative_rows}
     for row in session.scalars(
         select(Collaborator)
@@ -219,7 +227,7 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
         key: {row.person.email: row.person.name for row in rows}
         for key, rows in _list_writers(session, initiative_rows).items()
     }
-    latest = {initiatives.list_application_ids(row)[-1]: row.id for row in initiative_rows if not people[row.id]}
+    latest = {key: row.id for row in initiative_rows if not people[row.id] for key in row.application_ids[-1:]}
     answers = applications.map_answers_by_application(session, list(latest)) if latest else {}
     for application_id, sections in answers.items():
         contacts = sections.get("contacts", {}).get("people") or ()

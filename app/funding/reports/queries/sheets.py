@@ -22,15 +22,19 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
     """Build a report's sheet from its draft, or prefilled if it is not begun."""
     sent = schedule.sent
     counts = figures.map_counts_by_batch(session, [version.batch_id for version in sent.values()])
+    first = schedule.period(1)
+    has_earlier_time = first.state is ReportState.BEFORE or (
+        schedule.initiative.is_own and first.starts_on > schedule.initiative.starts_on
+    )
     sheet = Sheet(
         period=schedule.period(number),
         individual=schedule.individual,
         choices=figures.list_breakdown_choices(session),
         agreed_goals=schedule.initiative.goals,
-        granted=_list_usable_lines(session, schedule.initiative),
+        granted=() if schedule.initiative.is_own else _list_usable_lines(session, schedule.initiative),
         earlier=[counts[version.batch_id] for report_number, version in sent.items() if report_number < number],
         later=[counts[version.batch_id] for report_number, version in sent.items() if report_number > number],
-        since=schedule.period(min(sent)).starts_on if sent and schedule.period(1).state is ReportState.BEFORE else None,
+        since=schedule.period(min(sent)).starts_on if sent and has_earlier_time else None,
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=schedule.rows[number].answers if number in schedule.rows else {},
     )

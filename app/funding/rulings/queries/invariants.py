@@ -45,7 +45,7 @@ def _check_application(session: Session, application: Application) -> Iterator[t
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
     """Yield years agreed above the grant, and unclaimed excess payments (I2)."""
-    granted = queries.sum_granted_by_year(session, initiative_queries.list_application_ids(initiative))
+    granted = queries.sum_granted_by_year(session, initiative.application_ids)
     account = payment_queries.get_account(session, initiative)
     excess = 0
     for year in account.years:

@@ -232,7 +232,7 @@ def _check_change_is_current(session: Session, application: Application) -> None
 def _check_later_changes(session: Session, application: Application, *, is_revoked: bool) -> None:
     """Refuse new amounts under a later restating change, and revoking under any change."""
     initiative = initiative_queries.find_initiative_for_application(session, application.id)
-    ids = initiative_queries.list_application_ids(initiative) if initiative else [application.id]
+    ids = initiative.application_ids if initiative else [application.id]
     for later_id in ids[ids.index(application.id) + 1 :]:
         if is_revoked or application_queries.get_application(session, later_id).topic:
             raise DomainError("revision.changed_since")

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import build_counter_name, parse_foreign_number
+from app.finance.activities.services import create_missing_initiatives
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives_queries
@@ -25,9 +26,11 @@ GENERATED_HEADING_PREFIX = "Medfinansiering av "  # the heading of a case that n
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     """Describe an initiative with the same name and first owner and overlapping period."""
     for initiative in initiatives_queries.list_all_initiatives(saving.session):
+        if initiative.is_own:
+            continue
         is_same = (
             source.comparison_key(initiative.name),
-            source.comparison_key(initiative.application.organisation),
+            source.comparison_key(initiative.first_application.organisation),
         ) == (source.comparison_key(row["name"]), source.comparison_key(row["owner"]))
         first, last = row["starts_on"] or initiative.starts_on, row["ends_on"] or initiative.ends_on
         if is_same and first <= initiative.ends_on and initiative.starts_on <= last:
@@ -84,6 +87,7 @@ def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds)
         initiative = initiatives_queries.get_initiative(session, initiative_id)
         reports.delete_imported_reports(session, initiative)
         initiative_services.delete_imported_initiative(session, actor=actor, initiative=initiative)
+    create_missing_initiatives(session)  # for what budgets and books have pointed at
 
 
 KIND = Kind(

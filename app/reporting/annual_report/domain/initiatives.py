@@ -12,6 +12,7 @@ from typing import Any
 
 from app.funding.figures.domain.display import HIDDEN
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
+from app.funding.ledger.domain.activities import Activity
 from app.funding.reports.domain.results import COLUMNS
 from app.kernel.text.notation import Notation
 from app.kernel.text.rich_text import RichText, has_own_blocks
@@ -47,6 +48,7 @@ class InitiativeFacts:
     texts: Mapping[str, str] = field(default_factory=dict)
     is_secret: bool = False  # its case is marked, or the minutes mask its name
     has_secret_papers: bool = False  # then it has no texts, and its goals are not printed
+    activity: Activity | None = None
 
     @property
     def checksum(self) -> str:

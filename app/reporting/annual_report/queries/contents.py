@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session, selectinload
+from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
@@ -15,8 +15,9 @@ from app.funding.applications.domain import DIRECTION_WORDS
 from app.funding.applications.models import Application, ApplicationSection
 from app.funding.figures.domain.exhibits import Picture, Table
 from app.funding.initiatives import queries as initiative_queries
-from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as report_queries
 from app.funding.rulings.queries import open_data
 from app.kernel.core.actor import Role
@@ -84,21 +85,29 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
         .where(Initiative.state != InitiativeState.CANCELLED)
         .options(
             selectinload(Initiative.application),
+            joinedload(Initiative.case),
             selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
         )
     ).all()
     if not running_initiatives:
         return []
     open_ids = {row.id for row in initiative_queries.map_public_initiatives(session).values()}
-    marked_ids = _list_marked_applications(session)
-    answers = _load_answers(session, (_find_describing_application(row, last_day).id for row in running_initiatives))
+    open_ids |= {
+        row.id for row in running_initiatives if row.is_own and row.case and not row.case.confidentiality_provision
+    }
+    marked_ids, marked_case_ids = _list_marked(session)
+    describing = {
+        row.id: _find_describing_application(row, last_day).id for row in running_initiatives if not row.is_own
+    }
+    answers = _load_answers(session, describing.values())
     facts = []
     for schedule in report_queries.load_schedules(session, running_initiatives):
         initiative = schedule.initiative
-        is_marked = not marked_ids.isdisjoint(initiative_queries.list_application_ids(initiative))
-        texts = initiatives.collect_texts(
-            answers[_find_describing_application(initiative, last_day).id], _list_accepted_reports(schedule), last_day
+        is_marked = initiative.case_id in marked_case_ids or not marked_ids.isdisjoint(initiative.application_ids)
+        sections = (
+            OwnAnswers(**initiative.own_answers).sections if initiative.is_own else answers[describing[initiative.id]]
         )
+        texts = initiatives.collect_texts(sections, _list_accepted_reports(schedule), last_day)
         facts.append(
             initiatives.InitiativeFacts(
                 initiative.id,
@@ -110,16 +119,21 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
                 {} if is_marked else texts,
                 is_secret=initiative.id not in open_ids,
                 has_secret_papers=is_marked,
+                activity=build_initiative_activity(initiative),
             )
         )
     return sorted(facts, key=lambda initiative: (initiative.name.casefold(), initiative.id))
 
 
-def _list_marked_applications(session: Session) -> set[int]:
-    """Return the applications with a marked record in their case, or with masks in their §."""
-    marked_cases = select(Record.case_id).where(Record.confidentiality_provision != "")
-    marked = session.scalars(select(Application.id).where(Application.case_id.in_(marked_cases)))
-    return {*marked, *open_data.get_masked_application_ids(session)}
+def _list_marked(session: Session) -> tuple[set[int], set[int]]:
+    """Return the applications with a marked record in their case or masks in their §, and those cases."""
+    rows = session.execute(
+        select(Record.case_id, Application.id)
+        .outerjoin(Application, Application.case_id == Record.case_id)
+        .where(Record.confidentiality_provision != "")
+    ).all()
+    applications = {row.id for row in rows if row.id}
+    return applications | {*open_data.get_masked_application_ids(session)}, {row.case_id for row in rows}
 
 
 def _find_describing_application(initiative: Initiative, last_day: date) -> Application:
@@ -129,7 +143,7 @@ def _find_describing_application(initiative: Initiative, last_day: date) -> Appl
         for extension in initiative.extensions
         if extension.agreement_signed_on <= last_day and extension.application.topic is None
     ]
-    return full_applications[-1] if full_applications else initiative.application
+    return full_applications[-1] if full_applications else initiative.first_application
 
 
 def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, dict[str, Any]]]:

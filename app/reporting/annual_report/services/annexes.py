@@ -6,6 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
+from app.finance.ledger.queries import read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
@@ -26,9 +27,14 @@ def build_initiative_pages(
     """Build a page per public initiative, with its amounts unless its papers are secret."""
     initiative_facts = contents.list_initiatives(session, last_day)
     ledger, amounts = Ledger.on(read_entries(session, [document.year]), last_day), {}
+    own_projects = {
+        facts.id: facts.activity for facts in initiative_facts if facts.activity and not facts.activity.is_funded
+    }
+    if own_projects:  # their amounts are in the budget and the books
+        ledger = read_ledger(session, document.year, last_day)
     for facts in initiative_facts:
         # A masked § could be read back from its amount.
-        if (activity := ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
+        if (activity := own_projects.get(facts.id) or ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
             table = operations.build_initiative_amounts_table(ledger, document.year, activity)
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(

@@ -1,6 +1,6 @@
 """A year's values for a national tool, from the books, the budget and the reports."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
@@ -19,9 +19,9 @@ from app.finance.ledger.queries import read_outlook
 from app.finance.statements import queries as statements
 from app.funding.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application
-from app.funding.applications.queries import map_answers_by_application
-from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative
+from app.funding.initiatives.queries import map_first_answers
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
 from app.funding.ledger.queries import build_initiative_activity
@@ -82,7 +82,8 @@ def build_export(session: Session, name: str, year: int) -> Export:
     if INITIATIVE in tool.blocks:
         outlook, decided = read_outlook(session, year), budget.sum_decided_by_line(session, year)
         facts = exports.build_association_facts(outlook, outcome, decided, parties)
-        initiatives = [*_build_initiative_values(session, outlook, outcome), *_build_project_values(outlook, outcome)]
+        described = dict(_build_initiative_values(session, outlook, outcome))
+        initiatives = [*described.values(), *_build_booked_values(outlook, outcome, described)]
         lacks += _list_initiative_warnings(outlook)
     else:
         facts = exports.build_scb_facts(outcome, parties) if outcome else {}
@@ -127,8 +128,8 @@ def _build_amount_facts(outlook: Outlook, outcome: BookOutcome | None, activity:
 
 def _build_initiative_values(
     session: Session, outlook: Outlook, outcome: BookOutcome | None
-) -> Iterator[exports.InitiativeValues]:
-    """Yield the export values of each initiative that ran or has costs in the year."""
+) -> Iterator[tuple[Activity, exports.InitiativeValues]]:
+    """Yield the export values of each described initiative that ran or has costs in the year."""
     year = outlook.year
     booked = outlook.ledger.list_activities(year, [Measure.BOOKED]) if outcome else []
     is_running = and_(
@@ -137,29 +138,37 @@ def _build_initiative_values(
         Initiative.state != InitiativeState.CANCELLED,
     )
     is_booked = Initiative.id.in_([row.initiative_id for row in booked if row.initiative_id])
-    schedules = reports.list_schedules(session, is_running | is_booked)
+    is_booked_own = Initiative.activity_id.in_([row.project_id for row in booked if row.project_id])
+    schedules = reports.list_schedules(session, is_running | is_booked | is_booked_own)
     reported = reports.load_situation(session, schedules, year=year, today=clock.today(), least=0)
-    exported = [schedule.initiative for schedule in schedules]
-    ids = [initiative.application_id for initiative in exported]
-    answers = map_answers_by_application(session, ids)
+    exported = [schedule.initiative for schedule in schedules if schedule.initiative.is_described]
+    ids = [initiative.application_id for initiative in exported if not initiative.is_own]
+    answers = map_first_answers(session, exported)
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
     for exported_initiative in exported:
-        amounts = _build_amount_facts(outlook, outcome, build_initiative_activity(exported_initiative))
-        application_id = exported_initiative.application_id
-        facts = _build_description_facts(exported_initiative, answers[application_id], is_esf=application_id in esf_ids)
+        activity = build_initiative_activity(exported_initiative)
+        amounts = _build_amount_facts(outlook, outcome, activity)
+        has_esf = exported_initiative.application_id in esf_ids or OwnAnswers(**exported_initiative.own_answers).is_esf
+        facts = _build_description_facts(exported_initiative, answers[exported_initiative.id], is_esf=has_esf)
         facts = facts | _build_participant_facts(reported, exported_initiative) | amounts
         without = frozenset() if exported_initiative.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
-        yield exports.InitiativeValues(str(exported_initiative.id), exported_initiative.name, facts, without)
+        yield activity, exports.InitiativeValues(_get_value_key(activity), exported_initiative.name, facts, without)
 
 
-def _build_project_values(outlook: Outlook, outcome: BookOutcome | None) -> Iterator[exports.InitiativeValues]:
-    """Yield values for booked activities without an agreement, then unallocated costs."""
+def _get_value_key(activity: Activity) -> str:
+    """Return the key that the office's own values and ticks are stored under."""
+    return str(activity.initiative_id or f"p{crc32(activity.name.encode())}")
+
+
+def _build_booked_values(
+    outlook: Outlook, outcome: BookOutcome | None, described: Container[Activity]
+) -> Iterator[exports.InitiativeValues]:
+    """Yield values for what only the books know of, then unallocated costs."""
     for activity in outlook.ledger.list_activities(outlook.year, [Measure.BOOKED]):
-        if activity.is_named and not activity.initiative_id:
+        if activity.is_named and activity not in described:
             facts = {"name": Fact(activity.name, "Bokföringen.")} | _build_amount_facts(outlook, outcome, activity)
-            # Values that the office has typed or ticked are stored under this key.
-            yield exports.InitiativeValues(f"p{crc32(activity.name.encode())}", activity.name, facts)
+            yield exports.InitiativeValues(_get_value_key(activity), activity.name, facts)
     if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         omitted_fields = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
         fact = Fact(unallocated_ore, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
@@ -177,12 +186,13 @@ def _build_description_facts(initiative: Initiative, answers: Mapping[str, Any],
         "planned_women": group.get("women"),
         "planned_men": group.get("men"),
     }
+    source = "Projektets beskrivning." if initiative.is_own else "Ansökan."
     return {
         "name": Fact(initiative.name),
         "direction": Fact(DIRECTION_WORDS[initiative.direction]),
         "starts_on": Fact(str(initiative.starts_on)),
         "ends_on": Fact(str(initiative.ends_on)),
-    } | {key: Fact(answer, "Ansökan.") for key, answer in from_application.items() if answer is not None}
+    } | {key: Fact(answer, source) for key, answer in from_application.items() if answer is not None}
 
 
 def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:

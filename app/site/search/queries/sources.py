@@ -19,6 +19,7 @@ from app.decisions.public_minutes.models import PublishedParagraph, PublishedVer
 from app.documents.files.models import FileVersion
 from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.models import Application, Call, Submission
+from app.funding.initiatives.domain import OwnAnswers
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments.models import PaymentRequest
@@ -238,7 +239,13 @@ def _list_answer_texts(submission: Submission) -> Iterator[str]:
 def _load_initiatives(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
     for initiative, number in session.execute(rows):
-        text = _join_texts(*_flatten_strings(initiative.goals), format_kronor(sum_granted(session, initiative)))
+        answers = OwnAnswers(**initiative.own_answers)
+        about = (
+            [answers.summary, answers.target_group]
+            if initiative.is_own
+            else [format_kronor(sum_granted(session, initiative))]
+        )
+        text = _join_texts(*_flatten_strings(initiative.goals), *about)
         yield SearchDocument(initiative.id, initiative.name, initiative.starts_on, number, initiative.owner, text)
 
 

@@ -195,7 +195,10 @@ AFTER_WRITING = [
     Visit(OFFICE, SURVEY, links="/fraga/ny$", values={"scale": "own", "answers": "Nej\n{}"}),
     Visit(OFFICE, SURVEY, links="/andra$|/fraga/ny$", each=True),
     Visit(OFFICE, "SELECT '" + ANNUAL_REPORT + "/bilder/' || max(id) FROM year_picture"),
-    Visit(OFFICE, "SELECT '" + ANNUAL_REPORT + "/insatser/' || id FROM initiative ORDER BY id DESC"),
+    Visit(
+        OFFICE,
+        "SELECT '" + ANNUAL_REPORT + "/insatser/' || id FROM initiative WHERE activity_id IS NULL ORDER BY id DESC",
+    ),
     Visit(APPLICANT, initiative("/rapporter/2/skicka"), press="Skicka"),
     Visit(OFFICE, meeting("drafting", "/kallelse"), press="Skicka"),
 ]
@@ -212,6 +215,7 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(OFFICE, application("registered", "/hela-ansokan"), values={"message": "{}"}),
     states.add_late_paper,
     Visit(OFFICE, application("draft", "/skicka-in"), values={"late_reason": "{}"}),
+    Visit(OFFICE, "SELECT '/insatser/' || id || '/mal' FROM initiative WHERE activity_id IS NOT NULL ORDER BY id"),
     states.add_imported_initiative,
     Visit(OFFICE, "SELECT '/insatser/' || max(id) || '/mal' FROM initiative"),
     states.put_application_before_board,

@@ -1,0 +1,108 @@
+"""What the cost of initiatives is made of: the two directions, and the part that has participants. Pure."""
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from app.finance.books.domain.lines import FRAME_LINES
+from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
+from app.finance.ledger.domain import book_entries
+from app.finance.statements.domain import Column, Item, MissingInput, build_amounts_table, total_item
+from app.finance.statements.domain.accounts import Books, format_period_heading
+from app.funding.applications.domain import InitiativeDirection
+from app.funding.figures.domain.display import compute_percent
+from app.funding.figures.domain.exhibits import Table
+from app.funding.figures.domain.prose import Caveat, ProseField
+from app.funding.ledger.domain.activities import UNALLOCATED, Activity
+from app.kernel.core.money import NBSP, sum_by_key
+
+_ITEMS = (
+    Item(InitiativeDirection.INDIVIDUAL.value, "Individinriktade insatser"),
+    Item(InitiativeDirection.STRUCTURAL.value, "Strukturövergripande insatser"),
+    Item("unknown", "Inte fördelat på inriktning", rare=True),
+    total_item("total", "Summa insatser"),
+)
+_ALL_COSTS, _WITH_PARTICIPANTS = "kostnader.insatser", "kostnader.insatser_med_deltagare"
+
+
+def _list_costs(booked: BookOutcome) -> list[tuple[Activity, str, int]]:
+    """List what is booked on initiatives as (activity, line, öre)."""
+    entries = book_entries(booked)
+    return [
+        (entry.activity, entry.line, entry.ore) for entry in entries if entry.activity and entry.activity.is_initiative
+    ]
+
+
+def _find_direction(activity: Activity, line: str) -> str:
+    """Return an initiative's direction, whatever the kind of cost; without one, the account's."""
+    if activity.is_named:
+        return activity.direction.value
+    return line if line in FRAME_LINES else "unknown"
+
+
+def _build_column(booked: BookOutcome) -> Column:
+    ore = sum_by_key((_find_direction(activity, line), ore) for activity, line, ore in _list_costs(booked))
+    amounts = {item.key: ore[item.key] for item in _ITEMS} | {"total": ore.total()}
+    return Column(f"Utfall {format_period_heading(booked)}", amounts)
+
+
+def build_table(books: Books) -> Table | None:
+    """Build the split between individual and structural work, which no note gives."""
+    costs = _list_costs(books.now)
+    if not costs:
+        return None
+    remark = (
+        "Här ingår insatsernas löner, hyror och andra kostnader, som i noterna står på egna rader."
+        if any(line not in FRAME_LINES for _, line, _ in costs)
+        else ""
+    )
+    columns = [_build_column(booked) for booked in (books.now, books.before) if booked]
+    return build_amounts_table("directions", "Kostnad per inriktning", _ITEMS, columns, remark)
+
+
+@dataclass(frozen=True, slots=True)
+class ParticipantCost:
+    """The öre booked on the initiatives that have reported participants, and on all."""
+
+    part: int
+    whole: int
+
+    @property
+    def sentence(self) -> str:
+        """What the annex says when the participants do not belong to the whole cost."""
+        if not 0 < self.part < self.whole:
+            return ""
+        share = min(99, compute_percent(self.part, self.whole))
+        words = f"{share}{NBSP}%" if share else f"mindre än 1{NBSP}%"
+        return (
+            f"Deltagarna hör till insatser som står för {words} av kostnaden för insatser. "
+            "För resten av kostnaden finns inga deltagare redovisade."
+        )
+
+
+def find_participant_cost(booked: BookOutcome, with_participants: Collection[Activity]) -> ParticipantCost | None:
+    """Return the cost behind the participants; None if there are none, or the books do not tell."""
+    ore = sum_by_key((activity, ore) for activity, _, ore in _list_costs(booked))
+    if not with_participants or (ore[UNALLOCATED] and not all(ore[activity] for activity in with_participants)):
+        return None
+    return ParticipantCost(sum(ore[activity] for activity in with_participants), ore.total())
+
+
+def build_fields(fields: Mapping[str, ProseField], cost: ParticipantCost | None) -> Iterator[ProseField]:
+    """Yield the field for the participants' cost, and a caveat on the whole cost where they differ."""
+    description = "Kostnaderna för de insatser som har redovisat deltagare"
+    yield ProseField(_WITH_PARTICIPANTS, description, format_whole_kronor(cost.part) if cost else None)
+    if cost and cost.part != cost.whole and _ALL_COSTS in fields:
+        text = (
+            f"{{{{{_ALL_COSTS}}}}} gäller också insatser som inte har redovisat deltagare. "
+            f"Ange vad deltagarnas insatser har kostat med {{{{{_WITH_PARTICIPANTS}}}}}."
+        )
+        yield replace(fields[_ALL_COSTS], caveat=Caveat(text, beside="deltagare", unless=_WITH_PARTICIPANTS))
+
+
+def list_undescribed(booked: BookOutcome, undescribed: Mapping[Activity, int]) -> Iterator[MissingInput]:
+    """Yield the own projects that have costs and no description; ``undescribed`` has their initiatives' ids."""
+    ore = sum_by_key((activity, ore) for activity, _, ore in _list_costs(booked))
+    for activity, initiative_id in undescribed.items():
+        if ore[activity]:
+            text = f"Det egna projektet {activity.name} är inte beskrivet, så det saknar sida, deltagare och mål."
+            yield MissingInput(text, f"/insatser/{initiative_id}", stops=False)

@@ -1,0 +1,184 @@
+"""An own project is an initiative without an application."""
+
+from datetime import date
+from zlib import crc32
+
+import pytest
+from sqlalchemy import func, select
+
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
+from app.devtools.demo.bookkeeping import import_sie_file
+from app.finance.ledger.queries import read_ledger
+from app.finance.statements.queries import build_statements
+from app.funding.figures.domain.prose import check_prose
+from app.funding.initiatives import queries
+from app.funding.ledger.domain import Measure
+from app.funding.reports.notifications import list_awaited
+from app.kernel.mail.outbox import OutboxMessage
+from app.reporting.annual_report import services as annual_report
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.year_end.queries.exports import build_export
+from tests.factories.people import actor_for, create_world
+from tests.factories.reports import send_report
+from tests.factories.year_documents import create_written_document
+
+# Teamet has 300 000 kr. Dialogen has 100 000 kr on the account for structural work, and 200 000 kr of salaries.
+BOOKS = """#FLAGGA 0
+#FORMAT PC8
+#SIETYP 3
+#FNAMN "Förbundet"
+#KPTYP EUBAS97
+#RAR 0 20160101 20161231
+#KONTO 1930 "Bank"
+#KONTO 3980 "Driftbidrag från staten"
+#KONTO 4010 "Individinriktade insatser"
+#KONTO 4020 "Strukturella insatser"
+#KONTO 7210 "Löner"
+#DIM 6 Projekt
+#OBJEKT 6 1 "Teamet"
+#OBJEKT 6 2 "Dialogen"
+#UB 0 1930 400000
+#RES 0 3980 -1000000
+#RES 0 4010 300000
+#RES 0 4020 100000
+#RES 0 7210 200000
+#PSALDO 0 201612 4010 {6 1} 300000
+#PSALDO 0 201612 4020 {6 2} 100000
+#PSALDO 0 201612 7210 {6 2} 200000
+""".encode("cp437")
+DESCRIPTION = {
+    "summary": "Ett team med alla parter.",
+    "target_group": "Unga vuxna.",
+    "starts_on": "2015-09-01",
+    "ends_on": "2017-12-31",
+    "women": "30",
+    "men": "20",
+    "method": "sus",
+    "goals-0-goal": "Fler går till arbete eller studier",
+    "goals-0-target": "minst 40 %",
+}
+
+
+class Office:
+    """An office whose books of 2016 name two projects."""
+
+    def __init__(self, session, client, sign_in):
+        self.session, self.client, self.world = session, client, create_world(session)
+        self.actor = sign_in(client, actor_for(self.world.director))
+        import_sie_file(session, self.actor, date(2016, 12, 31), BOOKS)
+        projects = {row.name: row for row in queries.list_all_initiatives(session)}
+        self.team, self.dialogue = projects.pop("Teamet"), projects.pop("Dialogen")
+        assert not projects
+
+    def describe(self, project, **values):
+        path = f"/insatser/{project.id}/mal"
+        answer = self.client.post(path, data=self.client.get(path).form() | DESCRIPTION | values)
+        self.session.expire_all()
+        return answer
+
+    def report_year(self):
+        self.describe(self.team)
+        return [send_report(self.session, self.actor, self.team) for _ in range(2)]
+
+    def list_pages(self):
+        document = create_written_document(self.session, self.world)
+        return annual_report.build_draft(self.session, document).pages
+
+
+@pytest.fixture
+def office(db_session, client, sign_in, clock):
+    clock.stop("2017-02-20T10:00")
+    return Office(db_session, client, sign_in)
+
+
+def read_rows(table):
+    return {row.label: row.cells[0].value // 100 for row in table.rows}
+
+
+def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
+    office.report_year()
+    values = {"number": 1, "serial": 1, "year": 2016, "name": "arsredovisning", "kind": "betalning"}
+    rules = [rule for rule in app.url_map.iter_rules() if "initiative_id" in rule.arguments]
+    shown = {office.team.id: set(), office.dialogue.id: set()}
+    for initiative_id, endpoints in shown.items():
+        for rule in rules:
+            arguments = {name: values.get(name, 1) for name in rule.arguments} | {"initiative_id": initiative_id}
+            _, path = rule.build(arguments)
+            of_grants = rule.endpoint.startswith(("money.", "requisitions.", "initiatives.", "followup.step"))
+            if "GET" in rule.methods:
+                status = office.client.get(path).status_code
+                assert status == 404 if of_grants else status < 500, path
+                endpoints.update([rule.endpoint] * (status == 200))
+            if "POST" in rule.methods and of_grants:
+                assert office.client.post(path, data={"do": "end", "fragat": "ja"}).status_code == 404, path
+
+    assert len(rules) > 20
+    assert shown[office.dialogue.id] == {"followup.initiative", "followup.describe", "books.initiative"}
+    assert shown[office.team.id] == {*shown[office.dialogue.id], "reports.report", "reports.word"}
+    listed = office.client.get("/insatser").words
+    assert "Teamet Eget projekt 2015-09-01 – 2017-12-31 – Pågår" in listed
+    assert "Dialogen Eget projekt – – Saknar beskrivning" in listed
+    for path in ("/rapporter", "/rapporter/laget", f"/insatser/{office.team.id}/rapporter/3/skriv"):
+        assert "Teamet" in office.client.get(path).words
+    assert "Teamet" not in office.client.get("/beviljade-insatser").words
+
+
+def test_reports_count_at_once_and_nobody_is_reminded(office):
+    mails = office.session.scalar(select(func.count()).select_from(OutboxMessage))
+    office.describe(office.team)
+    assert list_awaited(office.session, date(2017, 2, 20)) == []
+
+    reports = office.report_year()
+
+    assert [(report.state, str(report.starts_on), str(report.ends_on)) for report in reports] == [
+        ("accepted", "2016-01-01", "2016-06-30"),
+        ("accepted", "2016-07-01", "2016-12-31"),
+    ]
+    assert office.session.scalar(select(func.count()).select_from(OutboxMessage)) == mails
+    assert read_ledger(office.session, 2016).total(Measure.GRANTED) == 0
+    values, key = build_export(office.session, "finsam", 2016).values, f"p{crc32(b'Teamet')}"
+    names = ("target_group", "esf", "starts_on", "planned", "women", "participants", "outcome")
+    figures = [values[f"{name}-{key}"].figure for name in names]
+    assert figures == ["Unga vuxna.", "Nej", "2015-09-01", 50, 36, 62, 300_000]
+    assert "en rapport är påbörjad" in office.describe(office.team, direction="structural").words
+    assert "rapporterat till och med" in office.describe(office.team, ends_on="2016-11-30").words
+    assert "före startdatum" in office.describe(office.dialogue, ends_on="2014-01-01").words
+
+
+def test_annual_report_has_the_project_and_sets_its_participants_against_its_cost(office):
+    office.report_year()
+
+    computed = build_statements(office.session, PaperKind.ANNUAL, 2016)
+    [page] = office.list_pages()
+
+    assert read_rows(next(table for table in computed.tables if table.key == "directions")) == {
+        "Individinriktade insatser": 300_000,
+        "Strukturövergripande insatser": 300_000,
+        "Summa insatser": 600_000,
+    }
+    assert "insatser som står för 50\xa0% av kostnaden" in computed.exhibits["initiatives"][0]
+    assert computed.fields["kostnader.insatser_med_deltagare"].value == "300\xa0000\xa0kr"
+    text = "Insatserna hade {{deltagare}} deltagare och kostade {{kostnader.insatser}}."
+    assert ["inte har redovisat deltagare" in remark.text for remark in check_prose(text, computed.fields)] == [True]
+    assert check_prose(text + " {{kostnader.insatser_med_deltagare}}", computed.fields) == []
+    assert [lack.href for lack in computed.lacks if "inte beskrivet" in lack.text] == [
+        f"/insatser/{office.dialogue.id}"
+    ]
+    assert page.printed_texts["description"] == "Ett team med alla parter."
+    assert page.participants["participants"].value == 62
+    assert [row.label for row in page.goals.rows] == ["Fler går till arbete eller studier"]
+    assert page.amounts.rows[-1].cells[0].value == 300_000_00
+
+
+@pytest.mark.both_databases
+def test_a_mark_on_its_case_makes_the_project_secret(office):
+    office.describe(office.team)
+    assert "Teamet" in office.client.get("/insatser").words
+    mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", date(2017, 2, 20))
+
+    register.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
+
+    assert queries.list_secret_names(office.session) == {"Teamet"}
+    assert [marked.name for marked in queries.list_case_names(office.session, None)] == ["Teamet"]
+    assert office.list_pages() == []
