@@ -9,6 +9,7 @@ from app.kernel.text.emails.message import (
     Cause,
     Message,
     UnreadableMessage,
+    hash_message_id,
 )
 from app.kernel.text.emails.reading import MAX_HEADERS_SIZE, read_headers, read_message
 
@@ -25,6 +26,7 @@ __all__ = [
     "Cause",
     "Message",
     "UnreadableMessage",
+    "hash_message_id",
     "read_headers",
     "read_message",
 ]

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
+from posixpath import splitext
 
 from app.kernel.core import clock
 from app.kernel.text.parsing import ParseError
@@ -82,7 +84,7 @@ class Message:
     text: str = ""
     attachments: tuple[Attachment, ...] = ()
     forwarded: tuple[Message, ...] = ()  # messages that are attached
-    other_versions: str = ""  # the text of the alternatives that are not shown
+    other_versions: str = ""  # the text of the alternatives whose words differ
     is_signed: bool = False  # the signature is not checked
     is_encrypted: bool = False
 
@@ -94,13 +96,21 @@ class Message:
 
     @property
     def files(self) -> list[Attachment]:
-        """The attachments, also of forwarded messages, without empty files and logotypes."""
-        return [
-            attachment
-            for message in self.walk()
-            for attachment in message.attachments
-            if len(attachment.content) > (_MAX_DECORATION_SIZE if attachment.is_inline else 0)
-        ]
+        """The attachments, also of forwarded messages, without empty files and logotypes. No two have one name."""
+        files: dict[str, Attachment] = {}
+        for attachment in (attachment for message in self.walk() for attachment in message.attachments):
+            if len(attachment.content) > (_MAX_DECORATION_SIZE if attachment.is_inline else 0):
+                name, number = attachment.filename, 1
+                stem, extension = splitext(name)
+                while name.casefold() in files:
+                    number += 1
+                    name = f"{stem} ({number}){extension}"
+                files[name.casefold()] = replace(attachment, filename=name)
+        return list(files.values())
+
+    @property
+    def empty_filenames(self) -> list[str]:
+        return [file.filename for message in self.walk() for file in message.attachments if not file.content]
 
     @property
     def headers(self) -> list[tuple[str, str]]:
@@ -123,6 +133,11 @@ class Message:
             pieces += [message.text, *(f"Bilaga: {attachment.filename}" for attachment in message.attachments)]
         pieces += [message.other_versions for message in self.walk()]
         return "\n".join(filter(None, pieces))
+
+
+def hash_message_id(identifier: str) -> str | None:
+    """Return what is stored of a Message-ID, which may hold a name."""
+    return hashlib.sha256(identifier.encode(errors="backslashreplace")).hexdigest() if identifier else None
 
 
 class Budget:

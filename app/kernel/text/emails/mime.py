@@ -22,6 +22,7 @@ _PKCS7 = {"application/pkcs7-mime", "application/x-pkcs7-mime"}
 _SIGNATURES = {"application/pkcs7-signature", "application/x-pkcs7-signature", "application/pgp-signature"}
 _META_CHARSET = re.compile(rb"""charset=["']?([\w-]{1,40})""", re.IGNORECASE)
 _SOFT_BREAK = re.compile(r"(?<!^--) \r?\n(?!>|\r?\n)", re.MULTILINE)
+_WORD = re.compile(r"\w+(?:[-+.,]\w+)*")
 _FOLD = re.compile(rb"[\r\n]+")
 
 
@@ -121,17 +122,19 @@ class Body:
             self.is_signed = True
             parts = [part for part in parts if part.get_content_type() not in _SIGNATURES]
         before = len(self.texts)
-        versions = []
         for part in parts:
+            start = len(self.texts)
             self.add_part(part)
             if content_type == "multipart/alternative":
-                versions.append("\n\n".join(self.texts[before:]).strip())
-                del self.texts[before:]
-        if versions:  # the plain text comes first, but may be only "Öppna meddelandet i webbläsaren"
-            longest = max(map(len, versions))
-            self.texts.append(next(text for text in versions if 2 * len(text) >= longest))
-            shown_words = set(self.texts[-1].split())
-            self.other_versions += [text for text in versions if not shown_words.issuperset(text.split())]
+                self.texts[start:] = ["\n\n".join(self.texts[start:])]
+        if content_type == "multipart/alternative":
+            self.choose_version(before)
+
+    def choose_version(self, first: int) -> None:
+        """Of the texts from ``first``, keep the last, as e-mail programs do. Set aside those with other words."""
+        versions = [text.strip() for text in self.texts[first:] if text.strip()]
+        self.texts[first:] = versions[-1:]
+        self.other_versions += [text for text in versions[:-1] if _WORD.findall(text) != _WORD.findall(versions[-1])]
 
     def _add_leaf(self, part: Part, content_type: str) -> None:
         content = cast("bytes", part.get_payload(decode=True) or b"")

@@ -161,17 +161,19 @@ def _read_message(storage: _Storage, build_body: Callable[[int], mime.Body], lev
 
 
 def _add_text(storage: _Storage, body: mime.Body) -> None:
+    first = len(body.texts)
     if (text := storage.get_text(_BODY)).strip():
         body.budget.spend_text(len(text))
         body.texts.append(text)
-    elif html := storage.get_bytes(_HTML) or storage.get_text(_HTML).encode():
+    if html := storage.get_bytes(_HTML) or storage.get_text(_HTML).encode():
         body.add_html(html, storage.get_charset(_INTERNET_CODE_PAGE))
-    elif packed := storage.get_bytes(_RTF):
+    elif not text.strip() and (packed := storage.get_bytes(_RTF)):
         if len(packed) > _MAX_RTF_SIZE:
             raise UnreadableMessage(Cause.TOO_MUCH_TEXT)
         rtf = compressed_rtf.decompress(packed)
         body.budget.spend_text(len(rtf))
         body.texts.append(rtf_to_text(rtf))
+    body.choose_version(first)
 
 
 def _read_headers(storage: _Storage, budget: Budget) -> Message:

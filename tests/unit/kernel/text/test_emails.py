@@ -83,7 +83,30 @@ def test_html_becomes_text_with_its_lines_and_links():
     )
     message = read_message(HEAD + b"Content-Type: text/html\r\n\r\n" + html.encode("cp1252", "xmlcharrefreplace"))
 
-    assert message.text == "Hej Åsa,\nse planen <https://x.example/a>.\n\n– ett\n– två\n\nHyra 1 200\n\n<b>djupt"
+    assert message.text == "Hej Åsa,\nse planen <https://x.example/a>.\n\n– ett\n– två\n\nHyra | 1 200\n\n<b>djupt"
+
+
+@pytest.mark.parametrize(
+    ("html", "text"),
+    [
+        (
+            "<table><tr><td><p>Post<td><p>2027<td><p>2028<tr><td><p>Hyra<td><p>&nbsp;<td><p>120<tr><td>Lön<td><td>4<br>5",
+            "Post | 2027 | 2028\nHyra | | 120\nLön | | 4 / 5",
+        ),
+        ("<table><tr><td colspan=2 rowspan=2>Summa<td>1<tr><td>2</table>", "Summa | | 1\n| | 2"),
+        ("<table><tr><td><td><p>Ett<p>Två<tr><td>Ram<td><table><tr><td>a<td>b", "Ett\n\nTvå\n\nRam\n\na | b"),
+        ("Vi ger <s>500 <del>000</del></s> 300 000<s></s>", "Vi ger [överstruket: 500 000] 300 000"),
+        ("<span style='text-decoration:line-through'>inte </span>ja", "[överstruket: inte] ja"),
+        ("<blockquote>Ett<br>Två<blockquote>Tre</blockquote></blockquote>Mitt", "> Ett\n> Två\n\n> > Tre\n\nMitt"),
+        (
+            "<ol start=3><li><p>Tre<ol type=a><li>Inre</ol><li>Fyra<li value=9>Nio",
+            "3. Tre\n\na. Inre\n\n4. Fyra\n9. Nio",
+        ),
+        ("</table></ol></td></s><td>a<td>b</tr></tr><li>c", "a\nb\n– c"),
+    ],
+)
+def test_markup_that_has_a_meaning_is_written_out(html, text):
+    assert read_message(HEAD + b"Content-Type: text/html\r\n\r\n" + html.encode()).text == text
 
 
 def test_long_html_is_read_whole():
@@ -94,18 +117,24 @@ def test_long_html_is_read_whole():
     )
 
 
-@pytest.mark.parametrize(("plain", "text"), [(b"Hela texten", "Hela texten"), (b"", "Hela HTML-texten")])
-def test_one_of_the_alternatives_is_the_text_and_a_logotype_is_no_file(plain, text):
+@pytest.mark.parametrize(
+    ("plain", "other"),
+    [
+        (b"Kan inte visa HTML.", "Kan inte visa HTML."),
+        (b"Hela texten", "Hela texten"),
+        (b"*Hela*\r\nHTML-texten", ""),
+        (b"", ""),
+    ],
+)
+def test_the_last_alternative_is_the_text_other_words_are_kept_and_a_logotype_is_no_file(plain, other):
     html = b"Content-Type: text/html\r\n\r\n<p>Hela HTML-texten"
     pictures = [b"Content-Type: image/png\r\nContent-ID: <i>\r\n\r\n" + b"x" * size for size in (900, 90_000)]
     related = multipart("related", html, *pictures, boundary=b"r")
 
     message = read_message(HEAD + multipart("alternative", b"\r\n" + plain, related))
 
-    assert (message.text, [(file.filename, len(file.content)) for file in message.files]) == (
-        text,
-        [("bilaga.png", 90_000)],
-    )
+    assert (message.text, message.other_versions) == ("Hela HTML-texten", other)
+    assert [(file.filename, len(file.content)) for file in message.files] == [("bilaga.png", 90_000)]
 
 
 @pytest.mark.parametrize("encoding", [b"8bit", b"base64"])
@@ -220,6 +249,12 @@ def test_an_outlook_file_is_read_with_its_embedded_message():
 )
 def test_outlook_has_the_text_in_one_of_several_forms(body):
     assert read_message(build_msg(body)).text == "Hej Åsa\n5 €"
+
+
+def test_outlook_keeps_both_versions_of_the_text_when_they_differ():
+    message = read_message(build_msg({0x1000: "Kan inte visa HTML.", 0x1013: b"<p>Verklig text"}))
+
+    assert (message.text, message.other_versions) == ("Verklig text", "Kan inte visa HTML.")
 
 
 def forward(times: int) -> bytes:
