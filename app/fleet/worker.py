@@ -169,7 +169,8 @@ class _Loop:
             if not task.is_due(time.monotonic(), self._changed_at):
                 continue
             # Only the bell holds the fleet's backlog. A routine look may hang on its own database.
-            precedence = worker.Precedence() if task.lane is _Lane.AWAITED else self._fleet.precedence
+            stands_apart = task.lane is _Lane.AWAITED or task.work in worker.punctual_jobs
+            precedence = worker.Precedence() if stands_apart else self._fleet.precedence
             if thread := self._start(task, precedence):
                 thread.join(_HAND_OVER_SECONDS)
 

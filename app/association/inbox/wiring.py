@@ -17,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_post_tasks)
     worker.long_jobs.subscribe(fetching.fetch_post)
+    worker.punctual_jobs.add(fetching.fetch_post)
     worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, _SWEEP_INTERVAL))
     conditions.health_checks.subscribe(checking.check_mailbox)
     if app.extensions["settings"].imap:

@@ -54,6 +54,12 @@ awaited_jobs: Hook[[], bool] = Hook()
 While one of these runs, the jobs of ``long_jobs`` give way.
 """
 
+punctual_jobs: set[Job] = set()
+"""Those of ``long_jobs`` that start at once and never give way: light work that mostly waits for another server.
+
+Unlike ``awaited_jobs`` they hold nothing up, so that server may hang.
+"""
+
 
 class Precedence:
     """Keeps the backlog off the cores while an awaited job runs. A process has one."""
@@ -204,7 +210,8 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
             return run_job(job)
 
     def start_job(job: Job, *, is_awaited: bool, delay: float = 0) -> _Loop:
-        work = partial(work_until_idle, partial(call, job), stop, precedence, is_awaited=is_awaited)
+        own_precedence, delay = (Precedence(), 0) if job in punctual_jobs else (precedence, delay)
+        work = partial(work_until_idle, partial(call, job), stop, own_precedence, is_awaited=is_awaited)
         return _Loop(work, stop, pause, delay)
 
     call(partial(run_in_transaction, outbox.resume_postponed))

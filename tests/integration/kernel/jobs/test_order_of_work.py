@@ -5,10 +5,12 @@ Its pause is an hour here, so whatever happens did not wait for the next round.
 
 import threading
 from contextlib import contextmanager
+from functools import partial
 
 import pytest
 from sqlalchemy import select
 
+from app.association.inbox.services import fetching
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import KALLELSE
@@ -114,6 +116,24 @@ def test_the_backlog_gives_way_to_an_awaited_job_but_not_for_ever(longest_hold, 
     backlog.join()
 
     assert done == expected
+
+
+def test_post_waits_neither_for_its_turn_to_start_nor_for_an_awaited_job(running, monkeypatch):
+    assert fetching.fetch_post in worker.punctual_jobs
+    is_converting, is_fetched, batches = threading.Event(), threading.Event(), [False, True]
+    monkeypatch.setattr(worker, "Precedence", partial(worker.Precedence, 3600))
+
+    def convert():
+        is_converting.set()
+        is_fetched.wait(2 * TIMEOUT)
+
+    def fetch():
+        is_converting.wait(TIMEOUT)
+        return batches.pop() or is_fetched.set()
+
+    monkeypatch.setattr(worker, "punctual_jobs", {fetch})
+    with running(awaited=[convert], backlog=[bool, fetch]):
+        assert is_fetched.wait(TIMEOUT)
 
 
 def queue_pdfs(session, count):
