@@ -11,7 +11,6 @@ from app.kernel.text.emails import Message
 HANDLE_POST = permission("inbox.handle", is_office)
 
 KEPT_AFTER_DISMISSAL = timedelta(days=30)
-MAX_REFERENCES = 100  # earlier messages of a thread that are looked up
 MAX_WAITING_SIZE = 2 * 1024**3  # bytes; anybody can write to the mailbox, and must not fill the disk
 
 WITHHELD = "E-postservern lämnade inte ut meddelandet."

@@ -52,6 +52,7 @@ class InboxMessage(Base):
     dismissed_at: Mapped[datetime | None]
     size: Mapped[int]  # of the stored bytes
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT | {FILE_REFERENCE: True})
+    message_id_hash: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     is_whole: Mapped[bool]  # otherwise at most its headers are stored
     file_count: Mapped[int]
     problem: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # why it is unreadable

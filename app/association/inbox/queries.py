@@ -53,6 +53,16 @@ def find_message(session: Session, message_id: int) -> InboxMessage | None:
     return session.get(InboxMessage, message_id)
 
 
+def list_ids_by_bytes(session: Session, sha256s: Collection[str]) -> Sequence[int]:
+    statement = select(InboxMessage.id).where(InboxMessage.sha256.in_(sha256s))
+    return session.scalars(statement.order_by(InboxMessage.id)).all()
+
+
+def list_ids_by_message_id(session: Session, id_hashes: Collection[str]) -> Sequence[int]:
+    statement = select(InboxMessage.id).where(InboxMessage.message_id_hash.in_(id_hashes))
+    return session.scalars(statement.order_by(InboxMessage.id)).all()
+
+
 def has_taken_any(session: Session) -> bool:
     return session.scalar(select(TakenMessage.id).limit(1)) is not None
 

@@ -10,7 +10,7 @@ from app.association.inbox.domain import HANDLE_POST
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.register.routes import build_filing_form
-from app.association.saved_mail import queries as saved_mail
+from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files.domain import format_size
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -78,8 +78,8 @@ def message(message_id: int) -> ViewResponse:
         flash(domain.SENTENCES["inbox.handled"], "info")
         return redirect_to("inbox.index")
     content = services.read_message(row)
-    answered_id = services.find_answered_case_id(session, content)
-    case_id = answered_id or register.find_case_id_in_text(session, content.subject)
+    kinship = find_kinship(session, row.sha256, content)
+    case_id = kinship.case_id or register.find_case_id_in_text(session, content.subject)
     form = build_filing_form(services.propose_record(session, row, content), case_id)
     if form.validate_on_submit() and (
         record := form.run_for_result(
@@ -88,6 +88,7 @@ def message(message_id: int) -> ViewResponse:
             message_id=message_id,
             case_id=form.case_id.data,
             facts=form.to_facts(),
+            without_mark=form.without_mark.data,
         )
     ):
         return flash_and_redirect(
@@ -97,8 +98,7 @@ def message(message_id: int) -> ViewResponse:
         "association/inbox/message.html",
         row=row,
         message=content,
-        is_answer=answered_id is not None,
-        twin=saved_mail.find_twin(session, row.sha256),
+        kinship=kinship,
         numbers=truncated_personal_numbers(content.full_text),
         format_size=format_size,
         kept_days=domain.KEPT_AFTER_DISMISSAL.days,

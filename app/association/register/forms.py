@@ -147,6 +147,7 @@ class FilingForm(RecordFactsForm):
     """A proposed record, and the case to register it in."""
 
     case_id = SelectField("Ärende", coerce=_parse_optional_int)
+    without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
 
     @classmethod
     def proposing(cls, facts: domain.RecordFacts, case_id: int | None, cases: Sequence[CaseChoice]) -> Self:

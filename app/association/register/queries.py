@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
@@ -15,7 +16,7 @@ from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, count_days_late
 from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
-from app.documents.files.models import FileVersion
+from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, text_search
@@ -103,6 +104,7 @@ class RecordRow:
     files: tuple[FileRow, ...]
     moved_in: bool = False
     erased_at: datetime | None = None
+    is_bound: bool = False  # to its case; only looked up ``with_bonds``
 
     @property
     def days_late(self) -> int:
@@ -273,28 +275,29 @@ def _select_possibly_late(case_ids: Sequence[int] | None) -> Statement:
     return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
 
 
-def list_records(session: Session, case_id: int) -> list[RecordRow]:
+def list_records(session: Session, case_id: int, *, with_bonds: bool = False) -> list[RecordRow]:
     """Return a case's records with their files, in the order of registration; one statement."""
     rows = session.execute(
         select(
             Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type, FileVersion.sha256
         )
+        .add_columns((_build_is_bound() if with_bonds else false()).label("is_bound"))
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
         .where(Record.case_id == case_id, _RECORD_NOT_VOIDED)
         .order_by(Record.serial, RecordFile.id)
     )
-    files: dict[Record, list[FileRow]] = {}
+    files: dict[tuple[Record, bool], list[FileRow]] = {}
     for row in rows:
-        record_files = files.setdefault(row.Record, [])
+        record_files = files.setdefault((row.Record, bool(row.is_bound)), [])
         if row.id is not None and row.Record.erased_at is None:
             record_files.append(db.from_row(FileRow, row))
-    return [_build_record_row(row, tuple(record_files)) for row, record_files in files.items()]
+    return [_build_record_row(row, tuple(held), is_bound=is_bound) for (row, is_bound), held in files.items()]
 
 
-def _build_record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
+def _build_record_row(row: Record, files: tuple[FileRow, ...], *, is_bound: bool) -> RecordRow:
     mark = {name: getattr(row, f"confidentiality_{name}") for name in ("provision", "authority", "marked_on")}
-    return db.from_row(RecordRow, row, files=files, **mark)
+    return db.from_row(RecordRow, row, files=files, is_bound=is_bound, **mark)
 
 
 def get_record(session: Session, *, case_id: int, serial: int) -> Record:
@@ -358,12 +361,17 @@ def list_log_entries(session: Session, *, year: int) -> Sequence[audit_log.Audit
 
 def is_bound_to_case(session: Session, record: Record) -> bool:
     """Tell whether Klubba builds on the record: it has made its files, cites it, or has imported it as minutes."""
-    if any(link.file_version.document.kind not in _FILED_BY_HAND for link in record.files):
-        return True
-    is_used = or_(*map(Record.id.in_, _select_references(Record, RecordMove)))
-    if record.moved_in:
-        is_used |= or_(*map(Record.case_id.in_, _select_references(Case, CaseLink)))
-    return session.scalar(select(Record.id).where(Record.id == record.id, is_used)) is not None
+    return session.scalar(select(Record.id).where(Record.id == record.id, _build_is_bound())) is not None
+
+
+@cache
+def _build_is_bound() -> ColumnElement[bool]:
+    made_files = select(RecordFile.id).join(FileVersion).join(Document).where(Document.kind.not_in(_FILED_BY_HAND))
+    return or_(
+        made_files.where(RecordFile.record_id == Record.id).correlate(Record).exists(),
+        *map(Record.id.in_, _select_references(Record, RecordMove)),
+        Record.moved_in & or_(*map(Record.case_id.in_, _select_references(Case, CaseLink))),
+    )
 
 
 class Move(NamedTuple):

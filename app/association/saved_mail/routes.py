@@ -10,6 +10,7 @@ from app.association.register import queries as register
 from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
 from app.association.register.routes import build_filing_form
 from app.association.saved_mail import queries, services
+from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import CURRENT_FORMATS, KINDS_BY_EXTENSION, clean_filename, format_size, get_extension
 from app.documents.screening import queries as screening
@@ -18,7 +19,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, too_large_message
 from app.kernel.text import emails
 from app.kernel.text.sensitive import SensitiveKind, truncated_personal_numbers
 
@@ -46,6 +47,7 @@ def _redirect_to_origin() -> ViewResponse:
 
 @pages.post("/e-post")
 @requires(KEEP_REGISTER)
+@too_large_message(f"{emails.UnreadableMessage(emails.Cause.TOO_LARGE)} Spara bilagorna och diarieför dem var för sig.")
 def drop() -> ViewResponse:
     """Keep a dropped message, and go on to the record that it proposes."""
     form, case_id = Form(), _get_origin()
@@ -78,7 +80,9 @@ def propose(file_version_id: int) -> ViewResponse:
         return _redirect_to_origin()
     context = _describe(original)
     facts = services.propose_record(session, context["message"])
-    form = build_filing_form(facts, origin or register.find_case_id_in_text(session, context["message"].subject))
+    kinship = find_kinship(session, original.sha256, context["message"])
+    case_id = origin or kinship.case_id or register.find_case_id_in_text(session, context["message"].subject)
+    form = build_filing_form(facts, case_id)
     if form.validate_on_submit() and (
         record := form.run_for_result(
             services.register_message,
@@ -86,13 +90,14 @@ def propose(file_version_id: int) -> ViewResponse:
             file_version_id=file_version_id,
             case_id=form.case_id.data,
             facts=form.to_facts(),
+            without_mark=form.without_mark.data,
         )
     ):
         message = f"Meddelandet är diariefört som handling {record.number}."
         return flash_and_redirect(message, "registry.case", case_id=record.case_id)
     return form.render(
         "association/saved_mail/propose.html",
-        twin=queries.find_twin(session, original.sha256),
+        kinship=kinship,
         discard_url=url_for("saved_mail.discard", file_version_id=file_version_id, arende=origin),
         **context,
     )
@@ -123,6 +128,7 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
         record=register.get_record(session, case_id=case_id, serial=serial),
         attachments=attachments,
         usable_ids=usable_ids,
+        other_type_ids={file.id for file in attachments if get_extension(file.filename) not in KINDS_BY_EXTENSION},
         destinations=services.list_destinations(session, actor, case_id) if may_keep and usable_ids else [],
         may_keep=may_keep,
         **_describe(original),

@@ -9,8 +9,9 @@ from sqlalchemy.orm import Session
 
 from app.association.register import queries as register_queries
 from app.association.register import services as register
-from app.association.register.domain import RecordDirection, RecordFacts, check_record
+from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
 from app.association.saved_mail import domain, queries
+from app.association.saved_mail.queries.kinship import Kinship, find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, check_size, clean_filename, get_extension
 from app.kernel.core import clock
@@ -55,7 +56,13 @@ def propose_record(session: Session, message: emails.Message) -> RecordFacts:
 
 
 def register_message(
-    session: Session, *, actor: Actor | None, file_version_id: int, case_id: int | None, facts: RecordFacts
+    session: Session,
+    *,
+    actor: Actor | None,
+    file_version_id: int,
+    case_id: int | None,
+    facts: RecordFacts,
+    without_mark: bool = False,
 ) -> Record:
     """Register a message that :func:`store_original` has stored. Without a case, one is opened for it."""
     original = queries.get_message_file(session, file_version_id, lock=True)
@@ -63,8 +70,16 @@ def register_message(
         raise DomainError("saved_mail.gone")
     if holder := queries.find_holder(session, original):
         raise DomainError("saved_mail.registered", number=holder.number)
-    file_version_ids = [file.id for file in (original, *store_attachments(session, actor, original))]
-    return register_facts(session, actor=actor, case_id=case_id, facts=facts, file_version_ids=file_version_ids)
+    attachments, kinship = unpack(session, actor, original)
+    return register_facts(
+        session,
+        actor=actor,
+        case_id=case_id,
+        facts=facts,
+        kinship=kinship,
+        without_mark=without_mark,
+        file_version_ids=[file.id for file in (original, *attachments)],
+    )
 
 
 def register_facts(
@@ -73,9 +88,12 @@ def register_facts(
     actor: Actor | None,
     case_id: int | None,
     facts: RecordFacts,
+    kinship: Kinship,
+    without_mark: bool = False,
     file_version_ids: Sequence[int] = (),
 ) -> Record:
-    """Register a record of a message. Without a case, one is opened for it."""
+    """Register a record of a message, in a new case if none is given. ``without_mark`` declines a proposed mark."""
+    is_new_case = case_id is None
     check_record(facts, today=clock.today())
     if case_id is None:
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
@@ -85,7 +103,7 @@ def register_facts(
         )
         session.flush()
         case_id = case.id
-    return register.register_record(
+    record = register.register_record(
         session,
         actor=actor,
         case_id=case_id,
@@ -95,14 +113,32 @@ def register_facts(
         content=facts.content,
         file_version_ids=file_version_ids,
     )
+    if not (without_mark and kinship.is_mark_optional):
+        pass_on_mark(session, actor, kinship, record, is_new_case=is_new_case)
+    return record
 
 
-def store_attachments(session: Session, actor: Actor | None, original: FileVersion) -> list[FileVersion]:
-    """Store a message's attachments as files of their own. An unreadable message has none."""
+def pass_on_mark(
+    session: Session, actor: Actor | None, kinship: Kinship, record: Record, *, is_new_case: bool = False
+) -> None:
+    """Mark a new record as its relative is marked. A case that was opened for it has its subject as heading."""
+    source = kinship.secret.marked if kinship.secret else None
+    if source is None or source is record.case:
+        return
+    session.flush()
+    mark = Confidentiality(source.confidentiality_provision, source.confidentiality_authority, clock.today())
+    for serial in (record.serial, None) if is_new_case else (record.serial,):
+        register.mark_case(session, actor=actor, case_id=record.case_id, serial=serial, mark=mark)
+
+
+def unpack(session: Session, actor: Actor | None, original: FileVersion) -> tuple[list[FileVersion], Kinship]:
+    """Note a message's id, store its attachments as files, and find its relatives. An unreadable one has no files."""
+    content = files.read_content(original)
     try:
-        message = emails.read_message(files.read_content(original))
+        message = emails.read_message(content)
     except emails.UnreadableMessage:
-        return []
+        message = emails.read_headers(content)
+    original.document.message_id_hash = emails.hash_message_id(message.message_id)
     stored = [
         files.store(
             session,
@@ -116,7 +152,7 @@ def store_attachments(session: Session, actor: Actor | None, original: FileVersi
         for attachment in message.files
     ]
     files.link_attachments(session, original, stored)
-    return stored
+    return stored, find_kinship(session, original.sha256, message)
 
 
 def discard_message(session: Session, *, actor: Actor, file_version_id: int) -> None:

@@ -22,6 +22,7 @@ class Document(Base):
     # kallelse, protokoll, protokollsutdrag, anslagsbevis, bilaga, skanning
     kind: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     title: Mapped[str] = mapped_column(info=holds.typed("Namn på ett dokument"))
+    message_id_hash: Mapped[str | None] = mapped_column(index=True, info=holds.NO_TEXT)  # of a registered e-mail
 
 
 class FileVersion(Base):

@@ -161,12 +161,9 @@ def _render_findings(
         blanked_count=blanked_count,
         ticked=findings.suggested_keys if findings and ticked is None else ticked,
         words=words[:_MAX_WORDS],
-        unsearched_count=_count_unsearched() if findings else 0,
+        unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
+        unsearched_post_count=inbox.count_with_unread_content(db.session()) if findings else 0,
     )
-
-
-def _count_unsearched() -> int:
-    return scanning.count_unsearched_uploads(db.session()) + inbox.count_with_unread_content(db.session())
 
 
 def _map_place_urls(findings: hits.Findings) -> dict[Ref, str]:

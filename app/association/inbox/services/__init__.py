@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 from app.association.inbox import domain, queries
 from app.association.inbox.domain import Outcome
 from app.association.inbox.models import InboxMessage
-from app.association.outgoing.queries import find_case_id_of_sent
 from app.association.register.domain import RecordDirection, RecordFacts
 from app.association.saved_mail import services as saved_mail
+from app.association.saved_mail.queries.kinship import find_kinship
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -39,24 +39,27 @@ def propose_record(session: Session, row: InboxMessage, message: emails.Message)
     return replace(facts, dated=clock.local_date(row.arrived_at)) if facts.direction is RecordDirection.IN else facts
 
 
-def find_answered_case_id(session: Session, message: emails.Message) -> int | None:
-    """Return the case of Klubba's own e-mail that the message says it answers."""
-    identifiers = [message.in_reply_to, *reversed(message.references)]
-    return find_case_id_of_sent(session, list(filter(None, identifiers))[: domain.MAX_REFERENCES])
-
-
 def register_message(
-    session: Session, *, actor: Actor | None, message_id: int, case_id: int | None, facts: RecordFacts
+    session: Session,
+    *,
+    actor: Actor | None,
+    message_id: int,
+    case_id: int | None,
+    facts: RecordFacts,
+    without_mark: bool = False,
 ) -> Record:
     """Register a message, in a new case if none is given. One that was not fetched whole gets no file."""
     row = _lock_message(session, message_id)
     if row.is_whole and row.size:
         original = saved_mail.store_original(session, actor=actor, content=get_storage().get(row.sha256))
         record = saved_mail.register_message(
-            session, actor=actor, file_version_id=original.id, case_id=case_id, facts=facts
+            session, actor=actor, file_version_id=original.id, case_id=case_id, facts=facts, without_mark=without_mark
         )
     else:
-        record = saved_mail.register_facts(session, actor=actor, case_id=case_id, facts=facts)
+        kinship = find_kinship(session, row.sha256, read_message(row))
+        record = saved_mail.register_facts(
+            session, actor=actor, case_id=case_id, facts=facts, kinship=kinship, without_mark=without_mark
+        )
     _record_audit(session, actor, row.taken, "registered", f"diarieförde meddelande {row.id} som {record.number}")
     _remove(session, row, Outcome.REGISTERED)
     return record
@@ -84,6 +87,13 @@ def erase_message(session: Session, *, actor: Actor | None, message_id: int) -> 
     _record_audit(session, actor, row.taken, "erased", f"gallrade meddelande {row.id} ur Inkommet")
     _remove(session, row, Outcome.ERASED)
     erasure.request_compaction(session)
+
+
+def erase_copies(session: Session, *, actor: Actor | None, sha256s: Collection[str]) -> None:
+    """Erase the messages that have the same bytes as files which are being erased."""
+    for row in queries.lock_messages(session, queries.list_ids_by_bytes(session, sha256s)):
+        erase_message(session, actor=actor, message_id=row.id)
+    session.flush()
 
 
 def delete_dismissed(session: Session) -> None:

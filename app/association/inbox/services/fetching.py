@@ -209,6 +209,7 @@ def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
         arrived_at=fetched.arrived_at,
         size=len(fetched.content),
         sha256=hashlib.sha256(fetched.content).hexdigest(),
+        message_id_hash=emails.hash_message_id(message.message_id),
         is_whole=not fetched.shortfall,
         file_count=len(message.files),
         problem=problem,

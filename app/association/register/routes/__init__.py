@@ -133,7 +133,7 @@ def case(case_id: int) -> ViewResponse:
     """Show one case with its records."""
     session, actor = db.session(), require_actor()
     stored_case, is_tied = queries.get_case_for_page(session, case_id)
-    records = queries.list_records(session, case_id)
+    records = queries.list_records(session, case_id, with_bonds=actor.may(domain.KEEP_REGISTER))
     moves = queries.list_moves(session, case_id) if is_tied else []
     entries = audit_log.list_entries(session, stored_case)
     files = [file.id for record in records for file in record.files]
@@ -216,17 +216,19 @@ def _store_and_register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
     checked = [(name, content, files.detect_incoming_type(name, content)) for name, content in uploads]
-    actor, stored = require_actor(), []
+    actor, stored, kinships = require_actor(), [], []
     for name, content, media_type in checked:
         if media_type in emails.MEDIA_TYPES:
             original = saved_mail.store_original(session, actor=actor, content=content, filename=name)
-            stored += [original, *saved_mail.store_attachments(session, actor, original)]
+            attachments, kinship = saved_mail.unpack(session, actor, original)
+            stored += [original, *attachments]
+            kinships.append(kinship)
         else:
             names = {"kind": "handling", "title": form.content.data or name, "filename": name, "media_type": media_type}
             stored.append(files.store(session, actor=actor, content=content, data=None, after=None, **names))
-    return services.register_record(
+    record = services.register_record(
         session,
-        actor=require_actor(),
+        actor=actor,
         case_id=case_id,
         direction=RecordDirection(form.direction.data),
         dated=form.dated.data or clock.today(),
@@ -234,6 +236,10 @@ def _store_and_register(
         content=form.content.data or "",
         file_version_ids=[version.id for version in stored],
     )
+    for kinship in kinships:
+        if not kinship.is_mark_optional:  # this form proposes nothing
+            saved_mail.pass_on_mark(session, actor, kinship, record)
+    return record
 
 
 def build_filing_form(facts: domain.RecordFacts, case_id: int | None) -> FilingForm:

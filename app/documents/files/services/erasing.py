@@ -24,6 +24,7 @@ def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
     _replace_content(session, act, version, domain.ERASED_CONTENT, **names)
     if all(other.is_erased for other in queries.list_versions(session, version.document_id)):
         version.document.title = domain.ERASED_TITLE
+        version.document.message_id_hash = None
 
 
 def redact_document(session: Session, act: Erasure, version: FileVersion, data: Mapping[str, Any]) -> None:

@@ -5,7 +5,9 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
+from app.association.inbox import queries as inbox
 from app.association.register.models import Record
+from app.association.saved_mail.queries import list_holders_by_id
 from app.documents.files.models import FileVersion
 from app.records.erasure.queries import (
     Plan,
@@ -27,6 +29,9 @@ class Preview:
     unsent_email_count: int
     is_named_in_minutes: bool
     identical_files: Sequence[tuple[FileVersion, Record | None]]
+    inbox_copy_ids: Sequence[int]  # have the same bytes, and go too
+    similar_inbox_ids: Sequence[int]  # have only the same Message-ID, and stay
+    similar_records: Sequence[Record]
 
 
 def build_preview(session: Session, plan: Plan) -> Preview:
@@ -39,7 +44,19 @@ def build_preview(session: Session, plan: Plan) -> Preview:
         if document not in files and not document.is_erased
     ]
     emails = {email for file in files for email in traces.list_emails_with(session, file.sha256)}
+    id_hashes = [file.document.message_id_hash for file in files if file.document.message_id_hash]
+    inbox_copy_ids = inbox.list_ids_by_bytes(session, [file.sha256 for file in files])
     return Preview(
+        inbox_copy_ids=inbox_copy_ids,
+        similar_inbox_ids=[
+            key for key in inbox.list_ids_by_message_id(session, id_hashes) if key not in inbox_copy_ids
+        ],
+        similar_records=[
+            record
+            for record in list_holders_by_id(session, id_hashes)
+            if {link.file_version.sha256 for link in record.files[:1]}.isdisjoint(file.sha256 for file in files)
+            and record is not plan.record
+        ],
         separately_erasable=_list_erasable_files(session, plan.record) if plan.record else (),
         holders=() if plan.record or not files else list_holding_records(session, files[0].id),
         rewritten_documents=list(dict.fromkeys(documents)),

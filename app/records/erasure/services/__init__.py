@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
+from app.association.inbox import services as inbox
 from app.association.register.services import retitle_files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -94,6 +95,7 @@ def _execute_plan(session: Session, actor: Actor, plan: Plan, ground: Ground) ->
     if ground.kind is GroundKind.PLAN and any(map(is_recent_bookkeeping, plan.files)):
         raise DomainError("erasure.bookkeeping_by_plan", field="kind")
     act = record_act(session, actor, plan.subject, ground)
+    inbox.erase_copies(session, actor=actor, sha256s=[file.sha256 for file in plan.files])
     for file in plan.files:
         erase_file_everywhere(session, act, file)
     erasure.request_compaction(session)

@@ -85,7 +85,7 @@ def test_a_mark_goes_with_the_record_also_back_again(db_session, director, cases
     assert marks == [("2017/0001-1", ""), ("2017/0002-1", ""), ("2017/0001-2", MARK.provision)]
 
 
-def test_a_record_that_klubba_has_made_stays(db_session, world, director, cases):
+def test_a_record_that_klubba_has_made_stays(db_session, world, office, director, cases):
     meeting = meetings.create_seed_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
 
@@ -93,6 +93,9 @@ def test_a_record_that_klubba_has_made_stays(db_session, world, director, cases)
         moving.move_record(db_session, actor=director, case_id=meeting.case_id, serial=1, to_case_id=cases[0].id)
 
     assert refusal.value.code == "registry.move_bound"
+    record = saved_mail.register(db_session, director, build_eml(), meeting.case_id)
+    offered = office.get(f"/diarium/{meeting.case_id}").tree.xpath("//main//a[contains(@href, '/flytta')]/@href")
+    assert offered == [f"/diarium/{meeting.case_id}/handling/{record.serial}/flytta"]
 
 
 @pytest.mark.both_databases

@@ -216,3 +216,30 @@ def test_erasure_reaches_the_original_its_attachments_and_their_text(db_session,
     assert office.get(url_of(record)).status_code == 404
     db_session.commit()
     traces.assert_erased(*words)
+
+
+def test_an_oversized_message_is_refused_with_the_limit(app, office, monkeypatch):
+    monkeypatch.setitem(app.config, "MAX_CONTENT_LENGTH", 100)
+
+    page = drop(office, MESSAGE)
+
+    assert (page.status_code, "Meddelandet är större än 25 MB" in page.words) == (413, True)
+
+
+def test_the_page_has_both_versions_of_the_text_and_then_accounts_for_every_attachment(db_session, office, director):
+    attached = [(b"Svar.txt", b"Ett"), (b"svar.txt", b"Tva"), (b"tom.pdf", b""), (b"tid.ics", b"BEGIN:VCALENDAR")]
+    content = (
+        b"From: a@x\nContent-Type: multipart/mixed; boundary=m\n\n"
+        b"--m\nContent-Type: multipart/alternative; boundary=b\n"
+        b"\n--b\n\nVi avstyrker.\n--b\nContent-Type: text/html\n\n<p>Vi tillstyrker.\n--b--\n"
+        + b"".join(b"--m\nContent-Disposition: attachment; filename=%s\n\n%s\n" % file for file in attached)
+        + b"--m--\n"
+    )
+    record = saved_mail.register(db_session, director, content)
+
+    words = office.get(url_of(record)).words
+
+    assert list_contents(record)[1:3] == [("Svar.txt", b"Ett"), ("svar (2).txt", b"Tva")]
+    shown = ["Vi tillstyrker.", "Vi avstyrker.", "tom.pdf", "svar (2).txt", "tid.ics", "går att hämta, men inte"]
+    assert sorted(shown, key=words.index) == shown
+    assert "skadad" not in words

@@ -1,6 +1,6 @@
 """Stored messages, their attachments and the records that hold them."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
@@ -30,14 +30,19 @@ def find_holder(session: Session, original: FileVersion) -> Record | None:
     return session.scalar(_select_holders().where(FileVersion.id == original.id))
 
 
-def find_twin(session: Session, sha256: str) -> Record | None:
-    """Return a record that holds the same bytes."""
-    return session.scalar(_select_holders().where(FileVersion.sha256 == sha256))
+def list_holders_by_id(session: Session, id_hashes: Collection[str | None]) -> Sequence[Record]:
+    """List the records that hold a message with one of these Message-IDs, the oldest first."""
+    has_id = Document.message_id_hash.in_(list(filter(None, id_hashes)))
+    return session.scalars(_select_holders().join(FileVersion.document).where(has_id)).unique().all()
+
+
+def list_holders_by_bytes(session: Session, sha256: str) -> Sequence[Record]:
+    return session.scalars(_select_holders().where(FileVersion.sha256 == sha256)).unique().all()
 
 
 def _select_holders() -> Select[Record]:
     statement = select(Record).join(Record.files).join(RecordFile.file_version)
-    return statement.where(Record.struck_at.is_(None)).order_by(Record.id).limit(1)
+    return statement.where(Record.struck_at.is_(None)).order_by(Record.id)
 
 
 def list_attachments(session: Session, original: FileVersion) -> Sequence[FileVersion]:

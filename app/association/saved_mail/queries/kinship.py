@@ -1,0 +1,63 @@
+"""What in the register a message repeats or answers, and the mark of secrecy that follows from that (rule O3).
+
+Equal bytes prove that two messages are one. Anybody can write a Message-ID, so that only proposes a case and a mark.
+"""
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+from sqlalchemy.orm import Session
+
+from app.association.outgoing.queries import find_case_id_of_sent
+from app.association.register import queries as register_queries
+from app.association.register.models import Case, Record
+from app.association.saved_mail import queries
+from app.kernel.text.emails import Message, hash_message_id
+
+_MAX_REFERENCES = 100  # earlier messages of a thread that are looked up
+
+
+class Tie(StrEnum):
+    SAME_FILE = "same_file"
+    SAME_ID = "same_id"
+    THREAD = "thread"  # it answers or forwards the other
+
+
+@dataclass(frozen=True, slots=True)
+class Relative:
+    tie: Tie
+    case: Case
+    record: Record | None = None  # None for e-mail that Klubba has sent about the case
+
+    @property
+    def marked(self) -> Record | Case | None:
+        return next((row for row in (self.record, self.case) if row and row.confidentiality_provision), None)
+
+
+@dataclass(frozen=True, slots=True)
+class Kinship:
+    closest: Relative | None
+    secret: Relative | None  # the closest that has a mark
+
+    @property
+    def case_id(self) -> int | None:
+        return self.closest.case.id if self.closest else None
+
+    @property
+    def is_mark_optional(self) -> bool:
+        return self.secret is not None and self.secret.tie is not Tie.SAME_FILE
+
+
+def find_kinship(session: Session, sha256: str, message: Message) -> Kinship:
+    forwarded = [inner.message_id for inner in message.walk() if inner is not message]
+    thread = list(filter(None, [message.in_reply_to, *forwarded, *reversed(message.references)]))[:_MAX_REFERENCES]
+    holders = {
+        Tie.SAME_FILE: queries.list_holders_by_bytes(session, sha256),
+        Tie.SAME_ID: queries.list_holders_by_id(session, [hash_message_id(message.message_id)]),
+        Tie.THREAD: queries.list_holders_by_id(session, list(map(hash_message_id, thread)))[::-1],
+    }
+    relatives = [Relative(tie, record.case, record) for tie, records in holders.items() for record in records]
+    if case_id := find_case_id_of_sent(session, thread):
+        twin_count = sum(relative.tie is not Tie.THREAD for relative in relatives)
+        relatives.insert(twin_count, Relative(Tie.THREAD, register_queries.get_case(session, case_id)))
+    return Kinship(next(iter(relatives), None), next((relative for relative in relatives if relative.marked), None))
