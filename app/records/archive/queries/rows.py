@@ -22,7 +22,7 @@ _REFERENCE_TABLES = {
     *("body", "member_organisation", "notice_board", "budget_year", "typed_year"),
     *("indicator_year", "earlier_decision"),
 }
-_IN_EVERY_YEAR = {"seat"}  # it lasts for several
+_IN_EVERY_YEAR = {"seat", "initiative"}  # they last for several, and an own project may have no period
 
 LEFT_OUT_TABLES: Mapping[str, str] = {
     "document": "the package's list of files has its title; the others are drafts and copies",
