@@ -5,7 +5,7 @@ from textwrap import shorten
 from typing import Any, Self
 
 from wtforms import BooleanField, RadioField, SearchField, SelectField
-from wtforms.validators import InputRequired
+from wtforms.validators import DataRequired
 
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection
@@ -160,7 +160,7 @@ class FilingForm(RecordFactsForm):
 class OtherCaseForm(Form):
     """The case to move a record to, or to refer to."""
 
-    case_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")], coerce=_parse_optional_int)
+    case_id = SelectField("Ärende", [DataRequired("Välj ett ärende.")], coerce=_parse_optional_int)
 
     @classmethod
     def among(cls, cases: Sequence[CaseChoice], *, but: int) -> Self:
