@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, case, exists, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.funding.agreements.domain import AgreementState
@@ -23,14 +23,17 @@ _IS_REVISION = ApplicationDecision.cause != ""
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 _IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
 _IS_HANDED_IN = _IS_OFFERED.where(Agreement.signed_file_version_id.is_not(None))
-_MEETING_DAY = (
-    select(Meeting.day)
-    .join(Paragraph, Paragraph.meeting_id == Meeting.id)
-    .where(Paragraph.case_id == RecordedDecision.case_id, Paragraph.record_id == RecordedDecision.record_id)
-    .correlate(RecordedDecision)
-    .limit(1)
-    .scalar_subquery()
-)
+
+
+def _select_meeting_day() -> ScalarSelect[Any]:
+    return (
+        select(Meeting.day)
+        .join(Paragraph, Paragraph.meeting_id == Meeting.id)
+        .where(Paragraph.case_id == RecordedDecision.case_id, Paragraph.record_id == RecordedDecision.record_id)
+        .correlate(RecordedDecision)
+        .limit(1)
+        .scalar_subquery()
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +71,7 @@ def _select_waiting_columns(
         RecordedDecision.paragraph_label,
         since.label("recorded_at"),
         _IS_HANDED_IN.label("is_handed_in"),
-        _MEETING_DAY.label("meeting_day"),
+        _select_meeting_day().label("meeting_day"),
     ).order_by(RecordedDecision.id, Application.id)
 
 

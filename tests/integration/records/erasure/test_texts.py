@@ -6,6 +6,7 @@ searches the whole installation. A neighbouring text must stay.
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from datetime import date
 from pathlib import Path
@@ -65,7 +66,7 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     writers = {
         path.relative_to(root).as_posix()
         for path in root.rglob("*.py")
-        if any(call in path.read_text() for call in ("store_text_file(", "store_message("))
+        if re.search(r"\b(store_text_file|store_message)\(", path.read_text())
     }
     assert writers == {
         "association/outgoing/services.py",  # in association/outgoing/test_own_lines.py
