@@ -367,5 +367,6 @@ def test_annexes_are_changed_only_where_the_texts_follow():
         "_number_in_order",  # a part of changing_annexes
         "_restore_sent_numbers",  # called within it
         "_insert_annex",  # fills in a row that is added within it
-        "set_ruling_annex",  # in the minutes, where no annex gets another number
+        # In the minutes, where no annex gets another number:
+        *("set_ruling_annex", "add_paragraph_annex", "remove_paragraph_annex"),
     }
