@@ -96,6 +96,10 @@ SECRET_EXTRACT = (
     "SELECT '/sammantraden/' || day || '/expediering/skicka?p=' || number FROM dispatch_recipient r "
     "JOIN paragraph p ON p.id = paragraph_id JOIN meeting m ON m.id = p.meeting_id WHERE r.position = 99"
 )
+RESENT_EXTRACT = (
+    "SELECT '/sammantraden/' || day || '/expediering/' || (SELECT max(id) FROM dispatch) || '/igen' FROM meeting "
+    "WHERE id IN (SELECT meeting_id FROM dispatch_recipient WHERE position = 99)"
+)
 COMMITTEE_MEMBER = "SELECT '/forbundet/platser/' || max(id) FROM seat WHERE role = 'regular' AND body_id = 1"
 NO_NUMBER = {"no_personal_numbers": NUMBER, "what_number": "{}"}
 MOTION = meeting("in_session", "/protokoll/skriv/6/yrkande")
@@ -236,6 +240,8 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(OFFICE, LOCKED_PARAGRAPH, press="Lås upp"),
     states.add_recipient_of_secret,
     Visit(OFFICE, SECRET_EXTRACT, values={"recipients-0-way": "mail", "recipients-0-address": "a@example.org"}),
+    states.add_ground_for_secrecy,
+    Visit(OFFICE, RESENT_EXTRACT, values={"release_reason": "{}"}),
     states.add_decision_finding,
     Visit(OFFICE, "/sammantraden/beslut/kontroll/fynd", values={"note": "{}"}),
     states.add_unsent_budget,

@@ -131,6 +131,13 @@ def add_recipient_of_secret(session: Session) -> None:
     copy_row(session, "dispatch_recipient", 1, position=99, **session.execute(paragraph).mappings().first())
 
 
+def add_ground_for_secrecy(session: Session) -> None:
+    """The extract that was sent to that recipient then needs a new reason."""
+    case = "SELECT case_id FROM paragraph p JOIN dispatch_recipient r ON paragraph_id = p.id WHERE r.position = 99"
+    provision = "confidentiality_provision = confidentiality_provision || ' och 21 kap. 7 § OSL'"
+    session.execute(text(f"UPDATE case_file SET {provision} WHERE id IN ({case})"))
+
+
 def add_decision_finding(session: Session) -> None:
     words = {"sentence": "Beslutet saknar grund.", "title": "Budget", "case_number": "", "reference": "", "note": ""}
     insert_row(session, "decision_finding", key="fynd", kind="ground", invariant="", found_at=clock.now(), **words)
