@@ -47,6 +47,6 @@ def write_sections(session: Session, office: Actor, document: YearDocument, text
 
 
 def answer_disclosures(session: Session, office: Actor, document: YearDocument) -> None:
-    for asked in services.build_draft(session, document, annexes=False).disclosures:
-        text = _SEED["disclosures"][asked.key]
-        writing.explain_check(session, actor=office, document_id=document.id, key=asked.key, text=text)
+    for disclosure in services.build_draft(session, document, annexes=False).disclosures:
+        text = _SEED["disclosures"][disclosure.key]
+        writing.explain_check(session, actor=office, document_id=document.id, key=disclosure.key, text=text)

@@ -74,13 +74,14 @@ def check_sandbox() -> Iterator[CheckResult]:
     try:
         subprocess.run(confine(["true"]), capture_output=True, timeout=_PROBE_TIMEOUT, check=True)  # noqa: S603 -- a fixed command
     except (OSError, subprocess.SubprocessError) as error:
-        said = " ".join((getattr(error, "stderr", None) or b"").decode(errors="replace").split())
+        error_text = " ".join((getattr(error, "stderr", None) or b"").decode(errors="replace").split())
         yield CheckResult(
             COMPONENT,
             HealthState.STOPPED,
             "Sandlådan går inte att starta: inga PDF:er skapas och inga skannade sidor läses.",
             "Installera bubblewrap, och tillåt användarnamnrymder (user namespaces). På Ubuntu behöver bwrap "
-            "en profil i AppArmor som tillåter dem." + (f" Programmet svarade: {said[:300]}" if said else ""),
+            "en profil i AppArmor som tillåter dem."
+            + (f" Programmet svarade: {error_text[:300]}" if error_text else ""),
         )
     else:
         yield CheckResult(COMPONENT, HealthState.OK, "LibreOffice, Tesseract och bildomvandlingen körs i sandlåda.")

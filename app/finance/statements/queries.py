@@ -103,8 +103,8 @@ def build_closing_statements(session: Session, year: int, *, overview: bool = Tr
     statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
     locked = [*filter(None, frozen_tables(session, kind, year))]
     if locked:  # too late to print them
-        asked = [_ask_for_contingencies(day, year) for day in statements.balance_days]
-        statements = replace(statements, lacks=tuple(lack for lack in statements.lacks if lack not in asked))
+        missing_pledges = [_ask_for_contingencies(day, year) for day in statements.balance_days]
+        statements = replace(statements, lacks=tuple(lack for lack in statements.lacks if lack not in missing_pledges))
     outdated_checks = [
         fault for document in locked for fault in checks.check_frozen_is_current(document, statements.tables)
     ]

@@ -93,7 +93,7 @@ class Folder:
 
     def list_uids_after(self, uid: int) -> list[int]:
         # A range always includes the last message, even if that is below its start.
-        return [found for found in self._search("UID", f"{uid + 1}:*") if found > uid]
+        return [later_uid for later_uid in self._search("UID", f"{uid + 1}:*") if later_uid > uid]
 
     def list_uids_since(self, day: date, *, first_uid: int, last_uid: int) -> list[int]:
         """List the messages in a range that arrived on or after a day, in the server's time zone."""

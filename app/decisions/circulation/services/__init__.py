@@ -83,24 +83,24 @@ def find_signed_minutes(session: Session, meeting: Meeting) -> SignedMinutes | N
     if document is None:
         return None
     is_sensitive = bool(list_sensitive_findings(session, version))
-    made = corrections.list_meeting_corrections(session, meeting.id)
+    correction_rows = corrections.list_meeting_corrections(session, meeting.id)
     return SignedMinutes(
         meeting,
         version,
         document,
         is_sensitive=is_sensitive,
-        publication_fault=_find_publication_fault(session, version, made) if is_sensitive else "",
-        corrections=made,
+        publication_fault=_find_publication_fault(session, version, correction_rows) if is_sensitive else "",
+        corrections=correction_rows,
         recipients=queries.map_recipients(session, meeting, clock.today()),
         circulations=queries.list_circulations(session, version.id),
     )
 
 
-def _find_publication_fault(session: Session, version: MinutesVersion, made: Sequence[CorrectionRow]) -> str:
+def _find_publication_fault(session: Session, version: MinutesVersion, correction_rows: Sequence[CorrectionRow]) -> str:
     newest = next(iter(published_queries.list_versions(session, version.id)), None)
     if newest is None or newest.unpublished_at:
         return "circulation.unpublished"
-    return "circulation.uncorrected" if any(row.made_at > newest.published_at for row in made) else ""
+    return "circulation.uncorrected" if any(row.made_at > newest.published_at for row in correction_rows) else ""
 
 
 def send_minutes(session: Session, *, actor: Actor, meeting_id: int, audience: Audience) -> None:

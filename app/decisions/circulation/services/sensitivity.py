@@ -29,9 +29,9 @@ def list_sensitive_findings(
     by_number = db.memoize(session, f"findings of minutes {version.id}", lambda: _map_findings(session, version))
     findings = [
         finding
-        for number, found in by_number.items()
+        for number, paragraph_findings in by_number.items()
         if numbers is None or number is None or number in numbers
-        for finding in found
+        for finding in paragraph_findings
     ]
     if numbers is None and not any(finding.what is SensitiveKind.SECRECY for finding in findings):
         findings += _list_marks_on_files(session, version)
@@ -49,7 +49,9 @@ def list_extract_findings(session: Session, meeting: Meeting, numbers: Collectio
 def map_secrecy_in_files(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
     """Return the secrecy in those of these files that are signed minutes. A file's scan finds the rest."""
     return {
-        sha256: [found for found in list_sensitive_findings(session, version) if found.what is SensitiveKind.SECRECY]
+        sha256: [
+            finding for finding in list_sensitive_findings(session, version) if finding.what is SensitiveKind.SECRECY
+        ]
         for sha256, version in queries.map_signed_versions(session, checksums).items()
     }
 

@@ -35,12 +35,12 @@ def _restate_income_statement(table: Table) -> Table:
     dropped = {FORECAST, BUDGET}
     if all(row.cells[SAME_PERIOD].value is None for row in table.rows):
         dropped.add(SAME_PERIOD)
-    kept = [index for index in range(column_count) if index not in dropped]
+    column_indexes = [index for index in range(column_count) if index not in dropped]
 
     def restate_row(row: Row) -> Row:
-        return replace(row, cells=tuple(row.cells[index] for index in kept))
+        return replace(row, cells=tuple(row.cells[index] for index in column_indexes))
 
-    headings = (table.columns[0], *(table.columns[index + 1] for index in kept))
+    headings = (table.columns[0], *(table.columns[index + 1] for index in column_indexes))
     return replace(table, columns=headings, rows=tuple(map(restate_row, table.rows)))
 
 

@@ -485,8 +485,8 @@ def allocate_claim_to_year(account: Account, ore: int, year: int) -> dict[int, i
 def allocate_claim(account: Account, ore: int, replaced: Iterable[tuple[int, int]] = ()) -> dict[int, int]:
     """Split a claim by year: what is owed, then the (year, öre) of a claim that it replaces, then the latest paid."""
     years = Counter(dict(_allocate_in_order(ore, account.owed_by_year.items())))
-    kept = [(year, old - years[year]) for year, old in replaced]
-    years.update(dict(_allocate_in_order(ore - years.total(), kept)))
+    room_by_year = [(year, old - years[year]) for year, old in replaced]
+    years.update(dict(_allocate_in_order(ore - years.total(), room_by_year)))
     rest = [(year, paid - years[year]) for year, paid in reversed(account.paid_by_year.items())]
     years.update(dict(_allocate_in_order(ore - years.total(), rest)))
     return dict(years)

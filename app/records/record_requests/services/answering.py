@@ -44,7 +44,9 @@ def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
     return [
         *sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where),
         *screening_queries.list_file_findings(session, names, scan_all=True),
-        *dict.fromkeys(finding for found in map_secrecy_in_files(session, names).values() for finding in found),
+        *dict.fromkeys(
+            finding for file_findings in map_secrecy_in_files(session, names).values() for finding in file_findings
+        ),
     ]
 
 

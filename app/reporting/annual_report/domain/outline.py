@@ -282,10 +282,15 @@ class Draft:
         return [disclosure for disclosure in self.disclosures if disclosure.section_key == section.key]
 
     def _print_disclosures(self, section: DraftSection) -> tuple[Part, ...]:
-        answered = (asked for asked in self.list_disclosures_in(section) if asked.key in self.explanations)
+        answered = (
+            disclosure for disclosure in self.list_disclosures_in(section) if disclosure.key in self.explanations
+        )
         parts: list[Part] = []
-        for asked in answered:
-            parts += [Caption(asked.heading), prose.fill_fields(self.explanations[asked.key], self.computed.fields)]
+        for disclosure in answered:
+            parts += [
+                Caption(disclosure.heading),
+                prose.fill_fields(self.explanations[disclosure.key], self.computed.fields),
+            ]
         return self._filter_publishable(parts)
 
     @property
@@ -450,18 +455,18 @@ class Draft:
     def _iter_carried_over(self) -> Iterator[Flaw]:
         """Yield a flaw for each text that nobody has confirmed for this year."""
         for section in (section for section in self._chosen_sections if section.from_year):
-            is_doubtful = any(asked.may_contradict for asked in self.list_disclosures_in(section))
+            is_doubtful = any(disclosure.may_contradict for disclosure in self.list_disclosures_in(section))
             remedy = "Kontrollera vad den säger om underskott." if is_doubtful else "Bekräfta att den stämmer."
             text = f"{section.heading}: Texten är från {section.from_year}. {remedy}"
             yield Flaw(text, stops=True, section_id=section.id, is_confirmable=not is_doubtful)
 
     def _iter_disclosure_flaws(self) -> Iterator[Flaw]:
-        for asked in self.disclosures:
-            if asked.key not in self.explanations:
-                yield Flaw(f"{asked.heading}: {asked.question}", asked.stops, check=True)
-            for remark in prose.check_prose(self.explanations.get(asked.key, ""), self.computed.fields):
+        for disclosure in self.disclosures:
+            if disclosure.key not in self.explanations:
+                yield Flaw(f"{disclosure.heading}: {disclosure.question}", disclosure.stops, check=True)
+            for remark in prose.check_prose(self.explanations.get(disclosure.key, ""), self.computed.fields):
                 if remark.stops:
-                    yield Flaw(f"{asked.heading}: {remark.text}", stops=True, check=True)
+                    yield Flaw(f"{disclosure.heading}: {remark.text}", stops=True, check=True)
 
     def _list_unreviewed(self) -> list[Flaw]:
         """Return one warning that names the initiatives whose texts are not reviewed."""

@@ -67,7 +67,10 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
         usual=template,
         chapter=draft.chapter(draft_section),
         section_remarks=_format_remarks(draft, draft_section),
-        disclosures=[(asked, asked.key in draft.explanations) for asked in draft.list_disclosures_in(draft_section)],
+        disclosures=[
+            (disclosure, disclosure.key in draft.explanations)
+            for disclosure in draft.list_disclosures_in(draft_section)
+        ],
         fields=list(draft.computed.fields.values()),
         others=[(other, *section_state(draft, other)) for other in draft.sections],
         pictures=contents.list_pictures(document, section_id),
@@ -175,7 +178,7 @@ def checks(year: int, name: str) -> ViewResponse:
     document = get_draft_for_editing(year, name)
     draft = services.build_draft(db.session(), document, annexes=False)
     offered = _map_last_years_answers(document, draft)
-    disclosure_keys = {asked.key for asked in draft.disclosures}
+    disclosure_keys = {disclosure.key for disclosure in draft.disclosures}
 
     def build_form(key: str, **kwargs: Any) -> forms.ExplainForm:
         stored = {"key": key, "text": document.explanations.get(key) or offered.get(key, "")}
@@ -203,7 +206,8 @@ def checks(year: int, name: str) -> ViewResponse:
         document=document,
         rows=[(check, *build_row(number, check.key)) for number, check in enumerate(draft.checks)],
         disclosures=[
-            (asked, *build_row(number, asked.key)) for number, asked in enumerate(draft.disclosures, len(draft.checks))
+            (disclosure, *build_row(number, disclosure.key))
+            for number, disclosure in enumerate(draft.disclosures, len(draft.checks))
         ],
         offered=offered,
     )
@@ -211,6 +215,10 @@ def checks(year: int, name: str) -> ViewResponse:
 
 def _map_last_years_answers(document: YearDocument, draft: outline.Draft) -> dict[str, str]:
     """Return the earlier answers to offer. They count only once somebody has saved them."""
-    keys = [asked.key for asked in draft.disclosures if asked.is_lasting and asked.key not in document.explanations]
+    keys = [
+        disclosure.key
+        for disclosure in draft.disclosures
+        if disclosure.is_lasting and disclosure.key not in document.explanations
+    ]
     previous = queries.find_previous_document(db.session(), document.kind, document.year) if keys else None
     return {key: previous.explanations[key] for key in keys if previous and key in previous.explanations}

@@ -260,7 +260,7 @@ def explain_check(session: Session, *, actor: Actor, document_id: int, key: str,
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     draft = build_draft(session, document, annexes=False)
     failed_checks = {check.key: check for check in draft.checks}
-    disclosures = {asked.key: asked for asked in draft.disclosures}
+    disclosures = {disclosure.key: disclosure for disclosure in draft.disclosures}
     if key not in failed_checks and key not in disclosures:
         raise DomainError("year_document.check_gone")
     previous = document.explanations.get(key, "")

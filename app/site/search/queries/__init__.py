@@ -136,9 +136,11 @@ def _filter_by_phrases(
     ids_by_kind = _group_by_kind(hit_keys)
     file_ids = ids_by_kind.pop(Kind.FILE, None)
     passage_ids = phrases.map_passages(session, file_ids, quoted) if file_ids else {}
-    kept = {kind: set(phrases.filter_documents(session, kind, ids, quoted)) for kind, ids in ids_by_kind.items()}
-    kept[Kind.FILE] = set(passage_ids)
-    return [(kind, subject_id) for kind, subject_id in hit_keys if subject_id in kept[kind]], passage_ids
+    ids_with_phrase = {
+        kind: set(phrases.filter_documents(session, kind, ids, quoted)) for kind, ids in ids_by_kind.items()
+    }
+    ids_with_phrase[Kind.FILE] = set(passage_ids)
+    return [(kind, subject_id) for kind, subject_id in hit_keys if subject_id in ids_with_phrase[kind]], passage_ids
 
 
 def _group_by_kind(hit_keys: Iterable[HitKey]) -> dict[Kind, list[int]]:

@@ -39,9 +39,9 @@ def suggest_query(session: Session, actor: Actor | None, text: str) -> str | Non
 
 def _find_nearest(session: Session, actor: Actor | None, typed: str) -> str | None:
     """No near word is left out before the rights are checked, so a hidden one cannot change the answer."""
-    kept = max(2, len(typed) // 3)  # a slip seldom reaches both ends of a word
+    end_length = max(2, len(typed) // 3)  # a slip seldom reaches both ends of a word
     alike = select(SearchTerm.word).where(
-        or_(SearchTerm.word.like(f"{typed[:kept]}%"), SearchTerm.word.like(f"%{typed[-kept:]}")),
+        or_(SearchTerm.word.like(f"{typed[:end_length]}%"), SearchTerm.word.like(f"%{typed[-end_length:]}")),
         func.length(SearchTerm.word).between(len(typed) - _MAX_LENGTH_DIFFERENCE, len(typed) + _MAX_LENGTH_DIFFERENCE),
         SearchTerm.word != typed,
     )
