@@ -54,6 +54,7 @@ KLUBBAS_OWN = Statement(
     conformance=Conformance.PARTIAL,
     faults=(
         "Bilagor och skannade sidor kan sakna text som en skärmläsare kan läsa, eftersom de visas som de kom in.\n"
+        "En bilaga som öppnas på sidan visas som bilder utan text. Texten finns i PDF-filen och originalet.\n"
         "Sammanträdets samlade handlingar i en PDF saknar uppmärkning, eftersom den försvinner när filerna fogas ihop."
     ),
     burdens="",
