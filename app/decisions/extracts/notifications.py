@@ -19,6 +19,7 @@ def render_extract_email(
     how_to_appeal: str,
     telephone: str,
     address: str,
+    is_corrected: bool = False,
 ) -> ExtractEmail:
     """Render the subject and body of the e-mail that carries an extract.
 
@@ -35,5 +36,6 @@ def render_extract_email(
         how_to_appeal=how_to_appeal,
         telephone=telephone,
         address=address,
+        is_corrected=is_corrected,
     )
     return ExtractEmail(email.subject, format_body(email, sender=association))

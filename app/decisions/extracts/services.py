@@ -191,11 +191,16 @@ def _get_or_create_extract(
     """Return the extract of these §§: the one that was made before, unless a § has been corrected since."""
     version, context = minutes_services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     existing = queries.find_extract(session, version_id=version.id, paragraphs=str(context["paragrafspann"]))
-    if existing is not None and (existing.file_version.data or {}).get("rattelser", []) == context["rattelser"]:
+    if existing is not None and _list_corrections(existing) == context["rattelser"]:
         return version, existing
     extract = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     session.flush()
     return version, extract
+
+
+def _list_corrections(extract: Extract) -> list[object]:
+    """List the rättelser that an extract prints."""
+    return list((extract.file_version.data or {}).get("rattelser", ()))
 
 
 def _build_extract_email(
@@ -216,6 +221,7 @@ def _build_extract_email(
         held_on=meeting.held_on,
         attested_on=max(attestation.attested_on for attestation in version.attestations),
         how_to_appeal=organisation.get_charter(session).how_to_appeal,
+        is_corrected=bool(_list_corrections(extract)),
     )
 
 
@@ -307,7 +313,7 @@ class _Sending:
 def resend_extract(
     session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int, release_reason: str = ""
 ) -> None:
-    """Send the same extract once more to the same address.
+    """Send an extract once more to the same address; a new one if a § has been corrected since.
 
     An e-mail that was never sent is retried at once.
 
@@ -321,7 +327,17 @@ def resend_extract(
     if message is None:
         raise DomainError("dispatch.is_letter")
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    _require_release(session, actor, meeting, queries.list_numbers(dispatch.extract), release_reason)
+    numbers = queries.list_numbers(dispatch.extract)
+    _require_release(session, actor, meeting, numbers, release_reason)
+    version, current = _get_or_create_extract(session, actor, meeting, numbers)
+    if _list_corrections(current) != _list_corrections(dispatch.extract):
+        if not message.sent_at:
+            outbox.dismiss(message)
+        lines = _list_dispatch_recipients(session, meeting, dispatch)
+        choice = Choice(tuple(line.id for line in lines), DeliveryMethod.MAIL, dispatch.address)
+        mail = _build_extract_email(session, meeting, version, current, numbers)
+        _Sending(session, actor, meeting, current).dispatch_all(mail, [(choice, lines)])
+        return
     if message.sent_at:
         sending = _Sending(session, actor, meeting, dispatch.extract)
         mail = ExtractEmail(message.heading, message.body)

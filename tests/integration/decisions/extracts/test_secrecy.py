@@ -115,3 +115,19 @@ def test_an_extract_that_is_sent_after_a_correction_has_it(db_session, world, de
         0,
         1,
     ]
+
+
+def test_sending_again_after_a_correction_sends_a_corrected_extract(db_session, world, decided, as_user, outbox):
+    send(db_session, world, decided, TO_ASA)
+    first = outbox()[0]
+    first.sent_at = first.created_at
+    dispatch_id = map_recipients(db_session, decided)[5, TO_ASA[1]].dispatch_id
+    sign_correction(db_session, world, decided)
+    office, again = as_user(world.director), f"/sammantraden/2016-11-18/expediering/{dispatch_id}/igen"
+
+    assert office.post(again, data=office.get(again).form()).status_code == 303
+
+    dispatch = map_recipients(db_session, decided)[5, TO_ASA[1]].dispatch
+    assert len(dispatch.extract.file_version.data["rattelser"]) == 1
+    assert (dispatch.message.recipient, dispatch.message.subject_id) == (first.recipient, dispatch.extract_id)
+    assert ["har rättats" in mail.body for mail in (first, dispatch.message)] == [False, True]
