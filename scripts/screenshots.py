@@ -76,7 +76,7 @@ HANDBOOK_PICTURES = (
     Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),
     Shot("handlaggning", "helena", "/ansokningar/11"),
     Shot("forslag", "helena", "/ansokningar/5/forslag"),
-    Shot("overenskommelse", "helena", "/ansokningar/2/overenskommelse"),
+    Shot("overenskommelse", "helena", "/ansokningar/4/overenskommelse"),
     Shot("rapporter", "helena", "/rapporter"),
     Shot("utbetalningar", "helena", "/utbetalningar"),
     Shot("budget", "helena", "/budget/2019"),
