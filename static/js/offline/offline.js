@@ -44,6 +44,22 @@ function describeProgress({ done, all, failed }, isRetained) {
   );
 }
 
+/**
+ * Asks the active worker to cache the page, and any that replaces it: a worker drops its messages when it gives way.
+ * @param {ServiceWorkerRegistration} registration
+ */
+function keepCached(registration) {
+  /** @type {ServiceWorker | null} */
+  let askedWorker = null;
+  const askActiveWorker = () => {
+    if (registration.active === askedWorker) return;
+    askedWorker = registration.active;
+    askedWorker?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
+  };
+  navigator.serviceWorker.addEventListener("controllerchange", askActiveWorker);
+  askActiveWorker();
+}
+
 /** @param {HTMLElement} status shows the progress */
 export async function start(status) {
   if (!("serviceWorker" in navigator)) return;
@@ -80,7 +96,7 @@ export async function start(status) {
         }),
       );
     }
-    registration.active?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
+    keepCached(registration);
     await navigator.serviceWorker.register(fallbackWorker ?? "", { scope: home });
   } catch {
     /* offline, the worker is already registered; if refused, the page still works online */
