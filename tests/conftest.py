@@ -52,6 +52,7 @@ def pytest_configure(config: pytest.Config) -> None:
     db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
     db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
+    database.close_connections_with_their_pools()
     compiled.share()
     ui.full_date(NOON)
     days.is_day_off(NOON.date())

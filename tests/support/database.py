@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import shutil
 import sqlite3
-from contextlib import closing
+import weakref
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 
-from sqlalchemy import Engine, QueuePool, create_engine, text
+from sqlalchemy import Engine, Pool, QueuePool, create_engine, event, text
 from sqlalchemy.engine import make_url
 
 from app import PACKAGES
@@ -138,3 +139,16 @@ def drop_postgresql(name: str) -> None:
     with maintenance.connect() as connection:
         connection.execute(text(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)"))
     maintenance.dispose()
+
+
+def close_connections_with_their_pools() -> None:
+    """Let a test drop an engine. From Python 3.13, a SQLite connection that is collected while open gives a warning."""
+
+    def close(connection: sqlite3.Connection) -> None:
+        with suppress(sqlite3.ProgrammingError):  # a database in memory belongs to the thread that opened it
+            connection.close()
+
+    @event.listens_for(Pool, "connect")
+    def close_later(connection: object, pool_entry: object) -> None:
+        if isinstance(connection, sqlite3.Connection):
+            weakref.finalize(pool_entry, close, connection).atexit = False
