@@ -160,7 +160,7 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
 
 def _explain_no_request(open_request: PaymentRequest | None, left: int) -> str:
     if open_request:
-        return f"Ni kan rekvirera igen när rekvisition {open_request.number} är avslutad."
+        return f"En ny rekvisition kan göras när rekvisition {open_request.number} är avslutad."
     return "" if left else "Det finns inga medel kvar att rekvirera."
 
 
