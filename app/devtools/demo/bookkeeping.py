@@ -23,7 +23,10 @@ from app.kernel.core.money import to_kronor, to_ore
 
 _SEED = read_seed("books")
 _BANK, _EQUITY, _INITIATIVES, _OWN_LINE = "1930", "2067", "4010", "1680"
-_MONTHS = 12
+_PREPAID = "2971"
+_CONTRIBUTIONS = ("3980", "3982", "3983", "3984")
+_MONTHS, _HALF_YEAR = 12, 6
+_SWINGS = (-38, 14, -21, 27, -9, 33, -44, 6, -27, 19, -15, 40, 15)  # per mille; they add up to nothing
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,11 +76,9 @@ def _read_balances(column: int) -> dict[str, int]:
     return {number: to_ore(Decimal(ends[column])) for number, _, *ends in _SEED["balances"]}
 
 
-def _compute_results(session: Session, column: int, ends_on: date) -> Counter[tuple[str, str]]:
-    """Sum öre per (account, project): the seed's pro rata, plus Klubba's payments."""
+def _sum_payments(session: Session, ends_on: date) -> Counter[tuple[str, str]]:
+    """Sum what Klubba has paid in a year up to a day, in öre per (account, initiative)."""
     ore_by_account: Counter[tuple[str, str]] = Counter()
-    for number, _, project, *amounts in _SEED["results"]:
-        ore_by_account[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
     for payment in payments.list_paid_in_year(session, ends_on.year):
         if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
             ore_by_account[_INITIATIVES, payment.initiative.name] += payment.ore
@@ -86,15 +87,33 @@ def _compute_results(session: Session, column: int, ends_on: date) -> Counter[tu
 
 def _build_seeded_year(session: Session, year: int, column: int) -> _Year:
     ends_on = date(year, 12, 31)
-    results = _compute_results(session, column, ends_on)
+    results = Counter({(row[0], row[2]): to_ore(Decimal(row[3:][column])) for row in _SEED["results"]})
+    results.update(_sum_payments(session, ends_on))
     return _Year(ends_on, _read_balances(column), _read_balances(column + 1), results)
 
 
 def _build_later_year(session: Session, ends_on: date, opening: dict[str, int]) -> _Year:
-    results = _compute_results(session, -1, ends_on)
-    number, project, kronor = _SEED["later"]
-    results[number, project] = to_ore(Decimal(kronor)) * ends_on.month // _MONTHS
-    return _Year(ends_on, opening, opening | {_BANK: opening[_BANK] - results.total()}, results)
+    """Build books near those of 2024. Only the members' contributions are the same every year."""
+    results: Counter[tuple[str, str]] = Counter()
+    rows = [(number, project, amounts[-1]) for number, _, project, *amounts in _SEED["results"]]
+    for place, (number, project, kronor) in enumerate([*rows, _SEED["later"]]):
+        ore = to_ore(Decimal(kronor)) * ends_on.month // _MONTHS
+        results[number, project] = ore if number in _CONTRIBUTIONS else _vary(ore, ends_on.year + 3 * place)
+    results.update(_sum_payments(session, ends_on))
+
+    month = ends_on.year * _MONTHS + ends_on.month
+    balances = _read_balances(-1).items()
+    closing = {key: _vary(ore, month + 2 * place, times=4) for place, (key, ore) in enumerate(balances) if key != _BANK}
+    if ends_on.month % _HALF_YEAR > 1:  # the members pay for a half-year in its second month
+        months_ahead = -ends_on.month % _HALF_YEAR
+        closing[_PREPAID] += sum(results[number, ""] for number in _CONTRIBUTIONS) * months_ahead // ends_on.month
+    closing[_BANK] = sum(opening.values()) - results.total() - sum(closing.values())
+    return _Year(ends_on, opening, closing, results)
+
+
+def _vary(ore: int, step: int, *, times: int = 1) -> int:
+    """Move an amount by a few per cent, always alike for one step and differently for the next twelve."""
+    return ore * (1000 + times * _SWINGS[step % len(_SWINGS)]) // 100_000 * 100
 
 
 def _build_sie_file(session: Session, year: _Year, previous_year: _Year, day: date) -> bytes:

@@ -32,15 +32,24 @@ def play_payments(cast: Cast, today: date) -> None:
     # Owners who can log in are left their own requests to write.
     ready.sort(key=lambda pair: len(initiatives.list_owner_people(session, pair[0])))
     for initiative, ore in ready[:1]:
-        with frozen_on(today - timedelta(days=9)):
-            row = _create_checked_request(session, clerk, initiative, ore, "januari–juni")
+        requested_on = _choose_request_day(session, initiative, ore, today)
+        with frozen_on(requested_on):
+            row = _create_checked_request(session, clerk, initiative, ore, "årets första period")
             requesting.approve_request(session, actor=director, row=row, version=row.version_id)
             payment_list = requesting.create_payment_list(session, actor=clerk)
-        with frozen_on(day := today - timedelta(days=6)):
+        with frozen_on(day := requested_on + timedelta(days=3)):
             requesting.mark_list_paid(session, actor=clerk, listed=payment_list, day=day)
     for initiative, ore in ready[1:2] or ready:
         with frozen_on(today - timedelta(days=1)):
-            _create_checked_request(session, clerk, initiative, ore // 200 * 100, "juli–september")
+            _create_checked_request(session, clerk, initiative, ore // 200 * 100, "årets andra period")
+
+
+def _choose_request_day(session: Session, initiative: Initiative, ore: int, today: date) -> date:
+    """Request the spring's money in July if that is past, so that the books have it when its participants count."""
+    latest, july = today - timedelta(days=9), date(today.year, 7, 6)
+    with frozen_on(july):
+        is_due = queries.compute_due_now(session, initiative, queries.get_account(session, initiative)).ore >= ore
+    return july if is_due and initiative.grant.signed_on < july < latest else latest
 
 
 def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative, today: date) -> None:
@@ -53,7 +62,7 @@ def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative,
 
 
 def _create_checked_request(
-    session: Session, clerk: Actor, initiative: Initiative, ore: int, months: str
+    session: Session, clerk: Actor, initiative: Initiative, ore: int, period: str
 ) -> PaymentRequest:
     """Save, submit and check a payment request, leaving it ready for approval."""
     amounts, payee = (
@@ -67,7 +76,7 @@ def _create_checked_request(
         actor=clerk,
         initiative=initiative,
         version=0,
-        content_entered=RequestContent(amounts, f"Kostnader för {months}.", kind, giro, payee.signatory),
+        content_entered=RequestContent(amounts, f"Kostnader för {period}.", kind, giro, payee.signatory),
         uploads=[("Kostnader.csv", book)],
     )
     for step in (requesting.submit_request, requesting.mark_request_checked):

@@ -46,6 +46,13 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     for kind, year in ((PaperKind.INTERIM, 2026), (PaperKind.PLAN, 2027)):
         draft = services.build_draft(db_session, queries.find_document(db_session, kind, year))
         assert [flaw.text for flaw in draft.flaws if flaw.stops] == []
+    interim = services.build_draft(db_session, queries.find_document(db_session, PaperKind.INTERIM, 2026))
+    cells = {row.label: [cell.value for cell in row.cells] for table in interim.tables for row in table.rows}
+    for label in ("Verksamhetens intäkter", "Verksamhetens kostnader", "Fordringar", "Kortfristiga skulder"):
+        assert cells[label][0] != cells[label][1], label
+    [teams] = (page for page in interim.pages if page.facts.name == "Samverkansteamen")
+    stegen_vidare = cells["Individinriktade insatser"][0] - teams.amounts.rows[-1].cells[0].value
+    assert stegen_vidare == 90_000_00
     director = build_actor(
         db_session.scalars(select(Person).filter_by(email="helena@klubba.example")).one(), Role.DIRECTOR
     )
