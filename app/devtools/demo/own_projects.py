@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import earlier_years, frozen_on
 from app.devtools.demo.reporting import invented
 from app.devtools.seed_files import read_seed, to_dataclass
+from app.finance.budget.domain.plan import YEAR_OFFSETS
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import OwnAnswers, OwnDescription
@@ -22,7 +23,7 @@ from app.kernel.core.actor import Actor
 
 @dataclass(frozen=True, slots=True)
 class OwnProject:
-    """A project; a goal is text, indicator, target and result. Without a last year it goes on."""
+    """A project; a goal is text, indicator, target and result. Without a last year it runs as far as the plans."""
 
     name: str
     summary: str
@@ -56,9 +57,10 @@ def _build_description(
 ) -> OwnDescription:
     is_individual = direction is InitiativeDirection.INDIVIDUAL
     return OwnDescription(
+        seed.name,
         direction,
         date(seed.first_year, 1, 1),
-        date(seed.last_year or today.year + 1, 12, 31),
+        date(seed.last_year or today.year + len(YEAR_OFFSETS), 12, 31),
         first_report_year,
         OwnAnswers(
             seed.summary, seed.target_group, seed.women, seed.men, "sus" if is_individual else "own", seed.is_esf

@@ -3,24 +3,15 @@
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.funding.applications.domain import InitiativeDirection
-from app.kernel.database import holds
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import Base
 
 
 class StoredActivity(Base):
-    """Points at a grant by its application, or is pointed at by an own project's initiative (ADR 54).
-
-    The name and the direction are the initiative's. The stored ones are what an own project begins
-    with, also when a grant was imported by mistake and the import is undone.
-    """
+    """Only a number: it points at a grant's application, or an own project's initiative points at it (ADR 54)."""
 
     __tablename__ = "activity"
-    __table_args__ = (enum_check("direction", InitiativeDirection),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en verksamhet i budgeten")))
-    direction: Mapped[InitiativeDirection]
     application_id: Mapped[int | None] = mapped_column(ForeignKey("application.id", ondelete="SET NULL"), unique=True)
 
 

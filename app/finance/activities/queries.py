@@ -3,12 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from sqlalchemy import extract, func, select
+from sqlalchemy import extract, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.finance.activities.domain import Activities
 from app.finance.activities.models import ActivityJoin, StoredActivity
-from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
@@ -23,9 +22,8 @@ _YEARS_OF_LATE_BILLS = 2
 def _select_stored_activities() -> db.Statement:
     """Select the activities with their grant columns: one row per join, at least one."""
     stored, join, own = StoredActivity, ActivityJoin, aliased(Initiative)
-    name, direction = func.coalesce(own.name, stored.name), func.coalesce(own.direction, stored.direction)
     statement = (
-        select(stored.id, name.label("name"), direction.label("direction"), join.year, join.target_id)
+        select(stored.id, own.name, own.former_names, own.direction, join.year, join.target_id)
         .outerjoin_from(stored, join, join.activity_id == stored.id)
         .outerjoin(own, own.activity_id == stored.id)
         .outerjoin(Application, Application.id == stored.application_id)
@@ -40,8 +38,10 @@ def read_activities(session: Session) -> Activities:
         by_id: dict[int, Activity] = {}
         joins: dict[int, dict[int, int | None]] = {}
         for row in db.fetch_rows(session, _select_stored_activities()):
-            is_granted = row.first_application_id is not None
-            by_id[row.id] = to_activity(row) if is_granted else build_project_activity(row.name, row.id, row.direction)
+            if row.first_application_id is None:
+                by_id[row.id] = build_project_activity(row.name, row.id, row.direction, row.former_names)
+            else:
+                by_id[row.id] = to_activity(row)
             if row.year:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
         return Activities(by_id, joins)
@@ -53,14 +53,6 @@ def list_projects(session: Session) -> list[Activity]:
     """Return the association's own projects, by name."""
     projects = (activity for activity in read_activities(session).by_id.values() if activity.project_id)
     return sorted(projects, key=lambda activity: activity.sort_key)
-
-
-def list_activities_without_initiative(session: Session) -> list[tuple[int, str, InitiativeDirection]]:
-    """List (id, name, direction) of the activities that neither a grant nor an own project has."""
-    stored = StoredActivity
-    is_own = select(Initiative.id).where(Initiative.activity_id == stored.id).exists()
-    rows = select(stored.id, stored.name, stored.direction).where(stored.application_id.is_(None), ~is_own)
-    return [(row.id, row.name, row.direction) for row in session.execute(rows.order_by(stored.id))]
 
 
 def list_counted_project_ids(session: Session, uses: Iterable[tuple[int | None, int]]) -> list[int]:

@@ -5,7 +5,6 @@ from sqlalchemy.orm import Session
 
 from app.finance.activities import queries
 from app.finance.activities.models import ActivityJoin, StoredActivity
-from app.finance.books.domain.lines import normalize_name
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.initiatives import services as initiatives
 from app.funding.ledger.domain.activities import Activity
@@ -15,7 +14,7 @@ from app.kernel.database import counters
 def store_activity(session: Session, activity: Activity | None) -> int | None:
     """Store an activity unless it is already stored, and return its id.
 
-    Own projects have unique names, so an existing name is reused.
+    A name that an own project has, or has had, means that project.
     """
     if activity is None or activity.project_id:
         return activity.project_id if activity else None
@@ -23,26 +22,16 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
     if activity.is_funded:
         existing_id = session.scalar(select(StoredActivity.id).filter_by(application_id=activity.application_id))
     else:
-        namesakes = (
-            project.project_id
-            for project in queries.list_projects(session)
-            if normalize_name(project.name) == normalize_name(activity.name)
-        )
-        existing_id = next(namesakes, None)
+        namesakes = (project for project in queries.list_projects(session) if project.is_called(activity.name))
+        existing_id = next((project.project_id for project in namesakes), None)
     if existing_id:
         return existing_id
-    row = StoredActivity(name=activity.name, direction=activity.direction, application_id=activity.application_id)
+    row = StoredActivity(application_id=activity.application_id)
     session.add(row)
     session.flush()
     if not activity.is_funded:
-        create_missing_initiatives(session)
+        initiatives.create_own_project(session, activity_id=row.id, name=activity.name, direction=activity.direction)
     return row.id
-
-
-def create_missing_initiatives(session: Session) -> None:
-    """Make an own project of each activity that is no grant, or no longer one."""
-    for activity_id, name, direction in queries.list_activities_without_initiative(session):
-        initiatives.create_own_project(session, activity_id=activity_id, name=name, direction=direction)
 
 
 def resolve_activity(session: Session, activity: Activity) -> Activity:

@@ -14,7 +14,7 @@ from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  #
 from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks
-from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection, normalize_name
+from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection
 from app.finance.books.domain.outcome import CONTINGENCY_LABELS, Contingencies, LinePlacement
 from app.finance.books.domain.parsed import dimension_of
 from app.finance.books.domain.suggestions import suggest_project_name
@@ -32,6 +32,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.kernel.http.widgets import mark_selected, render_option
+from app.kernel.text.cleaning import normalize_name
 
 _ANY = [Optional()]
 
@@ -213,7 +214,7 @@ def build_placing_form(
     line_choices = {
         line.key: SelectChoice(line.key, line.name, optgroup=SECTION_LABELS[line.section]) for line in lines.values()
     }
-    names = {normalize_name(activity.name) for activity in activities}
+    names = {normalize_name(name) for activity in activities for name in activity.names}
     placed_keys = book.placed_keys
     for key in book.keys_to_place:
         placement, label = placements[key], parsed.format_label(key)

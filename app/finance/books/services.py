@@ -8,6 +8,7 @@ from dataclasses import asdict, dataclass, replace
 from datetime import date
 from functools import partial
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
@@ -15,7 +16,7 @@ from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
-from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key, normalize_name
+from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
@@ -27,6 +28,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, editing
+from app.kernel.text.cleaning import normalize_name
 from app.kernel.text.swedish import join_words, pluralize
 
 # used instead of a line key: create an own line named after the account or object
@@ -346,6 +348,15 @@ def rename_line(session: Session, *, actor: Actor, own_line: OwnLine, name: str)
     if name != own_line.name:
         _record_audit(session, actor, own_line, "line_renamed", f"döpte om raden {own_line.name} till {name}")
         own_line.name = name
+
+
+def rename_project_lines(session: Session, actor: Actor, project: Activity) -> None:
+    """Give a project's new name to the lines that were made for it and named after it, unless a line has that name."""
+    for own_line in session.scalars(
+        select(OwnLine).filter_by(activity_id=project.project_id).order_by(OwnLine.id)
+    ).all():
+        if project.is_called(own_line.name) and not _list_same_name_line_keys(session, project.name, own_line.section):
+            rename_line(session, actor=actor, own_line=own_line, name=project.name)
 
 
 def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:

@@ -43,7 +43,6 @@ from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
-from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
@@ -71,8 +70,6 @@ def build_statements(
     cost = _find_participant_cost(year_books, initiatives, participation)
     annex_parts = build_annex(participation, cost.sentence if cost else "")
     undescribed = {build_initiative_activity(row): row.id for row in initiatives if not row.is_described}
-    if undescribed and Feature.APPLICATIONS in organisation.get_hidden_features(session):
-        undescribed = {}  # the pages of initiatives are hidden
     prose_fields = [
         *fields.build_participation_fields(participation),
         *directions.build_fields(money_statements.fields, cost),

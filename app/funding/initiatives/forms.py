@@ -22,6 +22,7 @@ from app.kernel.http.forms import (
 from app.kernel.text.sensitive import find_personal_numbers
 
 _ROWS = 6
+_NAME_LIMIT = 200
 _MOST_PARTICIPANTS = 100_000
 _YEARS_BACK, _YEARS_AHEAD = 30, 20
 
@@ -84,6 +85,7 @@ class OwnProjectForm(DescriptionForm):
     """What an application and an agreement say of a granted initiative."""
 
     keeps_no_wordings = "a few sentences of facts, saved by a press; the year's documents keep their own texts"
+    name = TextField("Namn", "Skriv vad projektet heter.", limit=_NAME_LIMIT)
     summary = LongTextField("Beskrivning", "Beskriv projektet kort.", plain="statement", limit=1_500)
     target_group = LongTextField("Målgrupp", plain="statement", limit=1_500)
     starts_on = DateField("Startdatum", "Skriv när projektet började eller börjar.")
@@ -94,7 +96,7 @@ class OwnProjectForm(DescriptionForm):
     method = SelectField("Uppföljningsmetod", choices={"": "Inte vald", **FOLLOW_UP_METHODS})
     is_esf = BooleanField("Projektet har medel från Europeiska socialfonden (ESF)")
 
-    validate_summary = validate_target_group = _refuse_personal_numbers
+    validate_name = validate_summary = validate_target_group = _refuse_personal_numbers
     validate_women = validate_men = _check_count
     validate_starts_on = validate_ends_on = _check_day
 
@@ -113,6 +115,7 @@ class OwnProjectForm(DescriptionForm):
             is_esf=self.is_esf.data,
         )
         description = OwnDescription(
+            name=db.require(self.name.data),
             starts_on=db.require(self.starts_on.data),
             ends_on=db.require(self.ends_on.data),
             first_report_year=db.require(self.first_report_year.data),

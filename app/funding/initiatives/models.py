@@ -62,6 +62,10 @@ class Initiative(Base):
     agreement_id: Mapped[int | None]
     agreement_signed_on: Mapped[date | None]
     name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en insats")))
+    # What an own project has been called, oldest first. Books, spreadsheets and adopted budgets may still say so.
+    former_names: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.naming(holds.typed("Tidigare namn på ett eget projekt"))
+    )
     owner: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Insatsägare")))
     direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Subquery, case, func, null, select, true, union
+from sqlalchemy import ColumnElement, Select, Subquery, case, func, null, select, true, union, union_all
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -294,7 +294,8 @@ def list_names_hidden_by(session: Session, case_id: int) -> frozenset[str]:
 
 
 def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -> frozenset[str]:
-    return frozenset(name for name in db.fetch_rows(session, statement).scalars() if name.strip())
+    rows = db.fetch_rows(session, statement)
+    return frozenset(name for row in rows for name in (row.name, *(row.former_names or ())) if name.strip())
 
 
 def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> db.Statement:
@@ -304,10 +305,12 @@ def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> db.St
         signed.c.application_id.in_(select(application.id).where(is_secret))
     )
     their_applications = select(signed.c.application_id).where(signed.c.initiative_id.in_(secret_ids))
-    return union(
-        select(Initiative.name).where(Initiative.id.in_(secret_ids) | Initiative.id.in_(own_ids)),
-        select(application.name).where(application.id.in_(their_applications)),
-        select(application.name).where(is_secret, application.outcome.in_(GRANTED)),
+    return union_all(
+        select(Initiative.name, Initiative.former_names).where(
+            Initiative.id.in_(secret_ids) | Initiative.id.in_(own_ids)
+        ),
+        select(application.name, null()).where(application.id.in_(their_applications)),
+        select(application.name, null()).where(is_secret, application.outcome.in_(GRANTED)),
     )
 
 
@@ -350,7 +353,7 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
     # An own project had its name before its case, and since when is not known.
     own_projects = (
         select(Initiative.name, Initiative.name, Case.number, Case.confidentiality_provision, Case.opened_on)
-        .add_columns(null(), true(), null(), Initiative.id)
+        .add_columns(null(), true(), null(), Initiative.id, Initiative.former_names)
         .join(Initiative.case)
         .where(Initiative.application_id.is_(None), is_wanted)
     )
@@ -358,6 +361,7 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
         select(application.name, Initiative.name.label("initiative_name"))
         .add_columns(Case.number, Case.confidentiality_provision, Case.opened_on)
         .add_columns(first.created_at, first.moved_in, first.extends_id, application.id.label("place"))
+        .add_columns(Initiative.former_names)
         .select_from(application)
         .join(Case, Case.id == application.case_id)
         .outerjoin(signed, signed.c.application_id == application.id)
@@ -370,7 +374,7 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
     return [
         MarkedName(name, row.number, row.confidentiality_provision, _get_first_day(row))
         for row in rows
-        for name in dict.fromkeys([row.name, row.initiative_name])
+        for name in dict.fromkeys([row.name, row.initiative_name, *(row.former_names or ())])
         if name and name.strip()
     ]
 

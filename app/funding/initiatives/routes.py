@@ -80,6 +80,7 @@ def index() -> ViewResponse:
         page_count=page_count,
         status=_get_status,
         granted=granted,
+        has_grants=any(not initiative.is_own for initiative in initiatives),
         total=sum(granted.get(initiative.id, 0) for initiative in running),
     )
 
@@ -93,7 +94,9 @@ def initiative(initiative_id: int) -> ViewResponse:
     actor, access = require_actor(), queries.load_access(session, shown_initiative)
     build_values = _build_own_values if shown_initiative.is_own else _build_grant_values
     panels, values = build_values(session, shown_initiative, actor)
-    builders = filter_shown(services.initiative_panels, get_hidden_features(session))
+    # An own project needs no applications.
+    hidden = get_hidden_features(session) - ({Feature.APPLICATIONS} if shown_initiative.is_own else set())
+    builders = filter_shown(services.initiative_panels, hidden)
     panels += filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders))
     return render_template(
         f"funding/initiatives/{'own' if shown_initiative.is_own else 'granted'}.html",
@@ -331,7 +334,8 @@ def describe(initiative_id: int) -> ViewResponse:
 
 def _describe_own_project(project: Initiative) -> ViewResponse:
     today = clock.today()
-    data = {"direction": project.direction, "goals": project.goals, "method": "", **project.own_answers}
+    data: dict[str, Any] = {"name": project.name, "direction": project.direction, "goals": project.goals, "method": ""}
+    data |= project.own_answers
     data["first_report_year"] = project.first_report_year or today.year - (today.month <= _LAST_MONTH_OF_YEAR_END)
     if project.is_described:
         data |= {"starts_on": project.starts_on, "ends_on": project.ends_on}

@@ -20,14 +20,15 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.initiatives import domain, queries
 from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.queries import sum_granted
+from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.queries import build_initiative_activity, sum_granted
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, counters, db
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
@@ -35,6 +36,10 @@ if TYPE_CHECKING:
 initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook()
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
 
+own_project_renamed: Hook[[Session, Actor, Activity], None] = Hook()
+"""Tells those who keep a copy of an own project's name."""
+
+_CASE_HEADING = "Eget projekt: {}"
 
 _record_audit = audit_log.Recorder("initiative")
 _transition = audit_log.Transitioner(domain.INITIATIVE_MACHINE)
@@ -249,8 +254,8 @@ def describe_own_project(
     """Save what the office says of an own project, and open the case for its reports.
 
     Raises:
-        DomainError: ``initiative.period``, or ``initiative.reported`` and ``initiative.reported_to``
-            for a change to what its reports rest on (rule TYPE).
+        DomainError: ``initiative.name_taken``, ``initiative.period``, or ``initiative.reported`` and
+            ``initiative.reported_to`` for a change to what its reports rest on (rule TYPE).
     """
     initiative = queries.get_initiative(session, initiative_id)
     if not initiative.is_own:
@@ -264,8 +269,10 @@ def describe_own_project(
     for row in reversed(schedule.rows.values()):
         if row.versions and description.ends_on < row.ends_on:
             raise DomainError("initiative.reported_to", field="ends_on", day=row.ends_on)
+    if description.name != initiative.name:
+        _rename_own_project(session, actor, initiative, description.name)
     if not initiative.is_described:
-        heading = f"Eget projekt: {initiative.name}"
+        heading = _CASE_HEADING.format(initiative.name)
         initiative.case = register.open_case(session, actor=actor, heading=heading, responsible_id=actor.person_id)
     initiative.owner = organisation.get_association(session).name
     initiative.direction, initiative.first_report_year = description.direction, description.first_report_year
@@ -273,6 +280,31 @@ def describe_own_project(
     initiative.own_answers, initiative.goals = asdict(description.answers), list(description.goals)
     _record_audit(session, actor, initiative, "described", "beskrev projektet")
     session.flush()
+
+
+def _rename_own_project(session: Session, actor: Actor, project: Initiative, name: str) -> None:
+    """Rename a project and, unless the office has reworded it, its case. A name never means two projects."""
+    counters.lock(session, "activities")
+    for other in queries.list_with_extensions(
+        session, Initiative.application_id.is_(None), Initiative.id != project.id
+    ):
+        if build_initiative_activity(other).is_called(name):
+            raise DomainError("initiative.name_taken", field="name", name=other.name)
+    if (case := project.case) and case.heading == _CASE_HEADING.format(project.name):
+        register.edit_case(
+            session,
+            actor=actor,
+            case_id=case.id,
+            version=case.version_id,
+            heading=_CASE_HEADING.format(name),
+            counterpart=case.counterpart,
+            responsible_id=case.responsible_id,
+        )
+    log_text = f"bytte namn på projektet från {project.name} till {name}"
+    project.name, project.former_names = name, list(dict.fromkeys([*project.former_names, project.name]))
+    _record_audit(session, actor, project, "renamed", log_text)
+    session.flush()
+    own_project_renamed(session, actor, build_initiative_activity(project))
 
 
 def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:

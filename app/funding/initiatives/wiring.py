@@ -6,7 +6,9 @@ from app.association.register.services import case_panels
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
+from app.funding.reports.domain import SEE_ALL
 from app.kernel.core import errors
+from app.kernel.core.features import Feature
 from app.kernel.http import menu
 from app.kernel.mail.templating import secret_cases
 
@@ -29,4 +31,5 @@ def init_app(app: Flask) -> None:
         permission=domain.SEE_INITIATIVES,
         covers=("followup.", "reports."),
         own_section_for=domain.sees_only_own,
+        fallback=menu.Fallback(Feature.MONEY, "Ekonomi", 40, SEE_ALL),  # for the own projects
     )

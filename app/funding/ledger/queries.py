@@ -103,7 +103,9 @@ def to_activity(row: Any) -> Activity:
 
 def build_initiative_activity(initiative: Initiative) -> Activity:
     if initiative.is_own:
-        return build_project_activity(initiative.name, initiative.activity_id, initiative.direction)
+        return build_project_activity(
+            initiative.name, initiative.activity_id, initiative.direction, initiative.former_names
+        )
     return build_funded_activity(
         initiative.name,
         initiative_id=initiative.id,

@@ -13,6 +13,15 @@ from app.kernel.http.authz import current_actor
 from app.kernel.http.ui import association_of_page
 
 
+class Fallback(NamedTuple):
+    """Where a page is listed, and for whom, when its own feature is hidden and another one needs it."""
+
+    feature: Feature
+    section: str
+    order: int
+    permission: Permission
+
+
 @dataclass(frozen=True, slots=True)
 class MenuItem:
     """A page in a menu section, shown to those who have its permission."""
@@ -25,6 +34,7 @@ class MenuItem:
     lists: tuple[str, ...]  # endpoints that show the section's submenu
     covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
     own_section_for: Callable[[Actor | None], bool] | None = None
+    fallback: Fallback | None = None
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
@@ -63,6 +73,7 @@ def add_item(
     lists: tuple[str, ...] = (),
     covers: tuple[str, ...] = (),
     own_section_for: Callable[[Actor | None], bool] | None = None,
+    fallback: Fallback | None = None,
 ) -> None:
     """Add a page to a menu section. The section links to the first page that the user may see.
 
@@ -71,7 +82,7 @@ def add_item(
     a section by itself, after the others.
     """
     lists = (endpoint, *lists)
-    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers), own_section_for)
+    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers), own_section_for, fallback)
     items: list[MenuItem] = app.extensions.setdefault("menu", [])
     items.append(item)
     items.sort(key=lambda entry: entry.order)
@@ -90,8 +101,13 @@ def init_app(app: Flask) -> None:
         return url_for(endpoint)
 
     def list_items(hidden: frozenset[Feature]) -> list[MenuItem]:
-        items = app.extensions.get("menu", [])
-        return [entry for entry in items if is_shown(app.view_functions[entry.endpoint], hidden)]
+        items = []
+        for entry in app.extensions.get("menu", []):
+            if is_shown(app.view_functions[entry.endpoint], hidden):
+                items.append(entry)
+            elif (place := entry.fallback) and place.feature not in hidden:
+                items.append(replace(entry, section=place.section, order=place.order, permission=place.permission))
+        return sorted(items, key=lambda entry: entry.order)
 
     @lru_cache(maxsize=1024)
     def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature]) -> Menu:

@@ -72,6 +72,11 @@ def fold_for_search(text: str) -> str:
     return clean_text(text).translate(SEARCH_FOLDING)
 
 
+def normalize_name(name: str) -> str:
+    """Normalize a name for comparison: fold case and variants of spaces and hyphens."""
+    return " ".join(fold_for_search(name).casefold().split())
+
+
 def clean_query(text: str | None) -> str:
     """Normalize a search query: one line, no control characters, limited length."""
     return _CONTROL.sub("", clean_line(text or "")).strip()[:_MAX_QUERY_LENGTH]

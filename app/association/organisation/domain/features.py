@@ -16,7 +16,7 @@ LABELS = {
 DESCRIPTIONS = {
     Feature.MEETINGS: "Kallelse, protokoll, justering och anslag.",
     Feature.APPLICATIONS: ("Utlysning, beredning, beslut, rapporter och utbetalningar. Kräver Möten."),
-    Feature.MONEY: "Medlemsbidrag, budget, ram för insatser och uppföljning mot bokföringen.",
+    Feature.MONEY: "Medlemsbidrag, budget, ram för insatser, egna projekt och uppföljning mot bokföringen.",
     Feature.YEAR: (
         "Sammanträdesplan, årsredovisning, enkäter, indikatorer och mål. Kräver Möten samt Budget och bokföring."
     ),

@@ -21,9 +21,9 @@ from app.finance.books.domain.lines import (
     StatementSection,
     all_lines,
     is_member_line_key,
-    normalize_name,
 )
 from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance_account
+from app.kernel.text.cleaning import normalize_name
 
 K = TypeVar("K")
 # Account number prefixes by line. The longest matching prefix wins.

@@ -4,8 +4,6 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.kernel.text.cleaning import fold_for_search
-
 
 class StatementSection(StrEnum):
     """A row of resultaträkning or balansräkning, in the order of print; lines add up to it."""
@@ -221,8 +219,3 @@ def all_lines(added_lines: Iterable[BookLine] = ()) -> dict[str, BookLine]:
         [*_LEADING_LINES, *added_lines, *_DETAIL_LINES, *_TRAILING_LINES], key=lambda line: order.index(line.section)
     )
     return {line.key: line for line in sorted_lines}
-
-
-def normalize_name(name: str) -> str:
-    """Normalize a name for comparison: fold case and variants of spaces and hyphens."""
-    return " ".join(fold_for_search(name).casefold().split())

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection, normalize_name
+from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
 from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
@@ -19,11 +19,10 @@ def suggest_placement(
     line = charts.suggest_line(parsed, chart, key, lines)
     if charts.guess_section(parsed, chart, key) is not StatementSection.COST:
         return LinePlacement(line)
-    activity = _find_activity_by_name(parsed.names.get(key, ""), activities)
+    name = parsed.names.get(key, "")
+    activity = _find_activity_by_name(name, activities)
     if activity is None:
-        is_ambiguous = any(
-            normalize_name(candidate.name) == normalize_name(parsed.names.get(key, "")) for candidate in activities
-        )
+        is_ambiguous = any(candidate.is_called(name) for candidate in activities)
         return LinePlacement(line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines))
     keeps_line = charts.is_direction_in_name(parsed, key)
     return LinePlacement(line if keeps_line else activity.direction.value, activity)
@@ -33,8 +32,15 @@ def _find_activity_by_name(name: str, activities: Sequence[Activity]) -> Activit
     """Return the activity with the closest name, preferring grants to own projects."""
     granted = {activity: activity.name for activity in activities if activity.is_funded}
     granted_names = set(granted.values())
-    projects = {activity: activity.name for activity in activities if activity.name not in granted_names}
-    return charts.suggest_initiative(name, granted | projects)
+    # The books may still use a project's former name.
+    project_names = {
+        activity: name if activity.former_names and activity.is_called(name) else activity.name
+        for activity in activities
+    }
+    projects = {
+        activity: project_name for activity, project_name in project_names.items() if project_name not in granted_names
+    }
+    return charts.suggest_initiative(name, projects | granted)
 
 
 def suggest_project_name(parsed: ParsedFile, key: str) -> str:

@@ -402,6 +402,8 @@ def describe_result_mismatch(stated_result: str, budget: BudgetPlan) -> str:
 def map_items_by_name(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:
     """Map every normalized name that a spreadsheet may use to its budget row."""
     items_by_name = {name: BudgetItem(line) for line, aliases in _LINE_ALIASES.items() for name in aliases}
+    items = list(items)
+    items_by_name |= {fold_name(name): item for item in items if item.activity for name in item.activity.former_names}
     for item in items:
         full_name = item.name or lines[item.line].name
         for name in (full_name.removeprefix("Driftbidrag från "), full_name, item.label(lines)):

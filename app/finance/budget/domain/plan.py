@@ -115,6 +115,14 @@ class BudgetItem(NamedTuple):
         """The activity that the row is joined with, or else its own."""
         return self.joined_with or self.activity
 
+    @property
+    def renamed(self) -> BudgetItem:
+        """The row under its own project's present name, if it has a former one."""
+        project = self.activity
+        if project and project.former_names and project.is_called(self.name):
+            return self._replace(name=project.name)
+        return self
+
     @classmethod
     def of(cls, activity: Activity) -> BudgetItem:
         """Build the budget row for an activity."""
@@ -356,6 +364,16 @@ def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[
             row = rolled_amounts.setdefault(BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS])
             row[year_offset] += years[min(source_offset, last_offset)]
     return {item: tuple(years) for item, years in rolled_amounts.items()}
+
+
+def apply_new_names(amounts: Amounts, reserved: Collection[str]) -> tuple[Amounts, list[str]]:
+    """Give rows, and the names outside the frame, their projects' present names. Rows that become one are summed."""
+    new_amounts: dict[BudgetItem, tuple[int, ...]] = {}
+    for item, years in amounts.items():
+        earlier_years = new_amounts.get(item.renamed, ZERO_AMOUNTS)
+        new_amounts[item.renamed] = tuple(map(sum, zip(earlier_years, years, strict=True)))
+    new_names = {item.name: item.renamed.name for item in amounts if item.is_initiative}
+    return new_amounts, sorted({new_names.get(name, name) for name in reserved})
 
 
 def apply_grants(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[int, ...]]:

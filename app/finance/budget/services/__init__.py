@@ -5,6 +5,7 @@ Every action takes the year's lock, and states the version that its page showed.
 
 from collections.abc import Collection
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
@@ -17,7 +18,7 @@ from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import YEAR_OFFSETS, ZERO_AMOUNTS, Amounts, BudgetItem, BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.ledger.queries import map_committed_by_item
-from app.funding.ledger.domain.activities import build_project_activity
+from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.payments.domain import require_no_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
@@ -112,7 +113,7 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
         )
         number, amounts = (1, rules.apply_contributions(initial_amounts, queries.sum_decided_by_line(session, year)))
     draft = Budget(year=year, number=number, state=BudgetState.DRAFT)
-    draft.reserved = latest_adopted.reserved if latest_adopted else []
+    amounts, draft.reserved = rules.apply_new_names(amounts, latest_adopted.reserved if latest_adopted else [])
     _set_amounts(session, draft, amounts)
     session.add(draft)
     record_change(session, actor, budget_year, "begun", f"påbörjade version {number} av budgeten för {year}")
@@ -147,6 +148,25 @@ def sync_draft_contributions(session: Session, actor: Actor | None, year: int) -
     record_change(session, actor, lock_budget_year(session, year), "written", message)
 
 
+def rename_project_rows(session: Session, actor: Actor, project: Activity) -> None:
+    """Give a project's new name to its rows in the drafts. What is proposed or adopted keeps its words."""
+    has_row = Budget.lines.any(BudgetLine.activity_id == project.project_id)
+    for draft in session.scalars(select(Budget).where(has_row).filter_by(state=BudgetState.DRAFT)).all():
+        update_draft_names(session, actor, draft)
+
+
+def update_draft_names(session: Session, actor: Actor | None, budget: Budget) -> None:
+    """Give the rows of a version that is a draft their projects' present names."""
+    session.flush()  # the lock expires what is loaded
+    budget_year = lock_budget_year(session, budget.year)
+    amounts = queries.load_plan(session, budget).amounts
+    if budget.state is BudgetState.DRAFT and any(item != item.renamed for item in amounts):
+        amounts, budget.reserved = rules.apply_new_names(amounts, budget.reserved)
+        _set_amounts(session, budget, amounts)
+        record_change(session, actor, budget_year, "written", f"bytte namn på ett projekt i version {budget.number}")
+        session.flush()
+
+
 def _require_draft(budget: Budget) -> None:
     if budget.state is not BudgetState.DRAFT:
         raise DomainError("budget.locked")
@@ -173,7 +193,7 @@ def save_draft(
     saved_plan = queries.load_plan(session, budget)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
-    amounts = _attach_projects(session, amounts)
+    amounts, reserved = rules.apply_new_names(_attach_projects(session, amounts), reserved)
     changes = [
         (
             item.field(year_offset),

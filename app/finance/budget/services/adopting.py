@@ -10,7 +10,7 @@ from app.finance.budget import documents, queries
 from app.finance.budget.domain import consulting
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget
-from app.finance.budget.services import get_or_open_case_id, lock_budget_year, record_change
+from app.finance.budget.services import get_or_open_case_id, lock_budget_year, record_change, update_draft_names
 from app.funding.figures.services import store_as_word
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -87,6 +87,7 @@ def withdraw_proposal(session: Session, *, actor: Actor, budget: Budget, version
     budget.state, budget.clause = BudgetState.DRAFT, ""
     agenda_services.take_case_off_agenda(session, actor, get_or_open_case_id(session, actor, budget_year))
     record_change(session, actor, budget_year, "withdrawn", f"låste upp version {budget.number} för ändring")
+    update_draft_names(session, actor, budget)
 
 
 def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> int | None:
@@ -107,3 +108,4 @@ def release_held_version(session: Session, *, actor: Actor | None, budget_id: in
     if budget.held:
         budget.state, budget.held = (BudgetState.PROPOSED if budget.clause else BudgetState.DRAFT, False)
         record_change(session, actor, budget_year, "released", f"tog version {budget.number} ur det låsta dokumentet")
+        update_draft_names(session, actor, budget)

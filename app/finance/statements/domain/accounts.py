@@ -133,7 +133,7 @@ def build_account_links(booked: BookOutcome, link_keys: Mapping[str, str]) -> di
 def activity_row_key(activity: Activity) -> str:
     """Return an activity's row key. It must not change: frozen documents are compared by it."""
     is_plain = activity.initiative_id or not activity.is_named
-    return activity.key if is_plain else f"named-{fold_name(activity.name)}"
+    return activity.key if is_plain else f"named-{fold_name(activity.first_name)}"
 
 
 def result_label(booked: BookOutcome) -> str:

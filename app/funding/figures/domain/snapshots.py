@@ -3,7 +3,7 @@
 import hashlib
 import json
 from collections.abc import Iterable
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import date
 from typing import Any
 
@@ -67,15 +67,23 @@ def _serialize_numbers(table: exhibits.Table) -> str:
     return json.dumps([table.key, [row for row in rows if any(row[1])]])
 
 
+def _sort_rows(table: exhibits.Table) -> exhibits.Table:
+    return replace(table, rows=tuple(sorted(table.rows, key=lambda row: row.key)))
+
+
 def hash_figures(tables: Iterable[exhibits.Table]) -> str:
     """Return the SHA-256 of the tables' numbers, ignoring sum rows and all-zero rows."""
     return hashlib.sha256("".join(map(_serialize_numbers, tables)).encode()).hexdigest()
 
 
 def list_changed_tables(old_tables: Iterable[exhibits.Table], new_tables: Iterable[exhibits.Table]) -> list[str]:
-    """List the captions of tables whose numbers differ, or that were added or removed."""
+    """List the captions of tables whose numbers differ, or that were added or removed.
+
+    The order of rows does not count, since a new name moves a row.
+    """
     before, after = (
-        {_serialize_numbers(table): table.caption for table in tables} for tables in (old_tables, new_tables)
+        {_serialize_numbers(_sort_rows(table)): table.caption for table in tables}
+        for tables in (old_tables, new_tables)
     )
     differing = (caption for figures, caption in (before | after).items() if (figures in before) != (figures in after))
     return list(dict.fromkeys(differing))

@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.funding.applications.domain import InitiativeDirection
+from app.kernel.text.cleaning import normalize_name
 
 
 class ActivityKind(StrEnum):
@@ -31,6 +32,21 @@ class Activity:
     project_id: int | None = field(compare=False, default=None)  # the ``activity_id`` of an own project
     payments_missing: bool = field(compare=False, default=False)  # from before a move or upgrade
     case_number: str = field(compare=False, default="")
+    former_names: tuple[str, ...] = field(compare=False, default=())  # of an own project, oldest first
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """Every name that it has had, ending with the present one."""
+        return *self.former_names, self.name
+
+    @property
+    def first_name(self) -> str:
+        """The name that stored keys are made from, since renaming does not change it."""
+        return self.names[0]
+
+    def is_called(self, name: str) -> bool:
+        """Say whether it has or has had a name."""
+        return normalize_name(name) in map(normalize_name, self.names)
 
     @property
     def is_funded(self) -> bool:
@@ -69,11 +85,14 @@ def build_funded_activity(
 
 
 def build_project_activity(
-    name: str, project_id: int | None = None, direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL
+    name: str,
+    project_id: int | None = None,
+    direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL,
+    former_names: Iterable[str] = (),
 ) -> Activity:
     """Build an activity that has no grant in Klubba; without an id it is not saved yet."""
     key = f"project-{project_id}" if project_id else f"new-{name}"
-    return Activity(key, ActivityKind.PROJECT, name, direction, project_id=project_id)
+    return Activity(key, ActivityKind.PROJECT, name, direction, project_id=project_id, former_names=tuple(former_names))
 
 
 def label_activities(activities: Iterable[Activity]) -> dict[Activity, str]:

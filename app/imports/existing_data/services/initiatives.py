@@ -7,7 +7,6 @@ from sqlalchemy.orm import Session
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import build_counter_name, parse_foreign_number
-from app.finance.activities.services import create_missing_initiatives
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives_queries
@@ -87,7 +86,6 @@ def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds)
         initiative = initiatives_queries.get_initiative(session, initiative_id)
         reports.delete_imported_reports(session, initiative)
         initiative_services.delete_imported_initiative(session, actor=actor, initiative=initiative)
-    create_missing_initiatives(session)  # for what budgets and books have pointed at
 
 
 KIND = Kind(

@@ -158,7 +158,7 @@ def _build_initiative_values(
 
 def _get_value_key(activity: Activity) -> str:
     """Return the key that the office's own values and ticks are stored under."""
-    return str(activity.initiative_id or f"p{crc32(activity.name.encode())}")
+    return str(activity.initiative_id or f"p{crc32(activity.first_name.encode())}")
 
 
 def _build_booked_values(

@@ -6,15 +6,28 @@ from zlib import crc32
 import pytest
 from sqlalchemy import func, select
 
+from app.association.organisation.services.features import choose_features
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.devtools.demo.bookkeeping import import_sie_file
+from app.finance.books import queries as books
+from app.finance.books import services as bookkeeping
+from app.finance.books.domain.lines import StatementSection
+from app.finance.budget import queries as budgets
+from app.finance.budget import services as budgeting
+from app.finance.budget.domain.pasting import map_items_by_name
+from app.finance.budget.domain.plan import BudgetItem
+from app.finance.budget.services import adopting, outside
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements.queries import build_statements
+from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
 from app.funding.initiatives import queries
 from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
+from app.kernel.core.actor import Role
+from app.kernel.core.features import Feature
 from app.kernel.mail.outbox import OutboxMessage
 from app.reporting.annual_report import services as annual_report
 from app.reporting.annual_report.domain import PaperKind
@@ -80,6 +93,19 @@ class Office:
     def report_year(self):
         self.describe(self.team)
         return [send_report(self.session, self.actor, self.team) for _ in range(2)]
+
+    def write_budget(self, year, rows):
+        """Write a draft with kronor by name, all outside the frame."""
+        budget = budgets.find_open_version(self.session, year)
+        budget = budget or budgeting.create_draft(self.session, actor=self.actor, year=year)
+        amounts = {BudgetItem("individual", name): (kronor * 100,) * 3 for name, kronor in rows.items()}
+        budgeting.save_draft(self.session, amounts=amounts, reserved=list(rows), **self.budget_args(budget))
+        self.session.flush()
+        return budget
+
+    def budget_args(self, budget):
+        version = budgets.find_budget_year(self.session, budget.year).version_id
+        return {"actor": self.actor, "budget": budget, "version": version}
 
     def list_pages(self):
         document = create_written_document(self.session, self.world)
@@ -173,12 +199,100 @@ def test_annual_report_has_the_project_and_sets_its_participants_against_its_cos
 
 @pytest.mark.both_databases
 def test_a_mark_on_its_case_makes_the_project_secret(office):
-    office.describe(office.team)
-    assert "Teamet" in office.client.get("/insatser").words
+    office.describe(office.team, name="Bron")
+    assert "Bron" in office.client.get("/insatser").words
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", date(2017, 2, 20))
 
     register.mark_case(office.session, actor=office.actor, case_id=office.team.case_id, mark=mark)
 
-    assert queries.list_secret_names(office.session) == {"Teamet"}
-    assert [marked.name for marked in queries.list_case_names(office.session, None)] == ["Teamet"]
+    assert queries.list_secret_names(office.session) == {"Bron", "Teamet"}
+    assert [marked.name for marked in queries.list_case_names(office.session, None)] == ["Bron", "Teamet"]
     assert office.list_pages() == []
+
+
+def read_budget(budget):
+    return [(row.name, row.ore // 100) for row in budget.lines if row.name], budget.reserved
+
+
+def test_a_new_name_shows_everywhere_and_changes_no_figure_or_key(office):
+    session = office.session
+    office.report_year()
+    project = build_initiative_activity(office.team)
+    for name in ("Teamet", "Teamets lokaler"):
+        bookkeeping.add_line(session, actor=office.actor, name=name, section=StatementSection.COST, activity=project)
+    draft = office.write_budget(2017, {"Teamet": 320_000})
+    tables = build_statements(session, PaperKind.ANNUAL, 2016).tables
+
+    assert office.describe(office.team, name="Bron").status_code == 303  # now sorted before Dialogen
+
+    page = f"/insatser/{office.team.id}"
+    assert "bytte namn på projektet från Teamet till Bron" in office.client.get(page).words
+    for path in ("/insatser", f"{page}/rapporter/1", "/rapporter"):
+        words = office.client.get(path, follow_redirects=True).words
+        assert ("Bron" in words, "Teamet" in words) == (True, False), path
+    assert office.team.case.heading == "Eget projekt: Bron"
+    assert read_budget(draft) == ([("Bron", 320_000)], ["Bron"])
+    assert [line.name for line in books.load_lines(session).values() if line.activity_id] == ["Bron", "Teamets lokaler"]
+    assert {row.name: row.key for row in read_ledger(session, 2016).list_activities(2016)}["Bron"] == project.key
+    assert build_export(session, "finsam", 2016).values[f"name-p{crc32(b'Teamet')}"].figure == "Bron"
+    new_tables = build_statements(session, PaperKind.ANNUAL, 2016).tables
+    assert {row.label for table in new_tables for row in table.rows if row.key == "named-teamet"} == {"Bron"}
+    assert snapshots.list_changed_tables(tables, new_tables) == []
+    for taken in ("BRON", "teamet"):
+        assert "projektet Bron har eller har haft det namnet" in office.describe(office.dialogue, name=taken).words
+    assert "Skriv vad projektet heter" in office.describe(office.dialogue, name=" ").words
+
+
+def test_a_locked_budget_keeps_the_former_name_and_every_draft_gets_the_new_one(office):
+    session = office.session
+    adopted = office.write_budget(2017, {"Teamet": 320_000})
+    outside.record_external_adoption(session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted))
+    held = office.write_budget(2018, {"Teamet": 330_000})
+    adopting.hold_open_version(session, actor=office.actor, year=2018)
+
+    office.describe(office.team, name="Bron")
+
+    assert read_budget(adopted) == ([("Teamet", 320_000)], ["Teamet"])
+    assert read_budget(held) == ([("Teamet", 330_000)], ["Teamet"])
+    adopting.release_held_version(session, actor=office.actor, budget_id=held.id)
+    assert read_budget(held) == ([("Bron", 330_000)], ["Bron"])
+    assert read_budget(budgeting.create_draft(session, actor=office.actor, year=2017)) == (
+        [("Bron", 320_000)],
+        ["Bron"],
+    )
+
+
+def test_books_and_budgets_that_use_the_former_name_find_the_project(office):
+    session = office.session
+    office.describe(office.team, name="Bron")
+
+    # The firm has given it another number, so that only the name is left to go by.
+    next_year = BOOKS.replace(b"2016", b"2017").replace(b"6 1", b"6 7").replace(b"201712", b"201701")
+    import_sie_file(session, office.actor, date(2017, 1, 31), next_year)
+    budget = office.write_budget(2017, {"Teamet": 320_000, "Bron": 5_000})
+
+    assert read_budget(budget) == ([("Bron", 325_000)], ["Bron"])
+    assert read_ledger(session, 2017).total(Measure.BOOKED, 2017, build_initiative_activity(office.team)) == 300_000_00
+    assert sorted(row.name for row in queries.list_all_initiatives(session)) == ["Bron", "Dialogen"]
+    plan = budgets.load_plan(session, budget)
+    assert map_items_by_name(plan.amounts, plan.lines)["teamet"].name == "Bron"
+
+
+def test_projects_are_described_and_reported_without_the_module_for_applications(office, new_client, sign_in):
+    choose_features(office.session, actor=None, features=set(Feature) - {Feature.APPLICATIONS})
+
+    def follow(page, text):
+        [href] = set(page.tree.xpath("//a[starts-with(normalize-space(), $text)]/@href", text=text))
+        return office.client.get(href, follow_redirects=True)
+
+    listing = follow(follow(office.client.get("/oversikt"), "Ekonomi"), "Insatser")
+    assert "Ansökningar" not in listing.words
+    assert "Beviljat till" not in listing.words
+    assert follow(follow(listing, "Teamet"), "Beskriv projektet").request.path == f"/insatser/{office.team.id}/mal"
+    office.describe(office.team)
+    assert follow(listing, "Teamet").tree.xpath(f"//a[starts-with(@href, '/insatser/{office.team.id}/rapporter/1')]")
+    send_report(office.session, office.actor, office.team)
+    lacks = build_statements(office.session, PaperKind.ANNUAL, 2016).lacks
+    assert [lack.href for lack in lacks if "inte beskrivet" in lack.text] == [f"/insatser/{office.dialogue.id}"]
+    sign_in(applicant := new_client(), Role.APPLICANT)
+    assert applicant.get("/insatser").tree.xpath("//nav[@aria-label='Huvudmeny']//a[@href='/insatser']") == []

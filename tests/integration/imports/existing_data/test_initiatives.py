@@ -12,8 +12,11 @@ from sqlalchemy import func, select, text
 
 from app.association.register import queries as register
 from app.association.reminders.services import send_due_reminders
+from app.finance.activities.queries import read_activities
+from app.finance.activities.services import store_activity
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
 from app.funding.reports import queries as reports
@@ -193,3 +196,13 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
     (initiative,) = queries.list_all_initiatives(db_session)
     assert list(register.list_unvoided_cases(db_session)) == [initiative.case]
     assert initiative.case.heading == "Ansökan om Vägen"
+
+
+def test_the_import_of_a_grant_that_budgets_or_books_point_at_is_not_undone(db_session, office):
+    result_page = submit_review(office, upload_for_import(office, LIST))
+    activity_id = store_activity(db_session, build_initiative_activity(queries.list_all_initiatives(db_session)[0]))
+
+    assert "Vägval Björkå används på ett annat ställe" in undo_import(office, result_page).words
+
+    db_session.expire_all()
+    assert read_activities(db_session).get(activity_id).name == "Vägval Björkå"
