@@ -11,6 +11,7 @@ from app.devtools.demo.reporting import invented
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.finance.budget.domain.plan import YEAR_OFFSETS
 from app.funding.applications.domain import InitiativeDirection
+from app.funding.figures.domain.goals import THINGS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import OwnAnswers, OwnDescription
 from app.funding.initiatives.models import Initiative
@@ -36,6 +37,7 @@ class OwnProject:
     men: int | None = None
     attended: int = 0
     is_esf: bool = False
+    counts_things: bool = False
 
 
 def play_own_projects(session: Session, office: Actor, today: date) -> None:
@@ -85,6 +87,8 @@ def _build_answers(sheet: Sheet, seed: OwnProject) -> dict[str, Any]:
         name: 3 * count for name, count in answers.items() if name.startswith(("new-", "ended-", "why-", "from-"))
     }
     for key, (*_, result) in zip(sheet.goals, seed.goals, strict=True):
+        if seed.counts_things:
+            answers[f"{key}-measure"] = THINGS
         if result:
             answers |= {f"{key}-result": result, f"{key}-verdict": "reached", f"{key}-comment": ""}
     return answers

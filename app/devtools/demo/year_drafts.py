@@ -25,6 +25,7 @@ def play_drafts(session: Session, office: Actor, today: date) -> None:
         bookkeeping.import_part_year(session, office, last_day)
         writing.choose_period(session, actor=office, document_id=interim.id, until=str(last_day))
     write_sections(session, office, interim, _SEED["interim"])
+    answer_disclosures(session, office, interim)
 
     following_goals.begin_goal_year(session, office, today.year + 1)
     plan = writing.create_document(session, actor=office, kind=PaperKind.PLAN, year=today.year + 1)

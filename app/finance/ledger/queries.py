@@ -186,4 +186,5 @@ def project_equity(session: Session, plan: BudgetPlan) -> Equity | None:
     opening_equity = booked.equity - booked.result if booked else figures_by_year[previous_year - 1].equity
     if opening_equity is None:
         return None
-    return Equity(plan, opening_equity + read_outlook(session, previous_year).result(), expected=True)
+    forecast_equity = opening_equity + read_outlook(session, previous_year).result()
+    return Equity(plan, forecast_equity, expected=True, booked_to=booked.ends_on if booked else None)

@@ -366,6 +366,25 @@ def _find_participant_cost(
     return directions.find_participant_cost(year_books.now, activities) if year_books else None
 
 
+def _build_reported_initiative(
+    initiative_year: reports.InitiativeYear, schedule: reports.Schedule, as_of: date
+) -> ReportedInitiative:
+    initiative, goals, today = initiative_year.initiative, initiative_year.goals, clock.today()
+    period_ends = (period.ends_on for period in schedule.periods if date(as_of.year, 1, 1) <= period.ends_on <= as_of)
+    return ReportedInitiative(
+        initiative.id,
+        initiative.name,
+        initiative_year.reporting,
+        goals,
+        has_reported=bool(initiative_year.latest),
+        settled_to=initiative_year.settled_to,
+        reportable_to=max(period_ends, default=date.min),
+        goal_notes=reports.describe_goal_reporting(schedule, goals, as_of.year, today) if goals else "",
+        agreed_goals=[goal for goal in initiative.goals if goal.get("goal")],
+        report_to_come=reports.find_report_to_come(schedule, as_of, today),
+    )
+
+
 def _load_participation(
     session: Session, active_initiatives: Sequence[Initiative], year: int, as_of: date
 ) -> Participation:
@@ -373,23 +392,9 @@ def _load_participation(
     min_group_size = organisation.get_charter(session).smallest_group
     schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
     year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)
-    reportable_to = {
-        schedule.initiative.id: max(
-            (period.ends_on for period in schedule.periods if date(year, 1, 1) <= period.ends_on <= as_of),
-            default=date.min,
-        )
-        for schedule in schedules
-    }
+    schedule_by_id = {schedule.initiative.id: schedule for schedule in schedules}
     initiatives = [
-        ReportedInitiative(
-            initiative_year.initiative.id,
-            initiative_year.initiative.name,
-            initiative_year.reporting,
-            initiative_year.goals,
-            bool(initiative_year.latest),
-            initiative_year.settled_to,
-            reportable_to[initiative_year.initiative.id],
-        )
+        _build_reported_initiative(initiative_year, schedule_by_id[initiative_year.initiative.id], as_of)
         for initiative_year in year_situation.initiative_years
     ]
     names, previous_results = (
@@ -400,7 +405,10 @@ def _load_participation(
     summary = year_situation.summary
     if summary and as_of < date(year, 12, 31):
         summary += " Uppgifterna gäller till och med varje insats senaste rapport i perioden."
-    return Participation(year, initiatives, year_situation.results, summary, year_situation.outside, previous)
+    unaccepted = reports.describe_unaccepted(schedules, year)
+    return Participation(
+        year, initiatives, year_situation.results, summary, year_situation.outside, previous, unaccepted
+    )
 
 
 def _build_plan_statements(session: Session, year: int) -> domain.Statements:

@@ -11,7 +11,7 @@ from app.documents.word import parse_prose
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.display import HIDDEN, format_count
-from app.funding.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
+from app.funding.figures.domain.goals import THINGS, VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
@@ -119,11 +119,12 @@ def _build_participants_part(
 
 
 def build_goal_row(goal: JudgedGoal) -> Context:
-    """Format a goal as a template row."""
+    """Format a goal as a template row. It shows the office a claim that lifts rule SMALL."""
+    is_about_things = goal.measure == THINGS and goal.value is not None
     return {
         "mal": goal.text,
         "varde": ": ".join(filter(None, (goal.indicator, goal.target))),
-        "resultat": goal.result,
+        "resultat": f"{goal.result}, gäller inte personer" if is_about_things else goal.result,
         "bedomning": _SIGNS[goal.verdict] + VERDICT_WORDS[goal.verdict] if goal.verdict else "",
         "kommentar": goal.comment,
     }

@@ -112,6 +112,15 @@ class Sources:
         """The names of the initiatives whose participants are not all reported."""
         return list_unreported_names(self.schedules, self.year)
 
+    @property
+    def unaccepted_note(self) -> str:
+        """What a table of the results must say if a goal counts participants that are not accepted."""
+        origins = {goal.aim.yardstick.origin for goal in self.plan.goals}
+        if any(goal.measure == "index" for goal in self.plan.goals):
+            gender_sources = (gender.SOURCES.get(measure.source) for measure in self.plan.measures)
+            origins |= {source.origin for source in gender_sources if source}
+        return reports.describe_unaccepted(self.schedules, self.year) if goals.REPORTS in origins else ""
+
     @cached_property
     def participants(self) -> Participants | None:
         """The year's participants, or None if no report has any."""
@@ -277,10 +286,18 @@ def load_areas(session: Session, year: int, as_of: date | None = None) -> list[A
     goal_year = find_goal_year(session, year)
     if goal_year is None:
         return []
-    if as_of and as_of < date(year, 12, 31):
-        return compute_areas(Sources(session, goal_year, as_of))
-    if goal_year.final_at is None:
-        return compute_areas(Sources(session, goal_year))
+    sources = _find_live_sources(session, goal_year, as_of)
+    return compute_areas(sources) if sources else _load_frozen_areas(goal_year)
+
+
+def _find_live_sources(session: Session, goal_year: GoalYear, as_of: date | None) -> Sources | None:
+    """Return what the results are computed from, or None if the frozen ones apply."""
+    if as_of and as_of < date(goal_year.year, 12, 31):
+        return Sources(session, goal_year, as_of)
+    return Sources(session, goal_year) if goal_year.final_at is None else None
+
+
+def _load_frozen_areas(goal_year: GoalYear) -> list[Area]:
     return [
         Area(**area | {"goals": tuple(map(_deserialize_goal, area["goals"]))})
         for area in json.loads(goal_year.frozen)["areas"]
@@ -300,10 +317,15 @@ def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender.G
 
 def build_goals_table(session: Session, year: int, *, results: bool, as_of: date | None = None) -> Table | None:
     """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
-    goal_areas = load_areas(session, year, as_of)
-    return (
-        chapter_rules.build_goals_table(goal_areas, year, results=results) if goals.flatten_goals(goal_areas) else None
-    )
+    goal_year = find_goal_year(session, year)
+    if goal_year is None:
+        return None
+    sources = _find_live_sources(session, goal_year, as_of)
+    goal_areas = compute_areas(sources) if sources else _load_frozen_areas(goal_year)
+    if not goals.flatten_goals(goal_areas):
+        return None
+    table = chapter_rules.build_goals_table(goal_areas, year, results=results)
+    return replace(table, remark=sources.unaccepted_note) if sources and results else table
 
 
 def _build_participant_parts(sources: Sources) -> list[str | Table]:

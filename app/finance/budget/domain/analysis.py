@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from datetime import date
 from itertools import accumulate
 
 from app.finance.books.domain.book_tables import kronor_cell
@@ -12,7 +13,7 @@ from app.finance.ledger.domain import LedgerRow
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
 from app.funding.ledger.domain import Stage
 from app.kernel.core.money import format_kronor
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import format_day, join_words
 
 
 def list_grant_warnings(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
@@ -73,6 +74,7 @@ class Equity:
     plan: BudgetPlan
     opening: int
     expected: bool  # ``opening`` is last year's forecast, as that year is not fully booked.
+    booked_to: date | None = None  # The last day of the books that the forecast is made of.
 
     @property
     def _closing_by_year(self) -> dict[int, int]:
@@ -82,13 +84,18 @@ class Equity:
 
     @property
     def words(self) -> str:
-        """The opening and closing equity, as two Swedish sentences."""
-        verb = "beräknas enligt prognosen vara" if self.expected else "är"
+        """The opening and closing equity, with the day and the source of the former."""
         closing_text = join_words(f"{format_kronor(ore)} efter {year}" for year, ore in self._closing_by_year.items())
-        return (
-            f"Det egna kapitalet {verb} {format_whole_kronor(self.opening)} när "
-            f"{self.plan.year} börjar. Med budgeten och planen blir det {closing_text}."
-        )
+        return f"{self._opening_words} Med budgeten och planen blir det egna kapitalet {closing_text}."
+
+    @property
+    def _opening_words(self) -> str:
+        last_year = self.plan.year - 1
+        amount = f"{format_whole_kronor(self.opening)} den {format_day(date(last_year, 12, 31))}"
+        if not self.expected:
+            return f"Det egna kapitalet var {amount}, enligt årets utfall."
+        basis = f"med bokföring till och med den {format_day(self.booked_to)}" if self.booked_to else "utan bokföring"
+        return f"Det egna kapitalet beräknas vara {amount}. Det är en prognos för {last_year}, gjord {basis}."
 
     @property
     def warning(self) -> str:

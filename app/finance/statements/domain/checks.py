@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import product
+from itertools import product, repeat
 from typing import NamedTuple
 
 from app.finance.books.domain import lines
@@ -218,14 +218,25 @@ def has_known_sums(table: Table) -> bool:
 
 
 def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
-    """Say whether rounding makes a printed sum differ from the printed amounts above it."""
+    """Say whether rounding makes a printed sum differ from the printed amounts that it is made of."""
+    for amounts in _iter_printed_sums(table):
+        printed_sum, *terms = (round_ore(amount or 0) for amount in amounts)
+        if None not in amounts and 0 < abs(printed_sum - sum(terms)) <= len(terms):
+            return True
+    return False
+
+
+def _iter_printed_sums(table: Table) -> Iterator[Sequence[int | None]]:
+    """Yield the öre of each sum that a reader can check, and then its terms: down, across and from last year."""
     ore = {row.key: [cell.value for cell in table.get_padded_cells(row)] for row in table.rows}
     for total_key, *part_keys in (rows for rows in _list_sum_definitions(table) if rows[0] in ore):
-        for column in zip(ore[total_key], *(ore[key] for key in part_keys if key in ore), strict=True):
-            printed_sum, *terms = (round_ore(amount or 0) for amount in column)
-            if None not in column and 0 < abs(printed_sum - sum(terms)) <= len(terms):
-                return True
-    return False
+        yield from zip(ore[total_key], *(ore[key] for key in part_keys if key in ore), strict=True)
+    if columns := _find_deviation_columns(Cells([table]), table):
+        deviation, added, subtracted = columns
+        yield from ((amounts[added], amounts[deviation], amounts[subtracted]) for amounts in ore.values())
+    if table.key == "operating":
+        *closing_equity, opening_equity = ore["equity"]
+        yield from zip(closing_equity, ore["result"], repeat(opening_equity))
 
 
 def add_rounding_note(table: Table) -> Table:
@@ -235,15 +246,22 @@ def add_rounding_note(table: Table) -> Table:
     return table
 
 
-def _check_deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
-    """Check that a deviation column is the gap between budget and outcome or forecast."""
+def _find_deviation_columns(cells: Cells, table: Table) -> tuple[int, int, int] | None:
+    """Return the indexes of a deviation column, and of the columns that it adds and subtracts."""
     deviation_column, budget_column = (cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget"))
     if deviation_column is None or budget_column is None:
-        return
+        return None
     outcome_column = cells.column(table.key, "Prognos") or 0
-    added_column, subtracted_column = (
-        (budget_column, outcome_column) if table.key == "costs" else (outcome_column, budget_column)
-    )
+    if table.key == "costs":
+        return deviation_column, budget_column, outcome_column
+    return deviation_column, outcome_column, budget_column
+
+
+def _check_deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
+    """Check that a deviation column is the gap between budget and outcome or forecast."""
+    if (columns := _find_deviation_columns(cells, table)) is None:
+        return
+    deviation_column, added_column, subtracted_column = columns
     for name in (f"{table.key}.{row.key}" for row in table.rows):
         yield from _check_sum(
             cells.at(name, deviation_column), cells.at(name, added_column), cells.at(f"-{name}", subtracted_column)

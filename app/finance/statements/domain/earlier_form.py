@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from app.finance.statements.domain.income_statement import BUDGET, FORECAST, SAME_PERIOD
+from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
 
 # The balansräkning had one row for all fixed assets and one for all provisions.
@@ -12,6 +13,7 @@ _BALANCE_ROWS = (
     *("equity_brought", "result", "provisions", "long_debt", "liabilities"),
 )
 _BALANCE_SUMS = ("assets", "equity")
+_NEWER_TABLE_PREFIXES = ("note_", "balance_requirement", "projects", "directions", AWAITED_GOALS_PREFIX)
 
 
 def _restate_balance_sheet(table: Table) -> Table:
@@ -60,7 +62,7 @@ def restate(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
     restated = []
     for table in today:
         if table.key not in frozen_rows:
-            if not table.key.startswith(("note_", "balance_requirement", "projects", "directions")):
+            if not table.key.startswith(_NEWER_TABLE_PREFIXES):
                 restated.append(table)
         elif table.key in _RESTATEMENTS:
             statutory_row, restate_table = _RESTATEMENTS[table.key]

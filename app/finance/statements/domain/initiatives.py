@@ -3,16 +3,27 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any
 
 from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
 from app.funding.figures.domain.display import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
-from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, describe_goals_reached
+from app.funding.figures.domain.goals import (
+    COMPUTED,
+    THINGS,
+    VERDICT_MARKS,
+    VERDICT_WORDS,
+    JudgedGoal,
+    describe_goals_reached,
+)
+from app.funding.reports.domain import Period
 from app.funding.reports.domain.participant_counts import Count
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
+# Before an initiative's id, in the key of its table of goals that have no results yet.
+AWAITED_GOALS_PREFIX = "goals-awaited-"
 _OPTIONAL_COLUMNS = {"others", "volume"}
 # The counts that each computed goal is made of.
 _GOAL_ROWS = {"work": ("to_work", "ended"), "lasting": ("lasting", "ended"), "participants": ("participants", "volume")}
@@ -29,6 +40,9 @@ class ReportedInitiative:
     has_reported: bool
     settled_to: date = date.max  # Reports are complete and accepted up to this day.
     reportable_to: date = date.max  # The last day of its last report period within the document's.
+    goal_notes: str = ""  # How far the results of its goals go.
+    agreed_goals: Sequence[Mapping[str, Any]] = ()
+    report_to_come: Period | None = None  # Its first report, if the document cannot expect one.
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +63,7 @@ class Participation:
     summary: str
     outside: Sequence[str]  # the initiatives that reported the year outside Klubba
     before: PreviousParticipation | None = None
+    unaccepted_note: str = ""
 
 
 def _build_participants_table(participation: Participation) -> Table:
@@ -113,7 +128,9 @@ def _format_goal_result(goal: JudgedGoal, initiative_id: int, results: Participa
         reveals_persons(goal.value, goal.whole, results.least) if goal.whole else is_small(goal.value, results.least)
     )
     rows = _GOAL_ROWS.get(goal.measure)
-    if rows and initiative_id in results.lines:
+    if goal.measure == THINGS:
+        is_hidden = False
+    elif rows and initiative_id in results.lines:
         counts = [results.counts[Count(row, initiative_id)] for row in rows]
         # After its first year a goal counts more than the year's tables, and may be revealing by itself.
         is_printed = None not in counts and goal.whole and counts == [goal.value, goal.whole]
@@ -122,9 +139,29 @@ def _format_goal_result(goal: JudgedGoal, initiative_id: int, results: Participa
         is_hidden = is_revealing or None in results.lines.get(initiative_id, {}).values()
     if is_hidden:
         return HIDDEN
-    if goal.measure:
+    if goal.measure in COMPUTED:
         return goal.result
     return format_share(goal.value, goal.whole, "").replace("  ", " ") if goal.whole else format_count(goal.value)
+
+
+def _build_target_cell(indicator: str | None, target: str | None) -> Cell:
+    return Cell(": ".join(filter(None, (indicator, target))))
+
+
+def _build_awaited_goals_table(initiative: ReportedInitiative) -> Table:
+    """Build the table of agreed goals for an initiative without a report, and say why it has no results."""
+    rows = tuple(
+        Row(f"goal-{position}", goal["goal"], (_build_target_cell(goal.get("indicator"), goal.get("target")),))
+        for position, goal in enumerate(initiative.agreed_goals, 1)
+    )
+    remark = initiative.reporting
+    if report := initiative.report_to_come:
+        remark = (
+            f"Resultaten redovisas i rapporten för tiden till och med {format_day(report.ends_on)}. "
+            f"Sista dag att lämna den är {format_day(report.deadline)}."
+        )
+    key = f"{AWAITED_GOALS_PREFIX}{initiative.id}"
+    return Table(key, f"Mål för {initiative.name}", ("Mål", "Målvärde"), rows, remark)
 
 
 def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResults) -> Table:
@@ -133,7 +170,7 @@ def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResul
             f"goal-{position}",
             goal.text,
             (
-                Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
+                _build_target_cell(goal.indicator, goal.target),
                 Cell(_format_goal_result(goal, initiative.id, results)),
                 Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]) if goal.verdict else Cell(""),
             ),
@@ -141,7 +178,7 @@ def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResul
         for position, goal in enumerate(initiative.goals, 1)
     )
     columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
-    remark = f"{describe_goals_reached(initiative.goals)}. {initiative.reporting}"
+    remark = f"{describe_goals_reached(initiative.goals)}. {initiative.goal_notes}"
     if any(row.cells[1].text == HIDDEN for row in rows):
         remark += " Ett dolt resultat skulle röja en liten grupp."
     return Table(f"goals-{initiative.id}", f"Mål för {initiative.name}", columns, rows, remark)
@@ -149,14 +186,15 @@ def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResul
 
 def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exhibit, ...]:
     """Build the initiatives annex: summary, participants, charts and goal tables."""
+    unreported = [initiative for initiative in participation.initiatives if not initiative.has_reported]
     missing_by_reason: Mapping[str, Sequence[str]] = {
-        "Utan rapport för året": [
-            initiative.name for initiative in participation.initiatives if not initiative.has_reported
-        ],
+        "Utan rapport för året": [initiative.name for initiative in unreported if not initiative.report_to_come],
+        "Ska rapportera senare": [initiative.name for initiative in unreported if initiative.report_to_come],
         "Rapporterat utanför Klubba": participation.outside,
     }
     sentences = [
         participation.summary,
+        participation.unaccepted_note,
         about_cost,
         *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
     ]
@@ -170,8 +208,9 @@ def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exh
         for initiative in participation.initiatives
         if initiative.goals
     )
+    awaited_goals = (_build_awaited_goals_table(initiative) for initiative in unreported if initiative.agreed_goals)
     text = " ".join(filter(None, sentences))
-    return (*filter(None, [text]), *participant_exhibits, *goals)
+    return (*filter(None, [text]), *participant_exhibits, *goals, *awaited_goals)
 
 
 def list_incomplete_reports(participation: Participation, until: date) -> Iterator[MissingInput]:

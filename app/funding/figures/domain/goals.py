@@ -3,11 +3,13 @@
 import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from enum import StrEnum
 
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Measure
 from app.funding.figures.domain.display import compute_percent, format_count, format_share
+from app.kernel.text.swedish import format_day
 
 
 class GoalVerdict(StrEnum):
@@ -29,6 +31,8 @@ COMPUTED = {
     "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",
     "participants": "Antal deltagare sedan starten, även de som bara räknas som antal",
 }
+# A typed result that its writer has said is not about persons, so rule SMALL does not apply.
+THINGS = "things"
 _CLASSES = {"work": domain.WORK_OR_STUDIES, "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING}}
 
 
@@ -39,7 +43,7 @@ class JudgedGoal:
     text: str
     indicator: str
     target: str
-    measure: str  # one of COMPUTED, or nothing
+    measure: str  # one of COMPUTED, THINGS, or nothing for a typed result that may be about persons
     result: str
     value: int | None
     whole: int | None
@@ -130,7 +134,7 @@ def meets_target(target: str, result: GoalResult) -> bool | None:
 def recompute_goal(goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]) -> JudgedGoal:
     """Recompute a goal from corrected figures, updating its verdict and comment."""
     current = compute_result(goal.measure, counts, choices)
-    if not goal.measure or (current.value, current.whole) == (goal.value, goal.whole):
+    if goal.measure not in COMPUTED or (current.value, current.whole) == (goal.value, goal.whole):
         return goal
     met, verdict = meets_target(goal.target, current), goal.verdict
     crossed = met is not None and met is not meets_target(goal.target, GoalResult("", goal.value, goal.whole))
@@ -140,6 +144,20 @@ def recompute_goal(goal: JudgedGoal, counts: Collection[FigureCount], choices: I
     return replace(
         goal, result=current.words, value=current.value, whole=current.whole, verdict=verdict, comment=comment
     )
+
+
+def describe_counted_time(goals: Sequence[JudgedGoal], year: int, *, starts_on: date, reported_from: date) -> str:
+    """Say from when the results are counted, since they stand beside a year's figures.
+
+    A typed result is asked for since the start. A computed one knows only the reports in Klubba.
+    """
+    first_days = {reported_from if goal.measure in COMPUTED else starts_on for goal in goals}
+    earliest = min(first_days)
+    contrast = f", inte bara för {year}" if earliest.year < year else ""
+    sentence = f"Resultaten är räknade från {format_day(earliest)}{contrast}."
+    if len(first_days) > 1:
+        sentence += f" De som bygger på deltagartabellen är räknade från {format_day(reported_from)}."
+    return sentence
 
 
 def describe_goals_reached(goals: Sequence[JudgedGoal]) -> str:

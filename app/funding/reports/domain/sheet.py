@@ -60,6 +60,20 @@ _FINAL = {
     "learned": Question("Vad har insatsen lett till som helhet?", AnswerType.TEXT, required=True),
     "taken_over": Question("Vad tar parterna över?", AnswerType.TEXT, required=True),
 }
+_HOW_MEASURED = Question(
+    "Hur mäts det?",
+    AnswerType.MEASURE,
+    choices={
+        "": "Vi skriver resultatet själva",
+        goal_rules.THINGS: "Annat än personer, som vi räknar själva",
+        **goal_rules.COMPUTED,
+    },
+)
+_WHAT_IS_COUNTED = Question(
+    "Räknar målet annat än personer?",
+    AnswerType.MEASURE,
+    choices={"": "Nej", goal_rules.THINGS: "Ja, till exempel kurser eller möten"},
+)
 
 
 def _hash_key(*texts: object) -> str:
@@ -185,10 +199,8 @@ class Sheet:
         verdicts = {verdict.value: label for verdict, label in goal_rules.VERDICT_WORDS.items()}
         if self.period.final:
             del verdicts[GoalVerdict.OPEN]  # rule GOAL
-        measures = {"": "Vi skriver resultatet själva", **goal_rules.COMPUTED}
         for key in self.goals:
-            if self.individual:
-                yield (f"{key}-measure", Question("Hur mäts det?", AnswerType.MEASURE, choices=measures))
+            yield f"{key}-measure", _HOW_MEASURED if self.individual else _WHAT_IS_COUNTED
             yield f"{key}-result", Question("Resultat sedan starten", AnswerType.LINE)
             yield f"{key}-verdict", Question("Bedömning", AnswerType.VERDICT, choices=verdicts)
             yield f"{key}-comment", Question("Kommentar", AnswerType.TEXT)
@@ -269,7 +281,7 @@ class Sheet:
 
     def result(self, key: str) -> GoalResult:
         """Return a goal's result, computed from the figures or parsed from its text."""
-        if measure := self.text(f"{key}-measure"):
+        if (measure := self.text(f"{key}-measure")) in goal_rules.COMPUTED:
             return goal_rules.compute_result(measure, [*self.before, *self.counts], self.choices)
         return goal_rules.parse_result(self.text(f"{key}-result"))
 

@@ -16,7 +16,7 @@ from app.funding.applications.domain import InitiativeDirection, WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.figures import queries as figures
 from app.funding.figures.domain import FigureCount, Measure, sum_figures
-from app.funding.figures.domain.goals import JudgedGoal, recompute_goal
+from app.funding.figures.domain.goals import JudgedGoal, describe_counted_time, recompute_goal
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
@@ -28,7 +28,7 @@ from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
-from app.kernel.text.swedish import format_day, pluralize
+from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
 @dataclass(frozen=True, slots=True)
@@ -416,6 +416,42 @@ def list_unreported_names(all_schedules: Sequence[Schedule], year: int) -> list[
     ]
 
 
+def describe_unaccepted(all_schedules: Sequence[Schedule], year: int) -> str:
+    """Return the sentence to print beside a year's participants if the office has not accepted them all."""
+    names = join_words(
+        schedule.initiative.name
+        for schedule in all_schedules
+        if schedule.individual and not _are_accepted(schedule, _list_sent_for_year(schedule, year))
+    )
+    return f"Deltagaruppgifterna från {names} är medräknade, men inte godkända av förbundet ännu." if names else ""
+
+
+def _are_accepted(report_schedule: Schedule, sent: Sequence[Period]) -> bool:
+    return all(report_schedule.sent[period.number].accepted_at for period in sent)
+
+
+def find_report_to_come(report_schedule: Schedule, as_of: date, today: date) -> Period | None:
+    """Return the year's first report if a document about the time to ``as_of`` cannot expect it yet."""
+    asked_periods = (
+        period
+        for period in report_schedule.periods
+        if period.ends_on.year >= as_of.year and period.state not in {ReportState.WAIVED, ReportState.BEFORE}
+    )
+    first = next(asked_periods, None)
+    return first if first and (first.ends_on > as_of or (first.unsent and not first.is_late(today))) else None
+
+
+def describe_goal_reporting(report_schedule: Schedule, goals: Sequence[JudgedGoal], year: int, today: date) -> str:
+    """Return the notes on reported goals, which unlike the participants are counted since the start."""
+    counted_time = describe_counted_time(
+        goals,
+        year,
+        starts_on=report_schedule.initiative.starts_on,
+        reported_from=report_schedule.period(min(report_schedule.sent)).starts_on,
+    )
+    return " ".join([counted_time, *_iter_reporting_notes(report_schedule, year, today, since_start=True)])
+
+
 def _closes_year(period: Period) -> bool:
     """Return whether a report is final or ends on 31 December."""
     return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
@@ -433,13 +469,15 @@ def _list_sent_for_year(report_schedule: Schedule, year: int) -> list[Period]:
     return [period for period in map(report_schedule.period, report_schedule.sent) if period.ends_on.year == year]
 
 
-def _iter_reporting_notes(report_schedule: Schedule, year: int, today: date) -> Iterator[str]:
+def _iter_reporting_notes(
+    report_schedule: Schedule, year: int, today: date, *, since_start: bool = False
+) -> Iterator[str]:
     """Yield Swedish notes on how complete and reliable a year's figures are."""
     sent = _list_sent_for_year(report_schedule, year)
     yield f"Till och med {format_day(sent[-1].ends_on)}." if sent else "Ingen rapport."
-    if sent and sent[0].starts_on != max(date(year, 1, 1), report_schedule.initiative.starts_on):
+    if sent and not since_start and sent[0].starts_on != max(date(year, 1, 1), report_schedule.initiative.starts_on):
         yield f"Räknat från {format_day(sent[0].starts_on)}."
-    if not all(report_schedule.sent[period.number].accepted_at for period in sent):
+    if not _are_accepted(report_schedule, sent):
         yield "Inte godkänt ännu."
     if late := sum(
         period.unsent and period.is_late(today) for period in report_schedule.periods if period.starts_on.year <= year

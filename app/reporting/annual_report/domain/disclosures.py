@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
-from app.finance.statements.domain import PaperKind, Statements
+from app.finance.statements.domain import PaperKind, Statements, income_statement
 from app.kernel.text.swedish import join_words
 
 # The answers are stored under these keys, among the explanations of failed checks.
@@ -17,6 +17,7 @@ USEFUL_LIFE = "disclosure:useful_life"
 VALUATION = "disclosure:valuation"
 SICK_LEAVE = "disclosure:sick_leave"
 PLANNED_DEFICIT = "disclosure:planned_deficit"
+FORECAST_DEFICIT = "disclosure:forecast_deficit"
 
 _YEARS_TO_RESTORE = 3  # 11 kap. 12 § kommunallagen
 _MOST_STAFF_WITHOUT_SICK_LEAVE = 10
@@ -43,12 +44,12 @@ class Disclosure:
 
 
 def list_disclosures(computed: Statements) -> list[Disclosure]:
-    """List what the figures oblige a document to say. The law asks none of it of a delårsrapport."""
+    """List what the figures call for in a document. Only what the law demands stops it."""
     if computed.kind is PaperKind.PLAN:
         return [*_ask_about_planned_deficit(computed)]
     if computed.kind is PaperKind.ANNUAL:
         return [*_ask_about_deficits(computed), *_ask_about_sick_leave(computed), *_ask_about_assets(computed)]
-    return []
+    return [*_ask_about_forecast_deficit(computed)]
 
 
 def _read_row(computed: Statements, table_key: str, row_key: str) -> list[int | None]:
@@ -107,6 +108,19 @@ def _ask_about_assets(computed: Statements) -> Iterator[Disclosure]:
             "(9 kap. 9 och 10 §§ lag (2018:597))."
         )
         yield Disclosure(USEFUL_LIFE, "principles", "Nyttjandeperioder", question, is_lasting=True)
+
+
+def _ask_about_forecast_deficit(computed: Statements) -> Iterator[Disclosure]:
+    # 13 kap. 2 § demands "en förenklad förvaltningsberättelse" and does not say what it holds.
+    results = dict(enumerate(_read_row(computed, income_statement.KEY, "result")))
+    if deficit := _describe_deficits({computed.year: results.get(income_statement.FORECAST)}):
+        question = (
+            f"Prognosen visar underskott för {deficit}. Ange om balanskravet väntas uppfyllas, och annars när och "
+            "hur underskottet ska regleras eller skälen till att det inte regleras. Årsredovisningen måste "
+            "svara på det om balanskravsresultatet blir negativt (11 kap. 11 § lag (2018:597))."
+        )
+        heading = "Bedömning av balanskravet"
+        yield Disclosure(FORECAST_DEFICIT, "forecast", heading, question, stops=False, may_contradict=True)
 
 
 def _ask_about_planned_deficit(computed: Statements) -> Iterator[Disclosure]:

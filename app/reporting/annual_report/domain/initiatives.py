@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
 
+from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX
 from app.funding.figures.domain.display import HIDDEN
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
 from app.funding.ledger.domain.activities import Activity
@@ -49,6 +50,8 @@ class InitiativeFacts:
     is_secret: bool = False  # its case is marked, or the minutes mask its name
     has_secret_papers: bool = False  # then it has no texts, and its goals are not printed
     activity: Activity | None = None
+    is_own: bool = False  # the association's own project, which has no application
+    unaccepted_note: str = ""  # printed after its participants
 
     @property
     def checksum(self) -> str:
@@ -151,7 +154,7 @@ class InitiativePage:
         ]
         if not facts.has_secret_papers:
             if sentences := " ".join(_describe_participants(self.participants)):
-                parts.append(f"# Deltagare\n{sentences}")
+                parts.append(f"# Deltagare\n{sentences} {facts.unaccepted_note}".rstrip())
             parts += [self.goals] if self.goals else []
         parts += [self.amounts] if self.amounts else []
         return Chapter(facts.name, tuple(parts), level=2, starts_page=True)
@@ -191,7 +194,7 @@ def build_pages(
         InitiativePage(
             facts,
             _find_participants(tables.get("participants"), facts.id),
-            tables.get(f"goals-{facts.id}"),
+            tables.get(f"goals-{facts.id}") or tables.get(f"{AWAITED_GOALS_PREFIX}{facts.id}"),
             reviews.get(str(facts.id), {}),
             amounts.get(facts.id),
         )

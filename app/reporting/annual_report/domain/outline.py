@@ -472,7 +472,7 @@ class Draft:
         """Return one warning that names the initiatives whose texts are not reviewed."""
         unread = [page.facts for page in self.pages if page.needs_review]
         text = (
-            f"Insatsägarens text om {join_words(facts.name for facts in unread)} är inte granskad. "
+            f"Texten om {join_words(facts.name for facts in unread)} är inte granskad. "
             "Dokumentet blir offentligt, så kontrollera att ingen deltagare kan kännas igen."
         )
         return [Flaw(text, stops=False, initiative_id=unread[0].id)] if unread else []

@@ -120,6 +120,8 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
                 is_secret=initiative.id not in open_ids,
                 has_secret_papers=is_marked,
                 activity=build_initiative_activity(initiative),
+                is_own=initiative.is_own,
+                unaccepted_note=report_queries.describe_unaccepted([schedule.until(last_day)], last_day.year),
             )
         )
     return sorted(facts, key=lambda initiative: (initiative.name.casefold(), initiative.id))

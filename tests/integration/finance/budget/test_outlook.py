@@ -205,14 +205,19 @@ def test_revision_shows_changes_and_what_is_already_spent(desk, initiative):
 
 
 @pytest.mark.parametrize(
-    ("ends_on", "opening"), [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")]
+    ("ends_on", "source"),
+    [
+        (date(2016, 12, 31), ", enligt årets utfall."),
+        (date(2016, 6, 30), ". Det är en prognos för 2016, gjord med bokföring till och med den 30 juni 2016."),
+    ],
 )
-def test_draft_shows_projected_equity(desk, ends_on, opening):
+def test_draft_shows_projected_equity(desk, ends_on, source):
     import_books(desk, ends_on)
 
     page_text = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
 
-    assert f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in page_text
+    assert f"48 000 kr den 31 december 2016{source} Med budgeten" in page_text
+    assert "blir det egna kapitalet −2 000 kr efter 2017" in page_text
     assert "tar det egna kapitalet slut 2017" in page_text
 
 

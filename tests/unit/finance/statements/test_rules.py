@@ -240,6 +240,8 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
         (8, ("", "21 av 24 svarande", 21, 24), "dolt"),
         (8, ("", "2", 2, None), "dolt"),
         (8, ("", "12", 12, None), "12"),
+        (3, ("things", "3 av 4 kurser med Åsa", 3, 4), "3 av 4 (75 %)"),
+        (3, ("things", "2", 2, None), "2"),
         (8, ("", "Åsa har fått arbete", None, None), "–"),
     ],
 )
@@ -343,6 +345,27 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
         return checks.add_rounding_note(notes.build_notes(accounts.Books(costs, None, LINES))[1]).remark
 
     assert (remark(40), remark(10)) == (checks.ROUNDING_NOTE, "")
+
+
+@pytest.mark.parametrize(
+    ("opening_ore", "cost_ore", "budget_ore", "is_noted"),
+    [(0, 40, 0, False), (0, 50, 0, True), (0, 40, 80, True), (40, -40, 0, True), (10, -10, 0, False)],
+)
+def test_the_driftredovisning_notes_rounding_across_a_row_and_from_last_year(
+    opening_ore, cost_ore, budget_ore, is_noted
+):
+    def build_post(line, ore):
+        return AccountPost(line, line, LINES[line], ore)
+
+    opening, cost = 500 * KR + opening_ore, 100 * KR + cost_ore
+    now = build_outcome(2024, build_post("cash", opening - cost), build_post("rent", cost))
+    budget = statements.build_expected("Budget 2024", {"rent": 200})
+    budget = replace(budget, entries=[replace(entry, ore=entry.ore + budget_ore) for entry in budget.entries])
+    books = accounts.Books(now, build_outcome(2023, build_post("cash", opening)), LINES)
+
+    table = checks.add_rounding_note(operations.build_operating_table(books, budget, None))
+
+    assert table.remark.endswith(checks.ROUNDING_NOTE) is is_noted
 
 
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():

@@ -10,7 +10,14 @@ import pytest
 from app.funding.agreements.domain import GrantedLine
 from app.funding.figures.domain import BreakdownChoice, Listing, merge_with_default_choices
 from app.funding.figures.domain.display import hide_small_groups
-from app.funding.figures.domain.goals import describe_goals_reached, meets_target, parse_result, recompute_goal
+from app.funding.figures.domain.goals import (
+    JudgedGoal,
+    describe_counted_time,
+    describe_goals_reached,
+    meets_target,
+    parse_result,
+    recompute_goal,
+)
 from app.funding.reports.domain import SENTENCES, Period
 from app.funding.reports.domain.results import compute_participant_results
 from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
@@ -36,6 +43,28 @@ def women(new=0, work=0, health=0):
         "why-work-women": work,
         "why-health-women": health,
     }
+
+
+@pytest.mark.parametrize(
+    ("measures", "expected"),
+    [
+        (["", "things"], "Resultaten är räknade från 1 maj 2023, inte bara för 2024."),
+        (["work"], "Resultaten är räknade från 1 januari 2024."),
+        (
+            ["work", ""],
+            (
+                "Resultaten är räknade från 1 maj 2023, inte bara för 2024. "
+                "De som bygger på deltagartabellen är räknade från 1 januari 2024."
+            ),
+        ),
+    ],
+)
+def test_goals_say_from_when_they_are_counted(measures, expected):
+    goals = [JudgedGoal("", "", "", measure, "", None, None, None, "") for measure in measures]
+
+    sentences = describe_counted_time(goals, 2024, starts_on=date(2023, 5, 1), reported_from=date(2024, 1, 1))
+
+    assert " ".join(sentences.split()) == expected
 
 
 def test_rule_flow_nobody_ends_who_was_not_there():

@@ -54,6 +54,16 @@ def test_a_planned_deficit_is_asked_about_and_stops_nothing():
     assert not asked.stops
 
 
+@pytest.mark.parametrize(
+    ("results", "is_asked"), [((5, 5, -500, 5), True), ((-500, -500, 0, -500), False), ((-500, 5, None, 5), False)]
+)
+def test_a_delarsrapport_is_asked_about_a_forecast_deficit_only(results, is_asked):
+    disclosures = list_disclosures(build_statements({"income_statement.result": results}, PaperKind.INTERIM))
+
+    expected = [("disclosure:forecast_deficit", "forecast", False)] if is_asked else []
+    assert [(disclosure.key, disclosure.section_key, disclosure.stops) for disclosure in disclosures] == expected
+
+
 def test_no_text_answers_a_disclosure_and_an_answer_goes_with_its_reason():
     section = DraftSection(1, "balance", "Balanskrav", 2, "Underskottet regleras 2027.")
     draft = Draft([section], build_statements({"balance_requirement.total": (-100,)}), None, {}, {})

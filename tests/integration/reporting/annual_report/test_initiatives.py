@@ -1,0 +1,103 @@
+"""What a document says of reports that are to come, late, unaccepted or about other things than persons."""
+
+from dataclasses import replace
+from datetime import date
+
+from app.finance.statements.queries import build_statements
+from app.funding.figures.domain import snapshots
+from app.funding.figures.domain.exhibits import iter_tables
+from app.funding.reports import queries as report_queries
+from app.funding.reports import services as reports
+from app.reporting.annual_report import queries, services
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.services import adopting
+from app.reporting.goals.queries import build_goals_table
+from tests.factories import year_documents as make
+from tests.factories.reports import create_initiative, send_report
+
+UNACCEPTED = "Deltagaruppgifterna från Bron är medräknade, men inte godkända av förbundet ännu."
+
+
+def read_annex(session, kind=PaperKind.ANNUAL, year=2016):
+    """Return the annex's first part and its first table of goals."""
+    exhibits = build_statements(session, kind, year).exhibits["initiatives"]
+    return exhibits[0], next(table for table in exhibits if getattr(table, "key", "").startswith("goals-"))
+
+
+def test_a_report_is_missing_only_once_a_document_can_expect_it(db_session, world, director):
+    make.import_books(db_session, world, month=3)
+    initiative = create_initiative(db_session, director, "Bron", year=2016)
+
+    summary, goals = read_annex(db_session, PaperKind.INTERIM)
+    assert summary == "Ska rapportera senare: Bron."
+    assert [row.label for row in goals.rows] == [goal["goal"] for goal in initiative.goals]
+    assert "till och med 30 juni 2016" in " ".join(goals.remark.split())
+
+    summary, goals = read_annex(db_session)
+    assert (summary, goals.remark.startswith("Ingen rapport.")) == ("Utan rapport för året: Bron.", True)
+
+    schedule = report_queries.get_schedule(db_session, initiative)
+    spring, year_end = schedule.period(1), date(2016, 12, 31)
+    assert report_queries.find_report_to_come(schedule, year_end, spring.deadline) == spring
+
+
+def test_unaccepted_participants_are_pointed_out_wherever_they_stand(office, db_session, world, director):
+    make.import_books(db_session, world, month=8)
+    office.post("/mal/2016/borja", data={"start": "styrkort"})
+    office.post(
+        "/mal/2016/nytt",
+        data=office.get("/mal/2016/nytt").form() | {"text": "Jämt", "measure": "index", "target": "80"},
+    )
+    office.post(
+        "/mal/2016/nytt", data=office.get("/mal/2016/nytt").form() | {"text": "Fler", "measure": "new", "target": "9"}
+    )
+    initiative = create_initiative(db_session, director, "Bron", year=2016)
+    report = send_report(db_session, director, initiative)
+    document = make.create_written_document(db_session, world, PaperKind.INTERIM)
+
+    assert build_goals_table(db_session, 2016, results=True).remark == UNACCEPTED
+    assert build_goals_table(db_session, 2016, results=False).remark == ""
+    assert UNACCEPTED in read_annex(db_session, PaperKind.INTERIM)[0]
+    assert office.get(f"{document.path}/text").words.count(UNACCEPTED) == 3  # and on the initiative's page
+
+    reports.accept_report(db_session, actor=director, initiative=initiative, number=1, version=report.version_id)
+    assert "inte godkända" not in office.get(f"{document.path}/text").words
+
+
+def test_a_small_share_is_printed_once_the_report_says_that_it_counts_things(office, db_session, director):
+    initiative = create_initiative(db_session, director, "Bron", year=2016, direction="structural")
+    address = f"/insatser/{initiative.id}/rapporter/1"
+    fields = office.get(f"{address}/skriv").form()
+    first, second = (name.removesuffix("-measure") for name in fields if name.endswith("-measure"))
+    for key in (first, second):
+        fields |= {f"{key}-result": "3 av 4 kurser", f"{key}-verdict": "open"}
+    fields |= {name: "0" for name in fields if name.startswith(("used-", "forecast"))}
+    office.post(f"{address}/skriv", data=fields | {f"{first}-measure": "things", "happened": "Kurser."})
+    office.post(f"{address}/skicka", data=office.get(f"{address}/skicka").form())
+
+    goals = read_annex(db_session)[1]
+
+    assert [row.cells[1].text for row in goals.rows] == ["3 av 4 (75\u00a0%)", "dolt"]
+    assert "räknade från 1 januari 2016." in " ".join(goals.remark.split())
+    assert office.get(address).words.count("gäller inte personer") == 1
+    assert office.get(f"/insatser/{initiative.id}/rapporter/2/skriv").form()[f"{first}-measure"] == "things"
+
+
+def test_a_document_locked_without_awaited_goals_changes_only_when_a_report_comes(db_session, world, director):
+    make.import_books(db_session, world)
+    initiative = create_initiative(db_session, director, "Bron", year=2016)
+    document = make.create_written_document(db_session, world)
+    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    paper, key = queries.load_frozen_paper(document), f"goals-awaited-{initiative.id}"
+    assert key in {table.key for table in iter_tables(paper.annexes)}
+    annexes = tuple(
+        replace(chapter, parts=tuple(part for part in chapter.parts if getattr(part, "key", "") != key))
+        for chapter in paper.annexes
+    )
+    document.chapters = snapshots.serialize_document(replace(paper, annexes=annexes))
+    document.figures_sha256 = snapshots.hash_figures(iter_tables((*paper.chapters, *annexes)))
+
+    assert services.find_changes_since_freeze(db_session, document) is None
+
+    send_report(db_session, director, initiative)
+    assert "Mål för Bron" in services.find_changes_since_freeze(db_session, document).captions
