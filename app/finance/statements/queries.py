@@ -102,9 +102,12 @@ def build_closing_statements(session: Session, year: int, *, overview: bool = Tr
     if locked:  # too late to print them
         missing_pledges = [_ask_for_contingencies(day, year) for day in statements.balance_days]
         statements = replace(statements, lacks=tuple(lack for lack in statements.lacks if lack not in missing_pledges))
-    outdated_checks = [
-        fault for document in locked for fault in checks.check_frozen_is_current(document, statements.tables)
-    ]
+    outdated_checks: list[domain.FailedCheck] = []
+    for document in locked:
+        same_period = statements
+        if outcome and document.until not in {None, outcome.ends_on}:  # later months' books change nothing in it
+            same_period = build_money_statements(session, kind, year, signed=signed, until=document.until)
+        outdated_checks += checks.check_frozen_is_current(document, same_period.tables)
     if not (outcome and outcome.whole_year):
         frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
         outdated_checks = [*map(checks.build_missing_books_warning, frozen), *outdated_checks]

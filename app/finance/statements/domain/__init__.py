@@ -76,6 +76,7 @@ class Frozen:
     title: str
     path: str
     tables: tuple[Table, ...]
+    until: date | None = None  # the last day of a delårsrapport
 
 
 @dataclass(frozen=True, slots=True)

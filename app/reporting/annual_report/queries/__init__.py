@@ -262,7 +262,8 @@ def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen |
     document = find_document(session, kind, year)
     if document is None or not domain.must_match_books(kind, document.state):
         return None
-    return Frozen(document.title, document.path, tuple(exhibits.iter_tables(load_frozen_paper(document).chapters)))
+    tables = tuple(exhibits.iter_tables(load_frozen_paper(document).chapters))
+    return Frozen(document.title, document.path, tables, document.until)
 
 
 def find_locked_document_title(session: Session, ends_on: date) -> str:

@@ -46,6 +46,18 @@ def test_tkr_is_frozen_with_the_document_and_inherited(office, db_session, world
     assert writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
 
 
+def test_a_locked_delarsrapport_is_compared_with_the_books_of_its_own_period(db_session, world, director):
+    make.import_books(db_session, world, month=8)
+    document = make.create_written_document(db_session, world, PaperKind.INTERIM)
+    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+
+    make.import_books(db_session, world, month=10, costs=950_000)
+    assert statements.list_outdated_documents(db_session, 2016) == []
+
+    make.import_books(db_session, world, month=8, costs=800_000)
+    assert [fault.href for fault in statements.list_outdated_documents(db_session, 2016)] == [document.path]
+
+
 def use_book(session, actor, content, ends_on, places=None):
     book = books.add_book(session, actor=actor, upload=books.parse_upload("bok.se", content))
     period = books.Period(ends_on, AccountChart.BAS, "")
