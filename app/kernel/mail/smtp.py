@@ -183,7 +183,8 @@ class TokenSource:
             lifetime = timedelta(seconds=int(payload.get("expires_in") or 0))
             return str(payload["access_token"]), lifetime
         except HTTPError as error:
-            raise HaltedError(_explain_oauth_error(error, oauth), retry_after=_AUTH_RETRY_DELAY) from error
+            with error:
+                raise HaltedError(_explain_oauth_error(error, oauth), retry_after=_AUTH_RETRY_DELAY) from error
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
