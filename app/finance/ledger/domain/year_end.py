@@ -23,27 +23,32 @@ def _sum_on_claims_after(ledger: Ledger, stage: Stage, year: int, activity: Acti
     return abs(sum(entry.ore for entry in entries if entry.claim_id and entry.day and entry.day.year > year))
 
 
-def _compute_covered(ledger: Ledger, year: int, activity: Activity) -> int | None:
-    """Return what was used within the grant, once accepted reports cover the whole year."""
+@dataclass(frozen=True, slots=True)
+class YearCost:
+    """The way from what an owner has used in a year to what that costs the association."""
+
+    used: int
+    overspent: int  # beyond the grant
+    disallowed: int  # claimed back, and not for money that was never used
+
+    @property
+    def ore(self) -> int:
+        return self.used - self.overspent - self.disallowed
+
+
+def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost | None:
+    """Return an initiative's cost, once accepted reports cover the whole year. ``ledger`` is the present one."""
+    last_day = date(year, 12, 31)
     reported_to = ledger.reported_to(year, activity)
-    if reported_to is None or reported_to < date(year, 12, 31):
+    if reported_to is None or reported_to < last_day:
         return None
-    # Money that has come back on a claim is counted by the claim, and must not lower the cap as well.
-    came_back = min(_sum_on_claims_after(ledger, stage, year, activity) for stage in (Stage.RETURNED, Stage.PAID))
-    return min(ledger.total(Measure.USED, year, activity), ledger.committed(year, activity) + came_back)
-
-
-def _compute_disallowed(ledger: Ledger, year: int, activity: Activity, covered: int) -> int:
-    """Return how much of a year's claims is for costs, and not for money that was never used."""
+    used = ledger.total(Measure.USED, year, activity)
     repaid_later = _sum_on_claims_after(ledger, Stage.PAID, year, activity)
+    # Money that has come back on a claim is counted by the claim, and must not lower the cap as well.
+    came_back = min(_sum_on_claims_after(ledger, Stage.RETURNED, year, activity), repaid_later)
+    covered = min(used, ledger.committed(year, activity) + came_back)
     unused = max(ledger.total(Measure.PAID_FOR_YEAR, year, activity) + repaid_later - covered, 0)
-    return max(ledger.receivable(year, activity, date(year, 12, 31)) - unused, 0)
-
-
-def _compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> int | None:
-    """Return a year's cost: what was used within the grant, less costs that are claimed back."""
-    covered = _compute_covered(ledger, year, activity)
-    return None if covered is None else covered - _compute_disallowed(ledger, year, activity, covered)
+    return YearCost(used, used - covered, max(ledger.receivable(year, activity, last_day) - unused, 0))
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +167,7 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
             ledger.total(Measure.BOOKED, year, activity) if is_split else None,
             ledger.amount(Measure.USED, year, activity),
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
-            _compute_year_cost(ledger, year, activity) if books.whole_year else None,
+            cost.ore if books.whole_year and (cost := compute_year_cost(ledger, year, activity)) else None,
             claimed=ledger.receivable(year, activity, books.ends_on),
             outstanding=ledger.receivable(year, activity),
             unpaid=ledger.unpaid(year, activity),
@@ -245,15 +250,15 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         earlier_years = {entry.year for entry in at_year_end.list_at(Stage.CLAIMED, activity)} - {UNKNOWN_YEAR}
         claimed_earlier = sum(at_year_end.receivable(other, activity) for other in earlier_years if other < year)
         if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
-            covered = _compute_covered(ledger, year, activity) if has_grant else 0
+            cost = compute_year_cost(ledger, year, activity) if has_grant else YearCost(used or 0, used or 0, 0)
             yield Accrual(
                 activity,
                 used,
                 at_year_end.amount(Measure.PAID_FOR_YEAR, year, activity),
                 paid_ahead,
-                _compute_year_cost(ledger, year, activity) if has_grant else 0,
+                cost.ore if cost else None,
                 ledger.reported_to(year, activity),
-                overspent=0 if covered is None else (used or 0) - covered,
+                overspent=cost.overspent if cost else 0,
                 claimed=claimed,
                 claimed_earlier=claimed_earlier,
                 claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),

@@ -19,6 +19,7 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import LedgerRow, book_entries
+from app.finance.ledger.domain.year_end import YearCost
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count
@@ -255,13 +256,31 @@ def build_project_results_table(books: Books) -> Table | None:
     return build_amounts_table("projects", caption, [*items.values(), total_item("total", "Summa")], columns)
 
 
-def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity) -> Table:
-    """Build the table of an initiative's granted, returned and used amounts; an own project's budget and cost."""
+_COST_ITEMS = (
+    Item("overspent", "Avgår: kostnader som inte ersätts", rare=True),
+    Item("disallowed", "Avgår: återkrävda kostnader", rare=True),
+    total_item("cost", "Förbundets kostnad"),
+)
+
+
+def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity, cost: YearCost | None) -> Table:
+    """Build the table of an initiative's granted, returned and used amounts; an own project's budget and cost.
+
+    Where the year's ``cost`` is less than what is used, further rows lead from the one to the other.
+    """
     measures = (
         (Measure.GRANTED, Measure.RETURNED, Measure.USED) if activity.is_funded else (Measure.BUDGET, Measure.BOOKED)
     )
     items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
     amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
+    if cost:
+        amounts |= {
+            Measure.USED.value: cost.used,
+            "overspent": -cost.overspent,
+            "disallowed": -cost.disallowed,
+            "cost": cost.ore,
+        }
+        items += _COST_ITEMS if cost.ore != cost.used else ()
     column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})
     reported_to = ledger.reported_to(year, activity)
     is_partial = reported_to is not None and reported_to < date(year, 12, 31)

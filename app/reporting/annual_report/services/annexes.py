@@ -6,6 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
+from app.finance.ledger.domain.year_end import compute_year_cost
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
@@ -26,7 +27,9 @@ def build_initiative_pages(
 ) -> list[initiatives.InitiativePage]:
     """Build a page per public initiative, with its amounts unless its papers are secret."""
     initiative_facts = contents.list_initiatives(session, last_day)
-    ledger, amounts = Ledger.on(read_entries(session, [document.year]), last_day), {}
+    entries, amounts = read_entries(session, [document.year]), {}
+    ledger = Ledger.on(entries, last_day)
+    present = Ledger.on(entries, None)  # a claim that is made after the year lowers its cost
     own_projects = {
         facts.id: facts.activity for facts in initiative_facts if facts.activity and not facts.activity.is_funded
     }
@@ -35,7 +38,9 @@ def build_initiative_pages(
     for facts in initiative_facts:
         # A masked § could be read back from its amount.
         if (activity := own_projects.get(facts.id) or ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
-            table = operations.build_initiative_amounts_table(ledger, document.year, activity)
+            has_cost = activity.is_funded and document.kind is PaperKind.ANNUAL
+            cost = compute_year_cost(present, document.year, activity) if has_cost else None
+            table = operations.build_initiative_amounts_table(ledger, document.year, activity, cost)
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
         initiative_facts, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
