@@ -142,6 +142,16 @@ def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledge
     return read_outlook(session, year, as_of).ledger
 
 
+def read_ledger_known_on(session: Session, year: int, as_of: date | None, known_on: date) -> Ledger:
+    """Return a year's ledger as Klubba knew it when a day ended.
+
+    A past day has no budget, books or forecast: those are edited in place, and keep no history.
+    """
+    if known_on >= clock.today():
+        return read_ledger(session, year, as_of)
+    return Ledger.on(funding.read_entries(session, [year]), as_of or known_on, known_on)
+
+
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
     """Compare each initiative's booked cost with its payments and reports (rule PAID)."""
     return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))

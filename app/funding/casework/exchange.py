@@ -232,7 +232,7 @@ APPLICATION = exchange.Format(
             "round",
             "stage",
             "id",
-            omitted=_OMITTED_COLUMNS,
+            omitted=_OMITTED_COLUMNS | {"declined_on": exchange.Omitted("history of this association's ledger")},
             parts={
                 "lines": exchange.FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
                 "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),

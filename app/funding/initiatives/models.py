@@ -80,6 +80,7 @@ class Initiative(Base):
     # True: it was under way at the upgrade or the move, and what it had been paid is unknown.
     # False: the office has said what had been paid. None: nobody has been asked.
     payments_missing: Mapped[bool | None]
+    payments_known_on: Mapped[date | None]  # when that went from True to False
     state: Mapped[InitiativeState] = mapped_column(default=InitiativeState.AGREED)
     # Imported: granted before Klubba was in use.
     moved_in: Mapped[bool] = mapped_column(default=False)

@@ -1,7 +1,9 @@
 """Entries from grants, returns, requests, payments, claims and reports. ``finance.ledger`` adds budget and books."""
 
-from collections.abc import Callable, Collection, Iterator, Sequence
-from datetime import date
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from datetime import date, datetime
 from enum import Enum, auto
 from typing import Any
 
@@ -13,6 +15,7 @@ from sqlalchemy import (
     Label,
     Select,
     Text,
+    case,
     cast,
     func,
     literal,
@@ -31,7 +34,7 @@ from app.funding.applications.models import Application
 from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
+from app.funding.ledger.domain import UNKNOWN_YEAR, Ending, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity, build_funded_activity, build_project_activity
 from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
@@ -42,10 +45,11 @@ from app.funding.payments.models import (
     PaymentRequest,
     RepaymentClaim,
     RequestLine,
+    UndonePayment,
 )
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.rulings.domain import GRANTING
-from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
@@ -79,6 +83,7 @@ def add_activity_columns(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[A
         _select_case_number(func.coalesce(Initiative.case_id, Application.case_id)),
         Initiative.id.label("initiative_id"),
         Initiative.payments_missing,
+        Initiative.payments_known_on,
         first_id.label("first_application_id"),
         func.coalesce(Initiative.name, Application.name).label("activity_name"),
         func.coalesce(Initiative.direction, Application.direction).label("activity_direction"),
@@ -98,6 +103,7 @@ def to_activity(row: Any) -> Activity:
         direction=row.activity_direction or InitiativeDirection.INDIVIDUAL,
         case_number=row.case_number or "",
         payments_missing=bool(row.payments_missing),
+        payments_known_on=row.payments_known_on,
     )
 
 
@@ -112,6 +118,7 @@ def build_initiative_activity(initiative: Initiative) -> Activity:
         application_id=initiative.application_id,
         direction=initiative.direction,
         payments_missing=bool(initiative.payments_missing),
+        payments_known_on=initiative.payments_known_on,
     )
 
 
@@ -121,95 +128,150 @@ def _build_scope_filter(scope: _Scope, keys: Any, year: Any, *application_ids: A
     return year.in_(keys) if scope is _Scope.YEARS else true()
 
 
-def _build_entry_columns(stage: Stage, application_id: Any, year: Any, ore: Any, day: Any) -> list[Any]:
-    return [
+_OPTIONAL_COLUMNS: dict[str, Any] = {
+    # When Klubba learnt of the entry, as a day or as a time.
+    "known_on": Date(),
+    "known_at": ApplicationDecision.written_at.type,
+    # The day of a ruling that replaced it, and when Klubba learnt of that ruling.
+    "ended_on": Date(),
+    "end_known_on": Date(),
+    "end_known_at": ApplicationDecision.written_at.type,
+    "withdrawn_on": Date(),  # it was right until then
+    "voided_on": Date(),  # it was a mistake
+    "undone_id": Integer(),
+    "payment_kind": Text(),
+    "request_number": Integer(),
+    "claim_id": Integer(),
+}
+
+
+def _select_entries(
+    stage: Stage, source_id: Any, application_id: Any, year: Any, ore: Any, day: Any, **optional: Any
+) -> Select[*tuple[Any, ...]]:
+    """Select the columns that every source of entries has, with null for the optional ones that it leaves out."""
+    columns = {name: cast(null(), column_type) for name, column_type in _OPTIONAL_COLUMNS.items()} | optional
+    return select(
         literal(stage.value, Text).label("stage"),
+        source_id.label("source_id"),
         application_id.label("application_id"),
         year.label("year"),
         cast(func.sum(ore), BigInteger).label("ore"),
         day.label("day"),
-    ]
+        *(column.label(name) for name, column in columns.items()),
+    )
 
 
 def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select decisions in effect, and those that were until a later decision or a decline."""
-    decision, later = ApplicationDecision, aliased(ApplicationDecision)
-    replaced_on = (
-        select(func.min(later.meeting_on))
-        .where(later.application_id == decision.application_id, later.id > decision.id)
-        .where(decision.former_record_id.is_not(None), later.cause != "")
-        .scalar_subquery()
+    """Select every decision that has been in effect, once for each later decision that revises it."""
+    decision, later, recorded = ApplicationDecision, aliased(ApplicationDecision), RecordedDecision
+    is_revised_by_later = (
+        (later.application_id == decision.application_id)
+        & (later.id > decision.id)
+        & (later.cause != "")
+        & decision.former_record_id.is_not(None)
     )
-    decided_on = func.coalesce(decision.meeting_on, Application.decided_on)
     return (
-        select(
-            *_build_entry_columns(Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on),
-            func.coalesce(replaced_on, Application.declined_on).label("until"),
-            decision.id.label("source_id"),
-            cast(null(), Text).label("payment_kind"),
-            cast(null(), Integer).label("request_number"),
-            cast(null(), Integer).label("claim_id"),
+        _select_entries(
+            Stage.GRANTED,
+            decision.id,
+            Application.id,
+            GrantLine.year,
+            GrantLine.ore,
+            func.coalesce(decision.meeting_on, Application.decided_on),
+            # Releases 1 and 2 wrote a decision before its § was signed.
+            known_at=case(
+                (recorded.recorded_at > decision.written_at, recorded.recorded_at), else_=decision.written_at
+            ),
+            ended_on=later.meeting_on,
+            end_known_at=later.written_at,
+            withdrawn_on=func.coalesce(decision.declined_on, Application.declined_on),
         )
         .join_from(GrantLine, decision, decision.id == GrantLine.decision_id)
         .join(Application, Application.id == decision.application_id)
+        .outerjoin(recorded, recorded.record_id == CARRYING_RECORD)
+        .outerjoin(later, is_revised_by_later)
         .where(decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in)
         .where(_build_scope_filter(scope, keys, GrantLine.year, Application.id, Application.extends_id))
-        .group_by(decision.id, Application.id, GrantLine.year)
+        .group_by(decision.id, Application.id, GrantLine.year, recorded.id, later.id)
     )
 
 
 def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select the office's releases to the frame, except those that it has voided."""
+    """Select the office's releases to the frame. One that followed a repayment is voided with it."""
     change, application_id = LineChange, Initiative.application_id
     return (
-        select(
-            *_build_entry_columns(Stage.RETURNED, application_id, change.year, change.ore, change.made_on),
-            change.overruled_on,
+        _select_entries(
+            Stage.RETURNED,
             change.id,
-            cast(null(), Text),
-            cast(null(), Integer),
-            Payment.claim_id,
+            application_id,
+            change.year,
+            change.ore,
+            change.made_on,
+            known_on=func.coalesce(change.entered_on, change.made_on),
+            ended_on=change.overruled_on,
+            end_known_on=change.struck_on,
+            voided_on=case((change.overruled_on.is_(None), change.struck_on), else_=Payment.struck_on),
+            claim_id=Payment.claim_id,
         )
         .join_from(change, Initiative, Initiative.id == change.initiative_id)
         .outerjoin(Payment, Payment.id == change.payment_id)
-        .where(change.target.is_(None), change.struck_on.is_(None) | change.overruled_on.is_not(None))
+        .where(change.target.is_(None))
         .where(_build_scope_filter(scope, keys, change.year, application_id))
-        .group_by(change.id, application_id, Payment.claim_id)
+        .group_by(change.id, application_id, Payment.id)
     )
 
 
-def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tuple[Any, ...]]:
-    """Select paid, unvoided payments, one row per payment, application and year."""
+def _select_paid_parts(
+    scope: _Scope, keys: Any, period: tuple[Any, Any], paid_on: Any, **optional: Any
+) -> Select[*tuple[Any, ...]]:
+    """Select one row per payment, application and year; a scope of years also takes what was paid in ``period``."""
     part = PaymentPart
     within = _build_scope_filter(scope, keys, part.year, part.application_id)
     return (
-        select(
-            *_build_entry_columns(Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on),
-            cast(null(), Date),
+        _select_entries(
+            Stage.PAID,
             Payment.id,
-            cast(Payment.kind, Text),
-            PaymentRequest.number,
-            Payment.claim_id,
+            part.application_id,
+            part.year,
+            part.ore,
+            paid_on,
+            payment_kind=cast(Payment.kind, Text),
+            request_number=PaymentRequest.number,
+            claim_id=Payment.claim_id,
+            **optional,
         )
         .join_from(Payment, part, part.payment_id == Payment.id)
         .outerjoin(PaymentRequest, PaymentRequest.id == Payment.request_id)
-        .where(Payment.paid_on.is_not(None), Payment.struck_on.is_(None))
-        .where(within | paid_during if scope is _Scope.YEARS else within)
+        .where(within | paid_on.between(*period) if scope is _Scope.YEARS else within)
         .group_by(Payment.id, PaymentRequest.number, part.application_id, part.year)
     )
+
+
+def _select_payments(scope: _Scope, keys: Any, period: tuple[Any, Any]) -> Select[*tuple[Any, ...]]:
+    known_on = func.coalesce(Payment.marked_paid_on, Payment.made_on)
+    paid = _select_paid_parts(scope, keys, period, Payment.paid_on, known_on=known_on, voided_on=Payment.struck_on)
+    return paid.where(Payment.paid_on.is_not(None))
+
+
+def _select_undone_payments(scope: _Scope, keys: Any, period: tuple[Any, Any]) -> Select[*tuple[Any, ...]]:
+    undone = UndonePayment
+    days = {"known_on": undone.marked_paid_on, "voided_on": undone.undone_on}
+    paid = _select_paid_parts(scope, keys, period, undone.paid_on, undone_id=undone.id, **days)
+    return paid.join(undone, undone.payment_id == Payment.id).group_by(undone.id)
 
 
 def _select_requested(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     """Select the requests that wait for the association, one row per request and year."""
     request, line, application_id = PaymentRequest, RequestLine, Initiative.application_id
     return (
-        select(
-            *_build_entry_columns(Stage.REQUESTED, application_id, line.year, line.ore, request.sent_on),
-            cast(null(), Date),
+        _select_entries(
+            Stage.REQUESTED,
             request.id,
-            cast(null(), Text),
-            request.number,
-            cast(null(), Integer),
+            application_id,
+            line.year,
+            line.ore,
+            request.sent_on,
+            request_number=request.number,
         )
         .join_from(request, line, line.request_id == request.id)
         .join(Initiative, Initiative.id == request.initiative_id)
@@ -220,16 +282,19 @@ def _select_requested(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select approved requests, each until it was paid or stopped."""
+    """Select approved requests, each until it was stopped."""
     part = PaymentPart
     return (
-        select(
-            *_build_entry_columns(Stage.APPROVED, part.application_id, part.year, part.ore, Payment.made_on),
-            func.coalesce(Payment.paid_on, Payment.struck_on),
+        _select_entries(
+            Stage.APPROVED,
             Payment.id,
-            cast(null(), Text),
-            PaymentRequest.number,
-            cast(null(), Integer),
+            part.application_id,
+            part.year,
+            part.ore,
+            Payment.made_on,
+            known_on=Payment.made_on,
+            withdrawn_on=Payment.struck_on,
+            request_number=PaymentRequest.number,
         )
         .join_from(Payment, part, part.payment_id == Payment.id)
         .join(PaymentRequest, PaymentRequest.id == Payment.request_id)
@@ -241,16 +306,17 @@ def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     """Select claims by the year that they concern, each until it was withdrawn."""
     claim, application_id = RepaymentClaim, Initiative.application_id
-    year = func.coalesce(ClaimYear.year, literal_column(str(UNKNOWN_YEAR), Integer))
-    ore = func.coalesce(ClaimYear.ore, claim.ore)
     return (
-        select(
-            *_build_entry_columns(Stage.CLAIMED, application_id, year, ore, claim.made_on),
-            claim.struck_on,
+        _select_entries(
+            Stage.CLAIMED,
             claim.id,
-            cast(null(), Text),
-            cast(null(), Integer),
-            claim.id.label("claim_id"),
+            application_id,
+            func.coalesce(ClaimYear.year, literal_column(str(UNKNOWN_YEAR), Integer)),
+            func.coalesce(ClaimYear.ore, claim.ore),
+            claim.made_on,
+            known_on=claim.made_on,
+            withdrawn_on=claim.struck_on,
+            claim_id=claim.id,
         )
         .join_from(claim, Initiative, Initiative.id == claim.initiative_id)
         .outerjoin(ClaimYear, ClaimYear.claim_id == claim.id)
@@ -271,13 +337,32 @@ def _select_money(
     rows = union_all(
         _select_grants(scope, keys),
         _select_returns(scope, keys),
-        _select_payments(scope, keys, Payment.paid_on.between(first, last)),
+        _select_payments(scope, keys, (first, last)),
+        _select_undone_payments(scope, keys, (first, last)),
         *(select_more(scope, keys) for select_more in more),
     ).subquery()
     statement = select(rows, Application.paragraph_label).join_from(
         rows, Application, Application.id == rows.c.application_id
     )
     return add_activity_columns(statement).where(rows.c.ore != 0).order_by(rows.c.day, rows.c.source_id)
+
+
+def _to_entries(rows: Iterable[Any]) -> list[Entry]:
+    """Build one entry of the rows that differ only in how it ended."""
+    entries: dict[tuple[Any, ...], Entry] = {}
+    for row in rows:
+        key, entry = (row.stage, row.source_id, row.undone_id, row.application_id, row.year), _to_entry(row)
+        entries[key] = replace(entry, endings=entries[key].endings + entry.endings) if key in entries else entry
+    return list(entries.values())
+
+
+def _iter_endings(row: Any) -> Iterator[Ending]:
+    if row.ended_on:
+        yield Ending(row.ended_on, row.end_known_on or clock.local_date(row.end_known_at))
+    if row.withdrawn_on:
+        yield Ending(row.withdrawn_on, row.withdrawn_on)
+    if row.voided_on:
+        yield Ending.voided(row.voided_on)
 
 
 def _to_entry(row: Any) -> Entry:
@@ -300,7 +385,8 @@ def _to_entry(row: Any) -> Entry:
         text,
         row.day,
         href,
-        until=row.until,
+        known_on=clock.local_date(row.known_at) if row.known_at else row.known_on,
+        endings=tuple(_iter_endings(row)),
         application_id=row.application_id,
         claim_id=row.claim_id,
         request_number=row.request_number,
@@ -318,6 +404,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             initiative.name.label("activity_name"),
             initiative.direction.label("activity_direction"),
             initiative.payments_missing,
+            initiative.payments_known_on,
             _select_case_number(initiative.case_id),
             (report.final & (report.ends_on >= initiative.ends_on)).label("is_last"),
             report.number,
@@ -345,34 +432,34 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
 def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
     """Yield ledger entries from reports, dated by the period covered, not by arrival.
 
-    A report states what is used so far in each year, so its entry is what it adds to the last one.
+    A report states what is used so far in each year, so each later report or version ends its entry.
     """
-    accepted: dict[tuple[int, int, int], Any] = {}
+    used: dict[tuple[int, int], list[Entry]] = defaultdict(list)
     for row in rows:
         closes_year = row.is_last or row.ends_on >= row.year_end
         if (row.measure is ReportedMeasure.USED) == bool(closes_year):
-            yield _to_reported_entry(row, Stage.OWNER_ESTIMATE, row.ore)
+            yield _to_reported_entry(row, Stage.OWNER_ESTIMATE, row.given_at)
         if row.measure is ReportedMeasure.USED and row.accepted_at:
-            accepted[row.initiative_id, row.year_end.year, row.number] = row
-    used_so_far: dict[tuple[int, int], int] = {}
-    for (initiative_id, year, _), row in accepted.items():
-        yield _to_reported_entry(row, Stage.USED, row.ore - used_so_far.get((initiative_id, year), 0))
-        used_so_far[initiative_id, year] = row.ore
+            used[row.initiative_id, row.year_end.year].append(_to_reported_entry(row, Stage.USED, row.accepted_at))
+    for entries in used.values():
+        endings = tuple(Ending(db.require(entry.day), db.require(entry.known_on)) for entry in entries)
+        yield from (replace(entry, endings=endings[place:]) for place, entry in enumerate(entries, 1))
 
 
-def _to_reported_entry(row: Any, stage: Stage, ore: int) -> Entry:
-    sent_on = clock.local_date(row.given_at)
+def _to_reported_entry(row: Any, stage: Stage, known_at: datetime) -> Entry:
+    sent_on, known_on = clock.local_date(row.given_at), clock.local_date(known_at)
     day = min(row.ends_on, row.year_end, sent_on)
     if row.starts_on > row.year_end:  # it restates an earlier year, whose amounts at the time stay as they were
-        day = clock.local_date(row.accepted_at) if stage is Stage.USED else sent_on
+        day = known_on
     return Entry(
         stage,
         to_activity(row),
         row.year_end.year,
-        ore,
+        row.ore,
         f"{row.source}, inskickad {sent_on}",
         day,
         f"/insatser/{row.initiative_id}/rapporter/{row.number}",
+        known_on=known_on,
         covers_to=date.max if row.is_last else row.ends_on,
     )
 
@@ -381,7 +468,7 @@ def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, repor
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
     statement = _select_money(scope, _DEBTS if reports else (), keys=keys, **days)
-    entries = [_to_entry(row) for row in db.fetch_rows(session, statement)]
+    entries = _to_entries(db.fetch_rows(session, statement))
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
         rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
@@ -410,7 +497,7 @@ def _select_granted_here(*, years: Sequence[int]) -> db.Statement:
     grants = _select_grants(_Scope.YEARS, years).where(~Application.moved_in).subquery()
     return (
         select(grants.c.year, cast(func.sum(grants.c.ore), BigInteger).label("ore"))
-        .where(grants.c.until.is_(None))
+        .where(grants.c.ended_on.is_(None), grants.c.withdrawn_on.is_(None))
         .group_by(grants.c.year)
         .order_by(grants.c.year)
     )

@@ -210,6 +210,7 @@ class Payment(Base):
     made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     list_id: Mapped[int | None] = mapped_column(ForeignKey("payment_list.id"), index=True)
     paid_on: Mapped[date | None] = mapped_column(index=True)
+    marked_paid_on: Mapped[date | None]  # when the office registered that a request was paid
     struck_on: Mapped[date | None]
     # Who has asked to void it, and why; another person does the voiding (rule PAY).
     doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
@@ -242,6 +243,18 @@ class Payment(Base):
         return list(dict.fromkeys(part.application for part in self.parts))
 
 
+class UndonePayment(Base):
+    """A request was marked as paid by mistake. The ledger needs it to say what was known meanwhile."""
+
+    __tablename__ = "undone_payment"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    payment_id: Mapped[int] = mapped_column(ForeignKey("payment.id"), index=True)
+    paid_on: Mapped[date]
+    marked_paid_on: Mapped[date]
+    undone_on: Mapped[date]
+
+
 class PaymentPart(_LineAmountMixin, Base):
     """The share of a payment on one line that one § has granted."""
 
@@ -272,6 +285,8 @@ class LineChange(_LineAmountMixin, Base):
     struck_on: Mapped[date | None]
     # The day of the ruling that struck it. It was no mistake, and so it counts until then.
     overruled_on: Mapped[date | None]
+    # Only for what a ruling left of a release, whose ``made_on`` is the ruling's day: when the row was added.
+    entered_on: Mapped[date | None]
 
     @property
     def name(self) -> str:
@@ -341,11 +356,14 @@ class Settlement(Base):
 
 freeze_once_set(PaymentRequest, "approved_by_id", "checked_by_id", "payee", "giro", "reference", "vat_ore")
 append_only(
-    Payment, mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"), erasable={"note": ERASED_TEXT}
+    Payment,
+    mutable=("list_id", "paid_on", "marked_paid_on", "struck_on", "doubted_by_id", "doubt"),
+    erasable={"note": ERASED_TEXT},
 )
 freeze_once_set(Payment, "list_id")
+append_only(UndonePayment)
 append_only(PaymentPart)
 append_only(PaymentList)
 append_only(ClaimYear)
-append_only(LineChange, mutable=("struck_on", "overruled_on"), erasable={"note": ERASED_TEXT})
+append_only(LineChange, mutable=("struck_on", "overruled_on", "entered_on"), erasable={"note": ERASED_TEXT})
 append_only(RepaymentClaim, mutable=("struck_on",), erasable={"note": ERASED_TEXT})

@@ -107,6 +107,8 @@ class ApplicationDecision(Base):
     # while it was in effect.
     former_record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     signed_for: Mapped[bool] = mapped_column(default=False)
+    # The application's day of decline, moved here when a revision left no grant to decline.
+    declined_on: Mapped[date | None]
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()

@@ -20,7 +20,7 @@ class Stage(StrEnum):
     GRANTED = "granted"
     RETURNED = "returned"
     REQUESTED = "requested"  # sent and not yet approved; known only for the present
-    APPROVED = "approved"  # until it is paid or stopped
+    APPROVED = "approved"  # the whole request, also after it is paid
     PAID = "paid"
     CLAIMED = "claimed"  # the whole claim, also after it is repaid
     USED = "used"
@@ -72,6 +72,19 @@ _HEADINGS = {
 
 
 @dataclass(frozen=True, slots=True)
+class Ending:
+    """An entry was replaced or withdrawn from ``day``, and Klubba learnt of that on ``known_on``."""
+
+    day: date
+    known_on: date
+
+    @classmethod
+    def voided(cls, known_on: date) -> Self:
+        """Build the ending of an entry that was a mistake, and so never applied."""
+        return cls(date.min, known_on)
+
+
+@dataclass(frozen=True, slots=True)
 class Entry:
     """An amount at one stage, derived from a §, a budget row, a payment, a report or an account.
 
@@ -86,19 +99,24 @@ class Entry:
     day: date | None = None  # when it happened
     href: str = ""
     line: str = ""  # the kind of cost or income, where the source has one
-    until: date | None = None  # when it was replaced, withdrawn or reached the next stage
+    known_on: date | None = None  # when Klubba learnt of it; None if its source keeps no history
+    endings: tuple[Ending, ...] = ()
     application_id: int | None = None  # whose § granted it
     covers_to: date | None = None  # the last day that a report accounts for
     claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
     request_number: int | None = None
 
-    def counts_on(self, as_of: date | None) -> bool:
-        """Return whether it had happened and was not replaced on a date; None means now."""
-        if as_of is None:
-            return self.until is None
+    def counts_on(self, as_of: date | None, known_on: date | None = None) -> bool:
+        """Return whether it applied on ``as_of``, by what Klubba knew when ``known_on`` ended; None means now."""
         if self.stage is Stage.REQUESTED:  # a request that is returned or refused keeps no history
+            return as_of is None and known_on is None
+        if known_on and (self.known_on is None or known_on < self.known_on):
             return False
-        return (self.day or as_of) <= as_of and (self.until is None or as_of < self.until)
+        if as_of and self.day and as_of < self.day:
+            return False
+        return not self.endings or not any(
+            ending.day <= (as_of or date.max) and ending.known_on <= (known_on or date.max) for ending in self.endings
+        )
 
 
 @dataclass(frozen=True)
@@ -111,11 +129,12 @@ class Ledger:
     entries: Sequence[Entry]
     as_of: date | None = None
     complete: frozenset[Stage] = frozenset()
+    known_on: date | None = None  # a past day, when the ledger is as Klubba knew it then
 
     @classmethod
-    def on(cls, entries: Iterable[Entry], as_of: date | None) -> Self:
-        """Build a ledger of the entries that count on a date; None means now."""
-        return cls([entry for entry in entries if entry.counts_on(as_of)], as_of)
+    def on(cls, entries: Iterable[Entry], as_of: date | None, known_on: date | None = None) -> Self:
+        """Build a ledger of the entries that count on a day, by what was known on another; None means now."""
+        return cls([entry for entry in entries if entry.counts_on(as_of, known_on)], as_of, known_on=known_on)
 
     @cached_property
     def _index(self) -> dict[Stage, dict[Activity, list[Entry]]]:
@@ -163,11 +182,16 @@ class Ledger:
         withdrawn = sum(ore for claim_id, ore in repaid_later.items() if claim_id not in claimed)
         return withdrawn + sum(max(ore, 0) for ore in claimed.values())
 
+    def approved_unpaid(self, year: int, activity: Activity, paid_by: date = date.max) -> int:
+        """Return the öre of a year's approved requests that had not been paid by a day."""
+        approved = sum(entry.ore for entry in self.list_at(Stage.APPROVED, activity, year))
+        payments = (entry for entry in self.list_at(Stage.PAID, activity, year) if entry.request_number)
+        return approved - sum(entry.ore for entry in payments if entry.day and entry.day <= paid_by)
+
     def unpaid(self, year: int, activity: Activity, paid_by: date = date.max) -> int:
-        """Return the öre of a year's requests that stand and had not been paid by a day."""
-        paid = (entry for entry in self.list_at(Stage.PAID, activity, year) if entry.request_number)
-        waiting = [*self.list_at(Stage.REQUESTED, activity, year), *self.list_at(Stage.APPROVED, activity, year)]
-        return sum(entry.ore for entry in waiting) + sum(e.ore for e in paid if e.day and e.day > paid_by)
+        """Return the öre of a year's sent or approved requests that had not been paid by a day."""
+        sent = sum(entry.ore for entry in self.list_at(Stage.REQUESTED, activity, year))
+        return sent + self.approved_unpaid(year, activity, paid_by)
 
     def total(self, measure: Measure, year: int | None = None, activity: Activity | None = None) -> int:
         """Sum a measure in öre, optionally for one year or activity; 0 without entries."""
@@ -175,7 +199,7 @@ class Ledger:
 
     def amount(self, measure: Measure, year: int | None, activity: Activity) -> int | None:
         """Return a measure of one activity, or None where there is no source for it."""
-        if measure in _PAID and activity.payments_missing:
+        if measure in _PAID and activity.lacks_payments(self.known_on):
             return None
         is_known = (
             measure.stage in self.complete

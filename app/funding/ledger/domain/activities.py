@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from datetime import date
 from enum import StrEnum
 from typing import Any
 
@@ -31,6 +32,7 @@ class Activity:
     initiative_id: int | None = field(compare=False, default=None)  # once the agreement is signed
     project_id: int | None = field(compare=False, default=None)  # the ``activity_id`` of an own project
     payments_missing: bool = field(compare=False, default=False)  # from before a move or upgrade
+    payments_known_on: date | None = field(compare=False, default=None)  # when the office entered those
     case_number: str = field(compare=False, default="")
     former_names: tuple[str, ...] = field(compare=False, default=())  # of an own project, oldest first
 
@@ -47,6 +49,10 @@ class Activity:
     def is_called(self, name: str) -> bool:
         """Say whether it has or has had a name."""
         return normalize_name(name) in map(normalize_name, self.names)
+
+    def lacks_payments(self, known_on: date | None) -> bool:
+        """Say whether its earlier payments were still to be entered when a day ended; None means now."""
+        return self.payments_missing or (known_on or date.max) < (self.payments_known_on or date.min)
 
     @property
     def is_funded(self) -> bool:

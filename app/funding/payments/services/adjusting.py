@@ -147,6 +147,12 @@ def _validate_payment_day(initiative: Initiative, day: date) -> None:
         raise DomainError("payment.before_agreement", field="day", day=initiative.grant.signed_on)
 
 
+def _mark_payments_known(initiative: Initiative) -> None:
+    if initiative.payments_missing:
+        initiative.payments_known_on = clock.today()
+    initiative.payments_missing = False
+
+
 def record_earlier_payment(
     session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date
 ) -> Payment:
@@ -158,7 +164,7 @@ def record_earlier_payment(
     services.raise_first(rules.check_within_grant(account, amounts))
     _validate_payment_day(adjustment.initiative, day)
     parts = rules.allocate_to_grants(account, amounts)
-    adjustment.initiative.payments_missing = False
+    _mark_payments_known(adjustment.initiative)
     payment = services.add_payment(
         session, adjustment.actor, adjustment.initiative, PaymentKind.EARLIER, parts, paid_on=day, note=adjustment.note
     )
@@ -169,7 +175,7 @@ def record_earlier_payment(
 def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None:
     """Record that nothing has been paid without a request in Klubba."""
     _lock_and_load_account(session, adjustment)
-    adjustment.initiative.payments_missing = False
+    _mark_payments_known(adjustment.initiative)
     _log_adjustment(session, adjustment, "nothing_earlier", "registrerade att inget har betalats ut tidigare")
 
 
@@ -351,7 +357,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
         session.get_one(Payment, row.payment_id).struck_on = row.struck_on
     for change in queries.list_line_changes(session, initiative):
         if isinstance(row, Payment) and change.payment_id == row.id:
-            change.struck_on, change.overruled_on = change.struck_on or row.struck_on, None
+            change.struck_on = change.struck_on or row.struck_on
     percent = organisation.get_charter(session).move_percent
     rules.validate_voiding(before, queries.get_account(session, initiative), percent)
     description = _describe_entry(row)

@@ -20,7 +20,15 @@ from app.documents.kinds.reports import REKVISITION
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
 from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
-from app.funding.payments.models import Payment, PaymentList, PaymentRequest, RequestFile, RequestLine, RequestWriter
+from app.funding.payments.models import (
+    Payment,
+    PaymentList,
+    PaymentRequest,
+    RequestFile,
+    RequestLine,
+    RequestWriter,
+    UndonePayment,
+)
 from app.funding.payments.services import (
     add_payment,
     advance_request,
@@ -447,6 +455,7 @@ def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest
         session, actor, payment_request, RequestEvent.PAY, f"registrerade att rekvisitionen betalades {day}"
     )
     payment.paid_on = day
+    payment.marked_paid_on = clock.today()
     email = render_email(
         "funding/payments/email/request_paid.txt",
         initiative=payment_request.initiative,
@@ -461,7 +470,10 @@ def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version:
     lock_request(session, row, version)
     domain.require_no_personal_numbers(note=note)
     advance_request(session, actor, row, RequestEvent.UNPAY, f"registrerade att rekvisitionen inte är betald: {note}")
-    _require_payment(row).paid_on = None
+    payment = _require_payment(row)
+    days = {"paid_on": payment.paid_on, "marked_paid_on": payment.marked_paid_on, "undone_on": clock.today()}
+    session.add(UndonePayment(payment_id=payment.id, **days))
+    payment.paid_on = payment.marked_paid_on = None
     for line in queries.get_account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)

@@ -65,6 +65,7 @@ def _offset_cuts_against_releases(
                     payment_id=release.payment_id,
                     note=release.note,
                     made_on=max(release.made_on, decided_on or date.min),
+                    entered_on=clock.today(),
                     made_by=release.made_by,
                 )
             )

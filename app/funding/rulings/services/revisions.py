@@ -295,6 +295,9 @@ def _update_application(
         application_services.advance_application(session, actor, application, event, log_text, reason="", **facts)
 
     if decision.kind not in GRANTING:
+        for superseded in queries.list_rulings(session, application.id):
+            if superseded.stage is Stage.SUPERSEDED:
+                superseded.declined_on = superseded.declined_on or application.declined_on
         application.declined_on = None  # there is no grant left to decline
         if (change := application.form.change) and not is_signed:
             answers = application_queries.get_effective_answers(session, application.id)

@@ -6,6 +6,7 @@ import io
 import re
 import zipfile
 from collections import Counter
+from datetime import date
 
 from sqlalchemy import select
 
@@ -20,10 +21,11 @@ from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.queries import read_entries, read_grants, sum_granted_here
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
-from app.funding.payments.models import RepaymentClaim
+from app.funding.payments.models import LineChange, RepaymentClaim
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.queries import frame as frames
 from app.funding.rulings.services import letters
+from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries as minutes
@@ -43,6 +45,7 @@ from tests.support import measures
 from tests.support.page_lint import text_of
 
 YEAR, BUDGET_YEAR = 2017, 2018
+DATED_STAGES = (Stage.GRANTED, Stage.RETURNED, Stage.APPROVED, Stage.PAID, Stage.CLAIMED, Stage.USED)
 
 
 def read_verdict(case, stored):
@@ -100,6 +103,7 @@ def check_ledger(office):
     if initiative := office.find_initiative():
         requests = payments.list_requests(office.session, initiative)
         paid = sum(office.requested[row.id] for row in requests if row.state is RequestState.PAID)
+        paid += sum(office.entered_payments.values())
         account = payments.get_account(office.session, initiative)
         in_ledger = ledger.total(Measure.PAID_FOR_YEAR)
         if not in_ledger == paid == account.paid:
@@ -107,24 +111,54 @@ def check_ledger(office):
 
 
 def sum_present_amounts(office):
-    """Return the öre that are approved, paid and claimed now, from states alone and without any date."""
-    amounts = dict.fromkeys((Stage.APPROVED, Stage.PAID, Stage.CLAIMED), 0)
+    """Return the year's öre at each stage now, from the model and from states, without any date."""
+    in_effect = filter(None, (find_in_effect(office.paragraphs, case) for case in office.applications))
+    amounts = dict.fromkeys(DATED_STAGES, 0)
+    amounts[Stage.GRANTED] = sum(grant.first_year for _, grant in in_effect)
+    amounts[Stage.PAID] = sum(office.entered_payments.values())
+    amounts[Stage.USED] = office.accepted_ore[max(office.accepted_ore)] if office.accepted_ore else 0
     for request in office.list_requests():
         if request.state in {RequestState.APPROVED, RequestState.PAID}:
-            amounts[Stage(request.state)] += office.requested[request.id]
-    if office.requested:
-        amounts[Stage.CLAIMED] = sum(office.session.scalars(select(RepaymentClaim.ore).filter_by(struck_on=None)))
+            amounts[Stage.APPROVED] += office.requested[request.id]
+        if request.state is RequestState.PAID:
+            amounts[Stage.PAID] += office.requested[request.id]
+    if office.cases[0].is_agreed:
+        claims = select(RepaymentClaim.ore).filter_by(struck_on=None)
+        releases = select(LineChange.ore).filter_by(struck_on=None, target=None, year=YEAR)
+        amounts[Stage.CLAIMED] = sum(office.session.scalars(claims))
+        amounts[Stage.RETURNED] = sum(office.session.scalars(releases))
     return amounts
 
 
+def _sum_by_stage(entries, as_of, known_on=None):
+    counted = [entry for entry in Ledger.on(entries, as_of, known_on).entries if entry.year == YEAR]
+    return {stage: sum(entry.ore for entry in counted if entry.stage is stage) for stage in DATED_STAGES}
+
+
+def note_amounts(office):
+    """Note what holds now, and what the ledger says today about each day so far and about the year's end."""
+    today, entries = clock.today(), read_entries(office.session, [YEAR])
+    office.amounts_by_day[today] = sum_present_amounts(office)
+    days = (*office.amounts_by_day, date(YEAR, 12, 31))
+    office.answers_by_day[today] = {as_of: _sum_by_stage(entries, as_of) for as_of in days}
+
+
 def check_past(office):
-    """Asked about any day so far, the ledger gives the amounts that the day ended with."""
-    entries = read_entries(office.session, [YEAR]) if office.requested else []
-    for day, then in office.amounts_by_day.items():
-        counted = Ledger.on(entries, day).entries
-        now = {stage: sum(entry.ore for entry in counted if entry.stage is stage) for stage in then}
-        if now != then:
-            yield "I19", f"{day} ended with {then}, and the ledger now has {now} for that day"
+    """What the ledger said on a day it says again when asked what was known then, whatever has happened since.
+
+    Unless a payment has been entered late or taken back, a day's payments and debts need no known-on day.
+    """
+    entries = read_entries(office.session, [YEAR])
+    for known_on, then in office.amounts_by_day.items():
+        if (now := _sum_by_stage(entries, known_on, known_on)) != then:
+            yield "I19", f"{known_on} ended with {then}, and the ledger now has {now} for that day"
+        now = _sum_by_stage(entries, known_on)
+        stages = [Stage.APPROVED, Stage.CLAIMED] + ([] if known_on in office.restated_days else [Stage.PAID])
+        if any(now[stage] != then[stage] for stage in stages):
+            yield "I19", f"{known_on} ended with {then}, and later events have made it {now}"
+        for as_of, answer in office.answers_by_day[known_on].items():
+            if (now := _sum_by_stage(entries, as_of, known_on)) != answer:
+                yield "I19", f"on {known_on} the ledger had {answer} as of {as_of}, and now says that it had {now}"
 
 
 def check_measures(office):
@@ -143,7 +177,7 @@ def measure_payments(office):
     initiative = office.find_initiative()
     if initiative is None:
         return 0, 0
-    approved = held_ore = 0
+    approved, held_ore = sum(office.entered_payments.values()), 0
     for request in payments.list_requests(office.session, initiative):
         if request.state in {RequestState.APPROVED, RequestState.PAID}:
             approved += office.requested[request.id]

@@ -169,8 +169,12 @@ class Office:
         self.cases = [model.Case(application.id, application.case_id)]
         self.meetings, self.paragraphs = [], []
         self.requested = {}  # öre by request
+        self.entered_payments = {}  # öre by id of the earlier payments and repayments that stand
+        self.reported_ore, self.accepted_ore = {}, {}  # used so far, by the number of the report
         self.paid_while_held = set()
         self.amounts_by_day = {}  # as the last action of each day left them
+        self.answers_by_day = {}  # what the ledger then said about each day
+        self.restated_days = set()  # whose payments have been entered late or taken back
         self.questions = []  # per capsulam, sent and not answered
         self.error = None  # what ended the run
         self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
@@ -189,10 +193,10 @@ class Office:
             return error.code
         self.session.commit()
         self.counts[name] += 1
-        self.amounts_by_day[clock.today()] = checks.sum_present_amounts(self)
         for meeting in self.meetings:
             state = self.get_meeting(meeting).state
             meeting.state = "attested" if state in ATTESTED else str(state)
+        checks.note_amounts(self)
         return None
 
     def check(self):
@@ -276,7 +280,7 @@ class Office:
         if len(candidates) > another:
             return candidates[-1 if another else 0]
         body = self.world.board if decides else self.presidium
-        day = max((m.day + timedelta(days=4) for m in self.meetings), default=FIRST_DAY)
+        day = max(FIRST_DAY, clock.today(), *(m.day + timedelta(days=4) for m in self.meetings))
         row = create_meeting(self.session, self.world, body_id=body.id, held_on=day)
         self.session.commit()
         self.meetings.append(model.Meeting(row.id, day, body.name, decides))
@@ -815,7 +819,7 @@ class Office:
     def _find_unrequested(self):
         live = {RequestState.APPROVED, RequestState.PAID}
         taken = sum(self.requested[row.id] for row in self.list_requests() if row.state in live)
-        return checks.sum_agreed(self) - taken
+        return checks.sum_agreed(self) - taken - sum(self.entered_payments.values())
 
     @action(20, cases(_may_request), percent=(50, 70, 100, 100, 110))
     def request(self, _case, percent):
@@ -843,11 +847,16 @@ class Office:
     def list_payments(self, _row):
         requesting.create_payment_list(self.session, actor=self.actor)
 
-    @action(20, requests(lambda row: row.state is RequestState.APPROVED))
-    def pay(self, row):
+    @action(20, requests(lambda row: row.state is RequestState.APPROVED), is_late=BOOLEANS)
+    def pay(self, row, is_late):
         if checks.measure_payments(self)[0] > 0:
             self.paid_while_held.add(row.id)
-        requesting.mark_paid(self.session, actor=self.actor, row=row, version=row.version_id, day=clock.today())
+        day = row.payment.made_on if is_late else clock.today()
+        requesting.mark_paid(self.session, actor=self.actor, row=row, version=row.version_id, day=day)
+        self.restate_from(day)
+
+    def restate_from(self, first_day):
+        self.restated_days |= {day for day in self.amounts_by_day if first_day <= day < clock.today()}
 
     @action(2, requests(lambda row: row.state is RequestState.APPROVED))
     def stop_payment(self, row):

@@ -9,6 +9,7 @@ import sys
 from collections import Counter
 from contextlib import closing
 from dataclasses import replace
+from datetime import timedelta
 from random import Random
 
 import pytest
@@ -27,7 +28,8 @@ from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
 from app.meetings.minutes.services import rulings
-from tests.integration.decisions.matters import authorities, questioning  # noqa: F401 -- they register their actions
+from tests.integration.decisions.matters import authorities, bookkeeping, questioning  # noqa: F401 -- actions
+from tests.integration.decisions.matters.checks import DATED_STAGES
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
 from tests.support import snapshots
@@ -157,7 +159,11 @@ def apply_another_amount(session, actor, application, ruling, *rest, apply=decis
 
 def forget_what_has_ended(row, to_entry=ledger._to_entry):
     entry = to_entry(row)
-    return replace(entry, ore=0) if entry.until else entry
+    return replace(entry, ore=0) if entry.endings else entry
+
+
+def know_at_once(row, to_entry=ledger._to_entry):
+    return replace(to_entry(row), known_on=row.day)
 
 
 HELD = ["propose", "place", "send", "hold"]
@@ -181,7 +187,8 @@ PLANTED = [
         [*SIGNED, "open_previews", "publish", "withdraw_minutes", "publish"],
     ),
     ("I18", (rulings, "keeps_earlier_decision", do_nothing), [*SIGNED, *FELL, *REVOKED[3:6]]),
-    ("I19", (ledger, "_to_entry", forget_what_has_ended), [*PAID[:-2], *REVOKED[:3], "pay"]),
+    ("I19", (ledger, "_to_entry", forget_what_has_ended), [*PAID[:-2], *REVOKED[:3], "stop_payment"]),
+    ("I19", (ledger, "_to_entry", know_at_once), [*HELD, "lock", "wait", "sign"]),
 ]
 
 
@@ -201,6 +208,36 @@ def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, nam
             play_and_check()
 
     assert broken.value.names == {name}
+
+
+LATE = [
+    *("report", "accept_report", "enter_earlier_payment", "request", "approve", ("pay", {"is_late": True})),
+    *("mark_unpaid", "pay", "claim", "enter_repayment", ("void", {"target": 1}), "void", "correct_report"),
+    *("accept_report", ("release", {"kronor": 11_000}), "release", "void", ("correct", {"percent": 80})),
+]
+ABOUT_MONEY = sorted({step if isinstance(step, str) else step[0] for step in LATE} | {"stop_payment", "wait"})
+
+
+def test_late_entries_corrections_and_voidings_leave_what_was_known(db_session, clock, new_client):
+    """A run of the machine seldom gets this far. Each step has a day of its own, and then chance takes over."""
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    snapshots.forget()
+    play(office, [*HELD, "lock", "wait", "sign", "offer_agreement", "sign_agreement", ("wait", {"days": 70})])
+    for step in LATE:
+        play(office, ["wait", step])
+    office.check()
+
+    random = Random(os.environ.get("MACHINE_SEED", str(SEED)))
+    for _ in range(int(os.environ.get("MACHINE_STEPS", "20"))):
+        name = random.choice(ABOUT_MONEY)
+        if targets := len(ACTIONS[name].list_targets(office)):
+            arguments = {key: random.choice(values) for key, values in ACTIONS[name].choices.items()}
+            office.do(name, random.randrange(targets), **arguments)
+            office.check()
+            office.test_clock.stop(f"{max(office.amounts_by_day) + timedelta(days=random.randrange(2))}T17:00")
+
+    days = office.amounts_by_day.values()
+    assert {stage for stage in DATED_STAGES if len({amounts[stage] for amounts in days}) > 1} == set(DATED_STAGES)
 
 
 def test_locked_ruling_blocks_conflicting_changes_until_it_is_signed(db_session, clock, new_client):

@@ -196,6 +196,7 @@ def check_command(story, app):
     assert json.loads(output) == {
         "year": 2017,
         "as_of": "2017-12-31",
+        "known_on": str(clock.today()),
         "activities": [
             {
                 "name": "Vägen vidare",
@@ -209,6 +210,8 @@ def check_command(story, app):
                 "used": 125_000 * KR,
                 "booked": 125_000 * KR,
                 "forecast": 125_000 * KR,
+                "approved_unpaid": 0,
+                "receivable": 0,
             }
         ],
     }

@@ -6,11 +6,13 @@ import pytest
 
 from app.finance.ledger.domain.year_end import Comparison, build_accruals_table
 from app.finance.ledger.queries import list_accruals
+from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.payments import queries as payments
 from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjusting, requesting, revising
+from app.reporting.annual_report.services import build_draft, writing
 from tests.factories.economy import KR, STAFF
 from tests.integration.finance.ledger.test_new_year import NEXT, THIS, NewYear
 from tests.integration.funding.payments.cashier import Cashier, by_line
@@ -33,9 +35,9 @@ def read_row(session, *columns, year=2017):
     return tuple(cells[name].text if cells[name].value is None else cells[name].value // KR for name in columns)
 
 
-def sum_as_of(session, stage, day, year=2017):
+def sum_as_of(session, stage, day, year=2017, known_on=None):
     session.flush()
-    entries = Ledger.on(read_entries(session), day).entries
+    entries = Ledger.on(read_entries(session), day, known_on).entries
     return sum(entry.ore for entry in entries if (entry.stage, entry.year) == (stage, year)) // KR
 
 
@@ -63,7 +65,9 @@ def test_a_request_is_listed_from_its_sending_and_stays_when_paid_in_the_new_yea
 
     assert read_row(db_session, REQUESTS, "Utbetalt den 31 december") == (45_000, 0)
     assert read_row(db_session, "Anmärkning")[0].startswith("Preliminärt")
-    assert [sum_as_of(db_session, Stage.APPROVED, day) for day in (YEAR_END, None)] == [45_000, 0]
+    ledgers = (Ledger.on(read_entries(db_session), day) for day in (YEAR_END, None))
+    activity = build_initiative_activity(cashier.initiative)
+    assert [ledger.approved_unpaid(2017, activity) for ledger in ledgers] == [45_000 * KR, 0]
 
 
 @pytest.mark.parametrize("to_frame", [True, False])
@@ -119,6 +123,10 @@ def test_a_release_counts_until_the_day_of_the_ruling_that_replaces_it(cashier, 
 
     days = (YEAR_END, date(2018, 1, 20), None)
     assert [sum_as_of(db_session, Stage.RETURNED, day) for day in days] == [10_000, 6_000, 6_000]
+    known = [
+        sum_as_of(db_session, Stage.RETURNED, days[1], known_on=day) for day in (date(2018, 1, 31), date(2018, 2, 1))
+    ]
+    assert known == [10_000, 6_000]
 
 
 @pytest.mark.parametrize(("booked", "difference"), [(90, 0), (135, 0), (100, 10)])
@@ -147,6 +155,14 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
 
     assert statuses == [422, 422, 303]
     assert [read_row(db_session, RECEIVABLE), story.list_differences()] == [(16_000,), []]
+    document = writing.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
+    (page,) = build_draft(db_session, document).pages
+    assert [(row.label, row.cells[0].value // KR) for row in page.amounts.rows] == [
+        ("Beviljat", 150_000),
+        ("Förbrukat", 131_000),
+        ("Avgår: återkrävda kostnader", -12_000),
+        ("Förbundets kostnad", 119_000),
+    ]
 
     story.on("2018-08-10")
     story.report(119_000)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from sqlalchemy import select
@@ -24,7 +24,7 @@ from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.ledger.queries import sum_granted
+from app.funding.ledger.queries import read_entries, sum_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
@@ -403,15 +403,18 @@ def test_a_revised_application_survives_export_and_import(app, db_session, share
     assert json.loads(exported)["agreements"][0]["cuts"] == {"Medfinansiering": {"2017": 30_000 * KR}}
 
 
-def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world):
+def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world, clock):
     application = board.create_decided_application(db_session, world)
     declines.decline_grant(db_session, actor=cycle.office(world), application_id=application.id, reason="")
+    declined_on = application.declined_on
+    clock.stop(f"{declined_on + timedelta(days=1)}T12:00")
 
     revise(db_session, application, grant_in_part({(2017, 0): 90_000}))
     assert (application.state, get_frame(db_session)) == (ApplicationState.CLOSED, {})
 
     revise(db_session, application, REFERRAL)
     assert (application.state, application.declined_on) == (ApplicationState.REGISTERED, None)
+    assert {entry.counts_on(None, declined_on) for entry in read_entries(db_session)} == {False}
 
 
 def test_amounts_that_disagree_are_reported(db_session, ledger):
