@@ -50,7 +50,7 @@ def measure(server: dovecot.Server, count: int) -> float:
 
 def main() -> None:
     if dovecot.find_program() is None:
-        click.echo("The mailbox is not measured, since Dovecot 2.3 is not installed.")
+        click.echo("The mailbox is not measured, since Dovecot 2.3 or 2.4 is not installed.")
         return
     with dovecot.running() as server:
         few, many = (measure(server, count) for count in (COUNT, COUNT * FACTOR))

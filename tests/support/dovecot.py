@@ -1,19 +1,22 @@
-"""A real IMAP server, Dovecot 2.3, on 127.0.0.1. Mail is put into its folders as files, and read back the same way."""
+"""A real IMAP server, Dovecot 2.3 or 2.4, on 127.0.0.1. Mail is put into its folders, and read back, as files."""
 
 from __future__ import annotations
 
 import grp
+import json
 import os
 import pwd
 import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import count
 from pathlib import Path
 
@@ -36,20 +39,9 @@ default_internal_group = {group}
 default_login_user = {user}
 first_valid_uid = 1
 ssl = required
-ssl_cert = <{folder}/server.pem
-ssl_key = <{folder}/server.pem
 auth_mechanisms = plain xoauth2
 auth_failure_delay = 0
-mail_location = maildir:{folder}/mail/%u:INDEX=MEMORY
 mail_fsync = never
-passdb {{
-  driver = passwd-file
-  args = username_format=%m {folder}/passwords
-}}
-userdb {{
-  driver = static
-  args = uid={user} gid={group} home={folder}/mail/%u
-}}
 service anvil {{
   chroot =
   unix_listener anvil-auth-penalty {{
@@ -66,15 +58,61 @@ service imap-login {{
   }}
 }}
 """
+_SETTINGS_BY_VERSION = {
+    "2.3": """
+ssl_cert = <{folder}/server.pem
+ssl_key = <{folder}/server.pem
+mail_location = maildir:{folder}/mail/%u:INDEX=MEMORY
+passdb {{
+  driver = passwd-file
+  args = username_format=%m {folder}/passwords
+}}
+userdb {{
+  driver = static
+  args = uid={user} gid={group} home={folder}/mail/%u
+}}
+""",
+    "2.4": """
+dovecot_config_version = 2.4.0
+dovecot_storage_version = 2.4.0
+ssl_server_cert_file = {folder}/server.pem
+ssl_server_key_file = {folder}/server.pem
+mail_driver = maildir
+mail_path = {folder}/mail/%{{user}}
+mail_index_path = MEMORY
+passdb passwd-file {{
+  passwd_file_path = {folder}/passwords
+  auth_username_format = PLAIN
+}}
+oauth2 {{
+  introspection_mode = get
+  introspection_url = http://{host}:{token_port}/
+  username_attribute = username
+  active_attribute = active
+  active_value = true
+}}
+userdb static {{
+  fields {{
+    uid = {user}
+    gid = {group}
+    home = {folder}/mail/%{{user}}
+  }}
+}}
+""",
+}
 
 
 def find_program() -> str | None:
-    """Return Dovecot if it has IMAP and is of version 2.3; the next version has other settings."""
+    """Return Dovecot if it has IMAP and is of a version whose settings are known here."""
     program = shutil.which("dovecot", path=os.pathsep.join([*os.get_exec_path(), "/usr/sbin"]))
     if program is None or not Path("/usr/lib/dovecot/imap").exists():
         return None
+    return program if _read_version(program) in _SETTINGS_BY_VERSION else None
+
+
+def _read_version(program: str) -> str:
     version = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
-    return program if version.startswith("2.3.") else None
+    return ".".join(version.split(".")[:2])
 
 
 def _get_user() -> pwd.struct_passwd:
@@ -127,10 +165,11 @@ class Server:
     folder: Path
     port: int
     starttls_port: int
-    _numbers: Iterator[int] = field(default_factory=lambda: count(1))
+    usernames: list[str] = field(default_factory=list)
 
     def create_mailbox(self) -> Mailbox:
-        username = f"post{next(self._numbers)}@forbundet.example"
+        username = f"post{len(self.usernames) + 1}@forbundet.example"
+        self.usernames.append(username)
         settings = ImapSettings(HOST, username, PASSWORD, self.port, ca_file=str(self.folder / "ca.pem"))
         return Mailbox(settings, _make_maildir(self.folder / "mail" / username))
 
@@ -144,31 +183,59 @@ def find_free_ports(number: int) -> list[int]:
 
 
 @contextmanager
+def _answering_about_tokens(server: Server) -> Iterator[int]:
+    """Yield a port where Dovecot 2.4 learns that ``TOKEN`` opens the newest mailbox. 2.3 takes it for a password."""
+
+    class Introspection(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            content = json.dumps({"username": server.usernames[-1], "active": self.path == f"/{TOKEN}"}).encode()
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(content)))
+            self.end_headers()
+            self.wfile.write(content)
+
+        def log_message(self, *_: object) -> None:
+            """Stay silent."""
+
+    with ThreadingHTTPServer((HOST, 0), Introspection) as listener:
+        thread = threading.Thread(target=listener.serve_forever, kwargs={"poll_interval": 0.1})
+        thread.start()
+        try:
+            yield listener.server_port
+        finally:
+            listener.shutdown()
+            thread.join()
+
+
+@contextmanager
 def running() -> Iterator[Server]:
     # Not in the test's own folder: its user must reach it, and a socket's path must be short.
     with tempfile.TemporaryDirectory(prefix="klubba-imap-", dir="/tmp") as name:
         server = Server(_hand_over(Path(name)), *find_free_ports(2))
         user = _get_user()
         as_user = {} if os.getuid() else {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
-        command = [find_program(), "-F", "-c", _write_configuration(server)]
-        with subprocess.Popen(command, **as_user) as process:
-            try:
-                _wait_until_listening(server, process)
-                yield server
-            finally:
-                process.terminate()
+        program = find_program()
+        with _answering_about_tokens(server) as token_port:
+            configuration = _write_configuration(server, _read_version(program), token_port)
+            with subprocess.Popen([program, "-F", "-c", configuration], **as_user) as process:
+                try:
+                    _wait_until_listening(server, process)
+                    yield server
+                finally:
+                    process.terminate()
 
 
-def _write_configuration(server: Server) -> Path:
+def _write_configuration(server: Server, version: str, token_port: int) -> Path:
     folder, user = server.folder, _get_user()
     authority = trustme.CA()
     authority.cert_pem.write_to_path(folder / "ca.pem")
     authority.issue_cert(HOST).private_key_and_cert_chain_pem.write_to_path(folder / "server.pem")
-    # By mechanism, for any user. Dovecot checks a token as it does a password.
+    # By mechanism, for any user.
     (folder / "passwords").write_text(f"PLAIN:{{PLAIN}}{PASSWORD}\nXOAUTH2:{{PLAIN}}{TOKEN}\n", "utf-8")
     (folder / "mail").mkdir()
     names = {"user": user.pw_name, "group": grp.getgrgid(user.pw_gid).gr_name, "host": HOST}
-    (folder / "dovecot.conf").write_text(_CONFIGURATION.format(**vars(server), **names))
+    template = _SETTINGS_BY_VERSION[version] + _CONFIGURATION
+    (folder / "dovecot.conf").write_text(template.format(**vars(server), **names, token_port=token_port))
     for path in folder.iterdir():
         _hand_over(path)
     return folder / "dovecot.conf"
