@@ -1,5 +1,5 @@
 # Klubba as a container image (docs/operations/container.md).
-FROM debian:12-slim AS programs
+FROM debian:13-slim AS programs
 RUN apt-get update && apt-get install -y --no-install-recommends \
     python3-venv postgresql-client bubblewrap ca-certificates tzdata fontconfig \
     libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui \

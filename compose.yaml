@@ -22,7 +22,7 @@ x-klubba: &klubba
 
 services:
   database:
-    image: postgres:15 # no newer than the pg_dump in Klubba's image
+    image: postgres:${POSTGRES_VERSION:-15} # the version that made the volume, and no newer than the pg_dump in Klubba's image
     environment:
       POSTGRES_USER: klubba
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?Write POSTGRES_PASSWORD in .env}
