@@ -624,7 +624,7 @@ def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, boo
 
 @db.prepared
 def _select_ending() -> db.Statement:
-    """Select initiatives with an accepted final report that are unsettled or unfinished."""
+    """Select grants with an accepted final report that are unsettled or unfinished."""
     later = aliased(ReportVersion)
     settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
     return (
@@ -632,6 +632,7 @@ def _select_ending() -> db.Statement:
         .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
         .where(
+            Initiative.application_id.is_not(None),
             ProgressReport.final,
             ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
             ReportVersion.accepted_at.is_not(None),

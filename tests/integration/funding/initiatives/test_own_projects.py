@@ -172,6 +172,15 @@ def test_reports_count_at_once_and_nobody_is_reminded(office):
     assert "före startdatum" in office.describe(office.dialogue, ends_on="2014-01-01").words
 
 
+def test_a_final_report_leaves_no_money_to_settle(office):
+    office.describe(office.team, ends_on="2016-12-31")
+    *_, last_report = [send_report(office.session, office.actor, office.team) for _ in range(2)]
+    office.session.commit()
+
+    assert (last_report.final, last_report.state) == (True, "accepted")
+    assert "Slutreglera" not in office.client.get("/oversikt/att-gora", follow_redirects=True).words
+
+
 def test_annual_report_has_the_project_and_sets_its_participants_against_its_cost(office):
     office.report_year()
 
