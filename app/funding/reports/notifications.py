@@ -79,7 +79,7 @@ _TIME_TO_CORRECT = timedelta(days=7)  # from sending back to reminding
 
 def list_awaited(session: Session, today: date, schedules: Sequence[Schedule] | None = None) -> list[Awaited]:
     """Return the reports to remind about, of these schedules or of all."""
-    schedules = queries.list_all_schedules(session) if schedules is None else schedules
+    schedules = queries.list_unfinished_schedules(session) if schedules is None else schedules
     return list(iter_awaited(session, schedules, today, get_stopped_keys(session) if schedules else ()))
 
 

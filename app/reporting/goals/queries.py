@@ -103,9 +103,8 @@ class Sources:
 
     @cached_property
     def schedules(self) -> list[Schedule]:
-        """The report schedules of all initiatives."""
-        all_schedules = reports.list_all_schedules(self.session)
-        return [schedule.until(self.as_of) for schedule in all_schedules]
+        """The report schedules that can bear on the year."""
+        return [schedule.until(self.as_of) for schedule in reports.list_schedules_since(self.session, self.year)]
 
     @cached_property
     def awaited(self) -> list[str]:
@@ -246,6 +245,10 @@ class Sources:
         }
 
 
+def _get_sources(session: Session, goal_year: GoalYear) -> Sources:
+    return db.memoize(session, f"goal sources {goal_year.year}", lambda: Sources(session, goal_year))
+
+
 def find_goal_year(session: Session, year: int) -> GoalYear | None:
     """Return a year's goals, or None if they have not been started."""
     return session.scalar(select(GoalYear).filter_by(year=year))
@@ -294,7 +297,7 @@ def _find_live_sources(session: Session, goal_year: GoalYear, as_of: date | None
     """Return what the results are computed from, or None if the frozen ones apply."""
     if as_of and as_of < date(goal_year.year, 12, 31):
         return Sources(session, goal_year, as_of)
-    return Sources(session, goal_year) if goal_year.final_at is None else None
+    return _get_sources(session, goal_year) if goal_year.final_at is None else None
 
 
 def _load_frozen_areas(goal_year: GoalYear) -> list[Area]:
@@ -421,7 +424,7 @@ def find_paper(session: Session, year: int, document: GoalDocument) -> WholeDocu
         return None
     if goal_year.final_at:
         return snapshots.deserialize_document(json.loads(goal_year.frozen)[document])
-    sources = Sources(session, goal_year)
+    sources = _get_sources(session, goal_year)
     return build_draft_paper(sources, document, compute_areas(sources))
 
 

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from itertools import takewhile
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Record, RecordFile
@@ -26,6 +27,7 @@ from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day, join_words, pluralize
@@ -124,8 +126,72 @@ def get_schedule(session: Session, initiative: Initiative) -> Schedule:
 
 
 def list_all_schedules(session: Session) -> list[Schedule]:
-    """List all initiatives' report schedules, by name; memoized."""
-    return db.memoize(session, "schedules", lambda: list_schedules(session))
+    """List all initiatives' report schedules, by name."""
+    return list_schedules(session)
+
+
+def list_schedules_since(session: Session, year: int) -> list[Schedule]:
+    """List the schedules, by name, except some that were finished before a year; memoized.
+
+    The last three years are always included, so that most pages read one list.
+    """
+    year = min(year, clock.today().year - 2)
+    return db.memoize(
+        session,
+        f"schedules since {year}",
+        lambda: list_schedules(session, Initiative.id.not_in(_select_finished_ids(before=year))),
+    )
+
+
+def list_unfinished_schedules(session: Session) -> list[Schedule]:
+    """List the schedules that may owe a report, now or later, by name."""
+    return list_schedules(session, Initiative.id.not_in(_select_finished_ids()))
+
+
+def _select_finished_ids(before: int | None = None) -> Select[int]:
+    """Select the initiatives that owe no more reports, so that their periods are their rows.
+
+    With ``before``, only those whose reports all end before that year.
+    """
+    report = ProgressReport
+    is_last = report.final & (report.ends_on >= Initiative.ends_on)
+    statement = (
+        select(report.initiative_id)
+        .join(Initiative)
+        .group_by(report.initiative_id)
+        .having(func.max(report.number) == func.max(report.number).filter(is_last))
+        .having(func.count().filter(report.state.in_((ReportState.DRAFT, ReportState.RETURNED))) == 0)
+        .correlate(None)
+    )
+    return statement.having(func.max(report.ends_on) < date(before, 1, 1)) if before else statement
+
+
+class ReportingYears(NamedTuple):
+    """The years that reports are about, the latest first, and the latest with a period that is over or reported."""
+
+    years: list[int]
+    latest: int
+
+
+def load_reporting_years(session: Session, today: date) -> ReportingYears:
+    """Return the years of all schedules, without building those of long ago."""
+    recent = list_schedules_since(session, today.year)
+    years = {year for schedule in recent for year in get_reporting_years(schedule)}
+    reported_years = [
+        period.ends_on.year
+        for schedule in recent
+        for period in schedule.periods
+        if period.ends_on < today or not period.unsent
+    ]
+    report = ProgressReport
+    is_elsewhere = report.state == ReportState.BEFORE
+    spans = select(func.min(report.starts_on).filter(~is_elsewhere), func.max(report.ends_on)).where(
+        report.initiative_id.not_in([schedule.initiative.id for schedule in recent])
+    )
+    for first_day, last_day in session.execute(spans.group_by(report.initiative_id).distinct()):
+        years.update(range(first_day.year, last_day.year + 1) if first_day is not None else ())
+        reported_years.append(last_day.year)
+    return ReportingYears(sorted(years, reverse=True), min(max(reported_years, default=today.year), today.year))
 
 
 def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedule]:
@@ -521,7 +587,7 @@ def compute_initiative_results(
 
 def _compute_year_table(session: Session, year: int, least: int) -> ParticipantResults:
     def compute() -> ParticipantResults:
-        counts = map_reported_figures(session, list_all_schedules(session), year)
+        counts = map_reported_figures(session, list_schedules_since(session, year), year)
         return compute_participant_results(counts, figures.list_breakdown_choices(session), year=year, least=least)
 
     return db.memoize(session, f"participants {year} {least}", compute)

@@ -1,6 +1,6 @@
 """Pages about all initiatives: who has reported, and Läget i insatserna."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from flask import Blueprint, flash, render_template, request
 
@@ -27,26 +27,11 @@ pages = Blueprint("results", __name__, url_prefix="/rapporter")
 _QUARTERS = ("Till och med mars", "Till och med juni", "Till och med september", "Till och med december")
 
 
-def _list_years(schedules: Sequence[queries.Schedule]) -> list[int]:
-    return sorted({year for schedule in schedules for year in queries.get_reporting_years(schedule)}, reverse=True)
-
-
-def _get_selected_year(schedules: Sequence[queries.Schedule]) -> int:
-    """Return the year in the URL, or else the latest one with a finished period."""
-    requested_year, today = request.args.get("ar", 0, type=int), clock.today()
-    if requested_year in _list_years(schedules):
-        return requested_year
-    reported_years = (
-        period.ends_on.year
-        for schedule in schedules
-        for period in schedule.periods
-        if period.ends_on < today or not period.unsent
-    )
-    return min(max(reported_years, default=today.year), today.year)
-
-
-def _build_year_tabs(schedules: Sequence[queries.Schedule], endpoint: str) -> list[dict[str, object]]:
-    return year_tabs(_list_years(schedules), _get_selected_year(schedules), endpoint, "ar")
+def _load_years() -> tuple[list[int], int]:
+    """Return the years to choose among, and the one in the URL or else the latest with a finished period."""
+    years, latest = queries.load_reporting_years(db.session(), clock.today())
+    requested_year = request.args.get("ar", 0, type=int)
+    return years, requested_year if requested_year in years else latest
 
 
 @pages.get("")
@@ -54,8 +39,9 @@ def _build_year_tabs(schedules: Sequence[queries.Schedule], endpoint: str) -> li
 def index() -> ViewResponse:
     """Show each initiative's reports by quarter, and what the office must review or chase."""
     session, today = db.session(), clock.today()
-    schedules, handles = queries.list_all_schedules(session), require_actor().may(HANDLE_REPORTS)
-    year = _get_selected_year(schedules)
+    years, year = _load_years()
+    schedules = queries.list_schedules_since(session, year)
+    handles = require_actor().may(HANDLE_REPORTS)
     rows = [
         (
             schedule.initiative,
@@ -76,7 +62,7 @@ def index() -> ViewResponse:
     return render_template(
         "funding/reports/index.html",
         year=year,
-        years=_build_year_tabs(schedules, "results.index"),
+        years=year_tabs(years, year, "results.index", "ar"),
         columns=[quarter for quarter in _QUARTERS if quarter in filled],
         rows=[row for row in rows if row[1]],
         to_review=queries.list_reports_to_review(session) if handles else (),
@@ -106,16 +92,15 @@ def remind() -> ViewResponse:
     )
 
 
-def _load_situation(schedules: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
-    """Load the selected year's overview, hiding small groups unless ``exact`` (rule SMALL).
+def _load_situation(year: int, *, exact: bool = False) -> queries.Situation:
+    """Load a year's overview, hiding small groups unless ``exact`` (rule SMALL).
 
     Files are passed on, so they hide small groups from everybody.
     """
     session = db.session()
     least = 0 if exact else organisation.get_charter(session).smallest_group
-    return queries.load_situation(
-        session, schedules, year=_get_selected_year(schedules), today=clock.today(), least=least
-    )
+    schedules = queries.list_schedules_since(session, year - 1)
+    return queries.load_situation(session, schedules, year=year, today=clock.today(), least=least)
 
 
 def _build_context(overview: queries.Situation) -> documents.Context:
@@ -130,15 +115,16 @@ def _build_context(overview: queries.Situation) -> documents.Context:
 @requires(SEE_ALL)
 def situation() -> ViewResponse:
     """Show the year's overview of all initiatives (Läget i insatserna)."""
-    schedules, handles = (queries.list_all_schedules(db.session()), require_actor().may(HANDLE_REPORTS))
-    overview = _load_situation(schedules, exact=handles)
+    years, year = _load_years()
+    handles = require_actor().may(HANDLE_REPORTS)
+    overview = _load_situation(year, exact=handles)
     return render_template(
         "funding/reports/situation.html",
         situation=overview,
         d=_build_context(overview),
         charts=overview.results.charts,
         columns=documents.PARTICIPANTS,
-        years=_build_year_tabs(schedules, "results.situation"),
+        years=year_tabs(years, year, "results.situation", "ar"),
         may_manage=handles,
     )
 
@@ -147,7 +133,8 @@ def situation() -> ViewResponse:
 @requires(SEE_ALL)
 def word() -> ViewResponse:
     """Download the year's overview (Läget i insatserna) in Word, for the board."""
-    context = _build_context(_load_situation(queries.list_all_schedules(db.session())))
+    _, year = _load_years()
+    context = _build_context(_load_situation(year))
     rendered = files.render_document(db.session(), LAGET, context)
     return download(rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX)
 
@@ -162,7 +149,8 @@ def _download_workbook(title: str, table: Iterable[Row]) -> ViewResponse:
 @requires(SEE_ALL)
 def excel() -> ViewResponse:
     """Download the year's overview in Excel, a row per initiative."""
-    overview = _load_situation(queries.list_all_schedules(db.session()))
+    _, year = _load_years()
+    overview = _load_situation(year)
     return _download_workbook(
         f"Insatsuppföljning {overview.year}",
         documents.iter_situation_rows(overview, read_year(db.session(), overview.year)),
@@ -173,7 +161,8 @@ def excel() -> ViewResponse:
 @requires(SEE_ALL)
 def charts() -> ViewResponse:
     """Download the data of the overview's charts in Excel."""
-    overview = _load_situation(queries.list_all_schedules(db.session()))
+    _, year = _load_years()
+    overview = _load_situation(year)
     return _download_workbook(f"Orsaker och remittenter {overview.year}", documents.iter_chart_rows(overview))
 
 
