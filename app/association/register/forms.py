@@ -14,7 +14,10 @@ from app.association.register.queries import CaseChoice, CaseFilter
 from app.kernel.core import clock
 from app.kernel.database.editing import content_version
 from app.kernel.http.forms import ConfirmForm, DateField, EditForm, Form, InlineConflictForm, TextField, UploadsField
+from app.kernel.http.widgets import LongSelect
 from app.kernel.text import cleaning
+
+_LABEL_WIDTH = 100
 
 _LATE = "late"
 _NOBODY = {"": "Ingen ännu"}
@@ -139,14 +142,19 @@ def _group_cases(cases: Sequence[CaseChoice], blank: str) -> dict[str, Any]:
     choices: dict[str, Any] = {"": blank}
     for state, group in ((CaseState.OPEN, "Pågående ärenden"), (CaseState.CLOSED, "Avslutade ärenden")):
         if members := [case for case in cases if case.state is state]:
-            choices[group] = {str(c.id): shorten(f"{c.number} {c.heading}", 100, placeholder=" …") for c in members}
+            choices[group] = {str(c.id): _label_case(c) for c in members}
     return choices
+
+
+def _label_case(case: CaseChoice) -> str:
+    label = f"{case.number} {case.heading}"
+    return shorten(label, _LABEL_WIDTH, placeholder=" …") if len(label) > _LABEL_WIDTH else label
 
 
 class FilingForm(RecordFactsForm):
     """A proposed record, and the case to register it in."""
 
-    case_id = SelectField("Ärende", coerce=_parse_optional_int)
+    case_id = SelectField("Ärende", coerce=_parse_optional_int, widget=LongSelect())
     without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
 
     @classmethod
@@ -160,7 +168,7 @@ class FilingForm(RecordFactsForm):
 class OtherCaseForm(Form):
     """The case to move a record to, or to refer to."""
 
-    case_id = SelectField("Ärende", [DataRequired("Välj ett ärende.")], coerce=_parse_optional_int)
+    case_id = SelectField("Ärende", [DataRequired("Välj ett ärende.")], coerce=_parse_optional_int, widget=LongSelect())
 
     @classmethod
     def among(cls, cases: Sequence[CaseChoice], *, but: int) -> Self:

@@ -17,13 +17,22 @@ def mark_selected(options: str, value: object) -> str:
     return options.replace(f"<option{rest}", f"<option selected{rest}")
 
 
+def _render_options(choices: Mapping[str, Any]) -> str:
+    return "".join(
+        f'<optgroup label="{escape(key)}">{_render_options(choice)}</optgroup>'
+        if isinstance(choice, dict)
+        else render_option(key, choice)
+        for key, choice in choices.items()
+    )
+
+
 class LongSelect:
-    """The widget of an optional ``SelectField`` whose choices are a dict of labels by value."""
+    """The widget of a ``SelectField`` whose choices are a dict of labels by value, or of such dicts by group."""
 
     input_type = "select"
 
     def __call__(self, field: Any, **attributes: Any) -> Markup:
-        options = "".join(map(render_option, field.choices, field.choices.values()))
+        options = _render_options(field.choices)
         params = html_params(name=field.name, **{"id": field.id, **attributes})
         return Markup(f"<select {params}>{mark_selected(options, field.data)}</select>")  # noqa: S704 -- every part is escaped
 
