@@ -121,4 +121,6 @@ def list_history(session: Session, commission_id: int) -> Sequence[audit_log.Aud
 
 
 def list_for_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
-    return list_commissions(session, Paragraph.meeting_id == meeting_id)
+    """List the commissions given at a meeting; memoized."""
+    key = f"commissions of meeting {meeting_id}"
+    return db.memoize(session, key, lambda: list_commissions(session, Paragraph.meeting_id == meeting_id))

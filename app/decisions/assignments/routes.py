@@ -174,7 +174,7 @@ def build_paragraph_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, actor: Actor
 ) -> ParagraphPanel:
     """Build the panel that lists a §'s commissions in the minutes editor."""
-    rows = queries.list_for_paragraph(session, paragraph.id)
+    rows = [row for row in queries.list_for_meeting(session, facts.meeting_id) if row.paragraph_id == paragraph.id]
     give_url = url_for("commissions.give", day=facts.held_on, place=paragraph.place)
     return ParagraphPanel(
         heading="Uppdrag",

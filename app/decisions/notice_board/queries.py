@@ -302,14 +302,13 @@ def _select_required_members() -> Select[*tuple[int]]:
 
 def _select_awaited_members() -> Select[*tuple[int]]:
     """Select the required members that have no unbroken notice of the version."""
-    posting, board = aliased(Posting), aliased(NoticeBoard)
     posted = (
-        select(posting.id)
-        .join(board, board.id == posting.notice_board_id)
+        select(Posting.id)
+        .join(NoticeBoard, NoticeBoard.id == Posting.notice_board_id)
         .where(
-            posting.minutes_version_id == RequiredNotice.minutes_version_id,
-            board.member_organisation_id == RequiredNotice.member_organisation_id,
-            posting.broken_at.is_(None),
+            Posting.minutes_version_id == RequiredNotice.minutes_version_id,
+            NoticeBoard.member_organisation_id == RequiredNotice.member_organisation_id,
+            Posting.broken_at.is_(None),
         )
         .correlate(RequiredNotice)
     )
@@ -318,16 +317,15 @@ def _select_awaited_members() -> Select[*tuple[int]]:
 
 def list_members_without_board(session: Session, version_id: int) -> list[MemberOrganisation]:
     """Return the members that have yet to announce a version, and have no board (rule F7)."""
-    member = aliased(MemberOrganisation)
     board = select(NoticeBoard.id).where(
-        NoticeBoard.member_organisation_id == member.id,
+        NoticeBoard.member_organisation_id == MemberOrganisation.id,
         or_(NoticeBoard.ended_on.is_(None), NoticeBoard.ended_on >= clock.today()),
     )
     statement = (
-        select(member)
+        select(MemberOrganisation)
         .join(MinutesVersion, MinutesVersion.id == version_id)
-        .where(member.id.in_(_select_awaited_members()), ~board.exists())
-        .order_by(member.position, member.id)
+        .where(MemberOrganisation.id.in_(_select_awaited_members()), ~board.exists())
+        .order_by(MemberOrganisation.position, MemberOrganisation.id)
     )
     return list(session.scalars(statement))
 

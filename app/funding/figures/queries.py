@@ -21,8 +21,12 @@ def _list_columns(model: type, value_class: type[V]) -> list[Any]:
 
 def list_breakdown_choices(session: Session) -> list[BreakdownChoice]:
     """Return the breakdowns of all years, in the order that they are asked for."""
-    query = select(*_list_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
-    return merge_with_default_choices(db.fetch_all(session, BreakdownChoice, query))
+
+    def load() -> list[BreakdownChoice]:
+        query = select(*_list_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
+        return merge_with_default_choices(db.fetch_all(session, BreakdownChoice, query))
+
+    return db.memoize(session, "breakdown choices", load)
 
 
 def find_breakdown(session: Session, key: str) -> Breakdown | None:
@@ -48,6 +52,6 @@ def _load_by_batch(
 ) -> dict[int, list[V]]:
     values_by_batch: dict[int, list[V]] = {batch_id: [] for batch_id in batch_ids}
     query = select(model.batch_id, *_list_columns(model, value_class)).where(model.batch_id.in_(batch_ids))
-    for row in session.execute(query.order_by(model.id)):
-        values_by_batch[row.batch_id].append(db.from_row(value_class, row))
+    for batch_id, *values in session.execute(query.order_by(model.id)):
+        values_by_batch[batch_id].append(value_class(*values))
     return values_by_batch

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Subquery, case, func, null, select, true, union, union_all
+from sqlalchemy import ColumnElement, Select, Subquery, case, extract, func, null, select, true, union, union_all
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.association.accounts.models import Person
@@ -248,24 +248,36 @@ def find_application_id_for_case(session: Session, case_id: int) -> int | None:
 
 def map_public_initiatives(session: Session) -> dict[int, Initiative]:
     """Map application ids to their initiatives, except secret or masked ones (rule O2)."""
-    return db.memoize(session, "open initiatives", lambda: _load_public_initiatives(session))
+    initiative_by_id = {row.id: row for row in list_with_extensions(session)}
+    return {key: initiative_by_id[initiative_id] for key, initiative_id in map_public_ids(session).items()}
 
 
-def _load_public_initiatives(session: Session) -> dict[int, Initiative]:
+def map_public_ids(session: Session) -> dict[int, int]:
+    """Return :func:`map_public_initiatives` with the initiatives' ids; memoized."""
+    return db.memoize(session, "open initiatives", lambda: _load_public_ids(session))
+
+
+def _load_public_ids(session: Session) -> dict[int, int]:
     signed = select_signed_applications()
     rows = session.execute(
         select(signed.c.application_id, signed.c.initiative_id, Case.confidentiality_provision)
         .join(models.Application, models.Application.id == signed.c.application_id)
         .join(Case, Case.id == models.Application.case_id)
     ).all()
-    initiative_by_id = {row.id: row for row in list_with_extensions(session)}
     masked_ids = open_data.get_unnamed_application_ids(session)
     secret_ids = {
         row.initiative_id for row in rows if row.confidentiality_provision or row.application_id in masked_ids
     }
-    return {
-        row.application_id: initiative_by_id[row.initiative_id] for row in rows if row.initiative_id not in secret_ids
-    }
+    return {row.application_id: row.initiative_id for row in rows if row.initiative_id not in secret_ids}
+
+
+def list_public_in_year(session: Session, year: int) -> list[Initiative]:
+    """List the initiatives of :func:`map_public_initiatives` that run during a year."""
+    public_ids = set(map_public_ids(session).values())
+    rows = list_with_extensions(
+        session, extract("year", Initiative.starts_on) <= year, extract("year", Initiative.ends_on) >= year
+    )
+    return [row for row in rows if row.id in public_ids]
 
 
 def list_secret_names(session: Session) -> frozenset[str]:

@@ -516,10 +516,10 @@ def _count_ended_rounds() -> ColumnElement[int]:
 
 def list_ready_for_board(session: Session) -> list[ReadyRow]:
     """List applications ready for the board or with a group position, oldest first."""
-    ended_rounds = _count_ended_rounds()
-    proposal = aliased(ApplicationDecision)
     proposed = exists().where(
-        proposal.application_id == Application.id, proposal.stage == Stage.PROPOSAL, proposal.round == ended_rounds + 1
+        ApplicationDecision.application_id == Application.id,
+        ApplicationDecision.stage == Stage.PROPOSAL,
+        ApplicationDecision.round == _count_ended_rounds() + 1,
     )
     has_position = Application.id.in_(
         select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))

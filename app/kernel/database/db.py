@@ -10,6 +10,7 @@ from __future__ import annotations
 import zlib
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
+from dataclasses import MISSING
 from datetime import UTC, date, datetime
 from enum import Enum, StrEnum
 from functools import lru_cache, wraps
@@ -421,8 +422,10 @@ def require(value: R | None) -> R:
 
 def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
     """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
-    fields = [name for name in getattr(row_type, "__match_args__", ()) if name not in overrides]
-    return row_type(**{name: getattr(row, name) for name in fields if hasattr(row, name)}, **overrides)
+    for name in getattr(row_type, "__match_args__", ()):
+        if name not in overrides and (value := getattr(row, name, MISSING)) is not MISSING:
+            overrides[name] = value
+    return row_type(**overrides)
 
 
 def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:

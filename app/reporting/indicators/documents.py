@@ -97,8 +97,7 @@ def list_result_offers(session: Session, year: int) -> list[Offer]:
 
 def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     """List the year's publishable initiatives, except those that may be secret (rule O2)."""
-    open_by_id = {initiative.id: initiative for initiative in initiatives.map_public_initiatives(session).values()}
-    year_initiatives = [row for row in open_by_id.values() if row.starts_on.year <= year <= row.ends_on.year]
+    year_initiatives = initiatives.list_public_in_year(session, year)
 
     @cache
     def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:

@@ -59,13 +59,13 @@ def compute_results(session: Session, year: int, *, exact: bool = False, public:
 def _aggregate_year(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:
     charter = organisation.get_charter(session)
     linked_ids = {link.initiative_id for survey in counted for link in survey.links if link.initiative_id}
-    non_secret = initiatives.map_public_initiatives(session).values() if linked_ids else ()
+    non_secret = initiatives.map_public_ids(session).values() if linked_ids else ()
     return aggregate_results(
         year,
         surveys=counted,
         own_entries=load_entries(session, year, Source.OWN).values(),
         national=load_entries(session, year, Source.NATIONAL).values(),
-        secret=linked_ids - {initiative.id for initiative in non_secret},  # rule O2
+        secret=linked_ids.difference(non_secret),  # rule O2
         min_group_size=MIN_ANSWERS if exact else charter.smallest_answers,
         fewest_persons=0 if exact else charter.smallest_group,
     )

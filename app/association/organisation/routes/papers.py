@@ -119,7 +119,8 @@ def _get_kind_or_404(name: str) -> DocumentKind:
 
 def _render_example(kind: DocumentKind) -> bytes:
     session = db.session()
-    return file_services.render_example(session, kind, domain.build_letterhead(queries.get_association(session)))
+    letterhead = domain.build_letterhead(queries.get_association(session))
+    return db.memoize(session, f"example {kind.name}", lambda: file_services.render_example(session, kind, letterhead))
 
 
 def _hash_example(kind: DocumentKind) -> str:

@@ -144,7 +144,13 @@ def find_current_version(session: Session, meeting_id: int, paragraph_id: int | 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
     not_voided = MinutesVersion.voided_at.is_(None)
-    return session.scalar(select_versions_with_signatures().where(is_version_of(meeting_id, paragraph_id), not_voided))
+    return db.memoize(
+        session,
+        f"current version {meeting_id} {paragraph_id}",
+        lambda: session.scalar(
+            select_versions_with_signatures().where(is_version_of(meeting_id, paragraph_id), not_voided)
+        ),
+    )
 
 
 def is_version_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:

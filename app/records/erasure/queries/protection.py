@@ -71,9 +71,10 @@ _DECISION_TABLES = {
 
 def list_referring_columns(model: type[db.Base]) -> Iterator[Column[Any]]:
     """Yield the foreign keys to a model, from the schema so that new tables are included."""
+    id_column = model.__table__.c.id
     for table in db.Base.metadata.tables.values():
         for key in table.foreign_keys:
-            if key.column is model.__table__.c.id:
+            if key.column is id_column:
                 yield key.parent
 
 
@@ -84,6 +85,10 @@ def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[i
 
 def find_file_protection(session: Session, file: FileVersion) -> Protection | None:
     """Return why a file must stay. What protects one version protects the whole document."""
+    return db.memoize(session, f"file protection {file.id}", lambda: _load_file_protection(session, file))
+
+
+def _load_file_protection(session: Session, file: FileVersion) -> Protection | None:
     versions = select(FileVersion.id).where(FileVersion.document_id == file.document_id)
     tables = _find_referring_tables(session, FileVersion, versions)
     for protection, protecting in _PROTECTING_TABLES.items():

@@ -91,7 +91,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
     ).all()
     if not running_initiatives:
         return []
-    open_ids = {row.id for row in initiative_queries.map_public_initiatives(session).values()}
+    open_ids = set(initiative_queries.map_public_ids(session).values())
     open_ids |= {
         row.id for row in running_initiatives if row.is_own and row.case and not row.case.confidentiality_provision
     }

@@ -168,14 +168,18 @@ class _AllCounts:
         self.words |= {key: survey_group.name for key, survey_group in groups.items()}
         for link in survey.links:
             group = groups[link.group]
+            questions = [
+                (question, self.by_question[entries.to_result_question(question, group.name)][survey.id])
+                for question in survey.questions
+                if question.group == group.key
+            ]
             origin = Origin("" if link.initiative_id in secret_ids else link.name)
             if not link.is_left_out and (link.asked is not None or link.sheets()):
                 self.invited[group.key].append((origin, link.asked))
             for gender in group.genders:
                 cell = origin, gender if group.asks_gender else Gender.NOT_STATED
                 self.sheets[group.key][cell] += 0 if link.is_left_out else link.sheets(gender)
-                for question in (candidate for candidate in survey.questions if candidate.group == group.key):
-                    source = self.by_question[entries.to_result_question(question, group.name)][survey.id]
+                for question, source in questions:
                     source.add_link(cell, link, question, gender)
 
     def add_entry(self, entry: FigureEntry) -> None:
