@@ -5,6 +5,7 @@ from __future__ import annotations
 import http.client
 import os
 import re
+import statistics
 import sys
 import tempfile
 import time
@@ -19,6 +20,7 @@ from flask import Flask
 
 from app import create_app
 from app.config import Settings
+from app.devtools.bench import reference
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from tests.factories import surveys
@@ -27,7 +29,7 @@ from tests.support import database, gunicorn, people, postgres
 
 _HEADERS = {"Content-Type": "application/x-www-form-urlencoded", "Connection": "close"}
 _TWICE_EVERY = 10
-_MINUTE = 60
+_ANSWERS, _MINUTE = 5000, 60
 
 
 def _send_request(port: int, path: str, body: str | None = None) -> str:
@@ -75,16 +77,16 @@ def compute_expected_counts(respondents: int) -> list[list[int]]:
 
 
 @click.command()
-@click.option("--answers", default=5000)
+@click.option("--answers", default=_ANSWERS)
 @click.option("--database", "kinds", multiple=True, default=("sqlite", "postgresql"))
 def main(answers: int, kinds: tuple[str, ...]) -> None:
-    """Print the time on each database; the exit status is 1 when a count is wrong."""
+    """Print the time on each database; the exit status is 1 when a count is wrong or the time is over its budget."""
     postgres.make_run_directory()
     try:
-        results_correct = [_measure(kind, answers) for kind in kinds]
+        verdicts = [_measure(kind, answers) for kind in kinds]
     finally:
         postgres.clear_run_directory()
-    sys.exit(not all(results_correct))
+    sys.exit(not all(verdicts))
 
 
 def _processor_seconds() -> float:
@@ -100,18 +102,20 @@ def _measure(kind: str, answers: int) -> bool:
         test_database = database.prepare_sqlite(Path(name)) if is_sqlite else database.prepare_postgresql()
         test_database.clean()
         app = create_app(Settings.from_env({"DATABASE_URL": test_database.url, "KLUBBA_FILES": name}))
-        before = _processor_seconds()
+        before, slowness_before = _processor_seconds(), reference.measure_slowness(100)
         counts, seconds = crowd(app, answers, concurrency=32)
         used = _processor_seconds() - before
         app.extensions["engine"].dispose()
+    scaled_seconds = seconds / statistics.mean((slowness_before, reference.measure_slowness(100)))
+    is_in_time = scaled_seconds <= _MINUTE * answers / _ANSWERS
     is_correct = counts == compute_expected_counts(answers)
     click.echo(
         f"{kind}: {answers} answers in {seconds:.1f} s ({used:.1f} s of processor time in "
-        "gunicorn); within a minute: "
-        f"{'yes' if seconds <= _MINUTE else 'NO'}; every count right: "
+        f"gunicorn), or {scaled_seconds:.1f} s on the reference machine; within the budget: "
+        f"{'yes' if is_in_time else 'NO'}; every count right: "
         f"{'yes' if is_correct else 'NO'}"
     )
-    return is_correct
+    return is_correct and is_in_time
 
 
 if __name__ == "__main__":

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import random
+import sys
 import tempfile
 import time
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import click
@@ -13,6 +15,7 @@ import click
 from app.association.inbox import queries
 from app.association.inbox.services import fetching
 from app.devtools import bench
+from app.devtools.bench import reference
 from app.kernel.core import clock
 from app.kernel.database import db
 from tests.support import dovecot
@@ -53,11 +56,12 @@ def main() -> None:
         click.echo("The mailbox is not measured, since Dovecot 2.3 or 2.4 is not installed.")
         return
     with dovecot.running() as server:
-        few, many = (measure(server, count) for count in (COUNT, COUNT * FACTOR))
-    verdict = "yes" if few <= BUDGET and many / few <= GROWTH_BUDGET else "NO"
+        few, many = (reference.measure_scaled(partial(measure, server, count)) for count in (COUNT, COUNT * FACTOR))
+    is_within = few <= BUDGET and many / few <= GROWTH_BUDGET
     click.echo(f"{COUNT} messages: {few:.1f} s of CPU (budget {BUDGET} s)")
     click.echo(f"{COUNT * FACTOR} messages: {many:.1f} s, {many / few:.1f} times as long (budget {GROWTH_BUDGET})")
-    click.echo(f"within the budgets: {verdict}")
+    click.echo(f"within the budgets: {'yes' if is_within else 'NO'}")
+    sys.exit(not is_within)
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ def demo_code() -> None:
 
 @click.command("bench")
 def run_bench() -> None:
-    """Benchmark pages and documents against their baselines."""
+    """Benchmark pages and documents against their budgets; fails if one is missed."""
     from app.devtools.bench import report  # noqa: PLC0415 -- takes memory that no worker needs
 
     report.main()

@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import date, time
 from pathlib import Path
+from typing import Self
 
 from flask import Flask
 from flask.testing import FlaskClient
@@ -30,25 +31,30 @@ _TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 @dataclass(frozen=True, slots=True)
 class BenchRow:
-    """One line of the table: milliseconds are medians."""
+    """One line of the table: milliseconds are medians. ``keeps_limits`` is about the limits that the note names."""
 
     label: str
     floor_ms: float
     own_ms: float
-    budget: float
+    budget_ms: float
     note: str = ""
+    keeps_limits: bool = True
+
+    @classmethod
+    def relative(cls, label: str, floor_ms: float, own_ms: float, times: float, note: str) -> Self:
+        """Return a row whose budget is a multiple of its floor."""
+        return cls(label, floor_ms, own_ms, times * floor_ms, f"budget {times:g} × the floor; {note}")
 
     @property
-    def ratio(self) -> float:
-        """Return how many times the floor it took."""
-        return self.own_ms / self.floor_ms
+    def is_within(self) -> bool:
+        return self.own_ms <= self.budget_ms and self.keeps_limits
 
     def line(self) -> str:
         """Format the row as a line of a Markdown table."""
-        verdict = "yes" if self.ratio <= self.budget else "NO"
+        verdict = "yes" if self.is_within else "NO"
         return (
-            f"| {self.label} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
-            f"| {self.budget:g} | {verdict} | {self.note} |"
+            f"| {self.label} | {self.floor_ms:.1f} | {self.own_ms:.1f} | {round(self.budget_ms, 1):g} "
+            f"| {verdict} | {self.note} |"
         )
 
 

@@ -1,15 +1,9 @@
-"""The cost of every kind of page that the director can reach, after one year and after twenty.
+"""The cost of every kind of page that the director can reach, after one year and after twenty."""
 
-The unit is the processor time of the list of meetings in the same association.
-"""
-
-import statistics
 import time
 from collections import Counter, deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import product
-from pathlib import Path
 from urllib.parse import unquote, urljoin, urlsplit
 
 from flask import Flask
@@ -19,15 +13,13 @@ from sqlalchemy import event
 from werkzeug.exceptions import HTTPException
 from werkzeug.test import TestResponse
 
-from app.devtools import bench
-from app.devtools.bench import figures, years
+from app.devtools.bench import BenchRow, budgets, pages
 from app.kernel.core import clock
-from app.site.search import services as search
 
-UNIT_PATH = "/sammantraden"
-OVERVIEW_BUDGET, SLOWEST_BUDGET = 5, 8  # units
-YEARS = 20
-_LISTED, _REMEASURED, _TURNS = 10, 40, 7
+_REMEASURED, _ROUNDS = 40, 2
+_LISTED_SHARE = 0.75  # of its budget
+# Links lead to many years, and only the last has all of these.
+_OF_LAST_YEAR = ("/aret/{}/arsredovisning", "/aret/{}", "/mal/{}", "/indikatorer/{}")
 _SKIPPED = {"static"}
 
 
@@ -41,24 +33,13 @@ class PageCost:
     statements: int
 
 
-def create_association(folder: Path, year_count: int) -> Flask:
-    """Fill an association with years of meetings, cases, initiatives, budgets and books."""
-    app, last = bench.create_throwaway_app(folder), clock.today().year - 1
-    annexes = [(item, f"underlag-{item}-{n}.txt", b"%d" % n) for item, n in product(range(20), range(3))]
-    with bench.seeding_session(app) as session:
-        director = bench.create_large_meeting(session, 20, ["godkänna förslaget"] * 5, annexes)
-        figures.seed_years(session, director, range(last + 1 - year_count, last + 1))
-    with bench.seeding_session(app) as session:
-        years.seed_years(session, years=year_count, until=clock.today())
-    with app.app_context():
-        search.backfill()
-    return app
-
-
-def crawl(app: Flask, client: FlaskClient, rounds: int = 3, max_per_endpoint: int = 3) -> Iterator[PageCost]:
-    """Measure every URL without arguments, and a few linked URLs of each endpoint."""
+def crawl(
+    app: Flask, client: FlaskClient, rounds: int = 3, max_per_endpoint: int = 3, first_paths: Sequence[str] = ()
+) -> Iterator[PageCost]:
+    """Measure ``first_paths``, every URL without arguments, and a few linked URLs of each endpoint."""
     rules = app.url_map.iter_rules()
-    queue = deque(str(rule) for rule in rules if "GET" in (rule.methods or ()) and not rule.arguments)
+    queue = deque(first_paths)
+    queue.extend(str(rule) for rule in rules if "GET" in (rule.methods or ()) and not rule.arguments)
     seen_paths, visits = set(queue), Counter[str]()
     while queue:
         path = queue.popleft()
@@ -120,52 +101,30 @@ def list_growing(one_year_costs: list[PageCost], twenty_year_costs: list[PageCos
     return {name: (before[name], n) for name, n in after.items() if n > before.get(name, n)}
 
 
-def _measure_units(app: Flask, client: FlaskClient, path: str) -> float:
-    """Measure a page's cost in units, alternating with the unit page to cancel drift."""
-    return statistics.median(
-        measure_page(app, client, path, 1)[0].ms / measure_page(app, client, UNIT_PATH, 2)[0].ms for _ in range(_TURNS)
-    )
+def _measure_slowest_pages(installation: pages.Installation, costs: list[PageCost]) -> Iterator[BenchRow]:
+    """Measure again, with care, the slowest page of the kinds that came nearest to their budgets."""
+    slowest = {cost.endpoint: cost for cost in sorted(costs, key=lambda page_cost: page_cost.ms)}
+    budget_by_cost = {cost: budgets.get_for_endpoint(endpoint) for endpoint, cost in slowest.items()}
+    for cost in sorted(budget_by_cost, key=lambda page_cost: -page_cost.ms / budget_by_cost[page_cost])[:_REMEASURED]:
+        [page] = pages.measure_page(f"`{cost.path}`", cost.path, installation, rounds=_ROUNDS)
+        yield BenchRow(page.label, page.floor_ms, page.own_ms, budget_by_cost[cost], page.note)
 
 
-def _rank_slowest_pages(app: Flask, client: FlaskClient, costs: list[PageCost]) -> dict[PageCost, float]:
-    """Return the slowest page of the slowest kinds, and Översikt, with their units."""
-    pages = sorted(
-        (page_cost for page_cost in costs if page_cost.is_page and page_cost.status == 200),
-        key=lambda page_cost: page_cost.ms,
-    )
-    kinds = sorted({cost.endpoint: cost for cost in pages}.values(), key=lambda page_cost: -page_cost.ms)
-    chosen = [*kinds[:_REMEASURED], *(cost for cost in pages if cost.path == "/oversikt")]
-    units = {cost: _measure_units(app, client, cost.path) for cost in chosen}
-    return dict(sorted(units.items(), key=lambda pair: -pair[1]))
-
-
-def measure_all_pages(folder: Path) -> list[str]:
-    """Crawl every page after one and twenty years of data; return the report's lines."""
-    runs = []
-    for count in (1, YEARS):
-        app = create_association(folder / f"crawl-{count}", count)
+def measure_all_pages(young: pages.Installation, old: pages.Installation) -> tuple[list[BenchRow], list[str]]:
+    """Crawl both associations; return the older one's slowest pages, and the faults other than slowness."""
+    first_paths = [path.format(clock.today().year - 1) for path in _OF_LAST_YEAR]
+    for app, _ in (young, old):
         app.config["PROPAGATE_EXCEPTIONS"] = False
-        client = bench.log_in_as_director(app)
-        runs.append((app, client, list(crawl(app, client))))
-    (young_app, young_client, young), (_, _, old) = runs
-    units = _rank_slowest_pages(app, client, old)
-    listed = [cost for n, cost in enumerate(units) if n < _LISTED or cost.path == "/oversikt"]
-    young_paths = {cost.endpoint: cost.path for cost in sorted(young, key=lambda c: c.ms)}
-    growing = ", ".join(f"`{n}` ({a} to {b})" for n, (a, b) in list_growing(young, old).items())
-    failing = sorted({f"`{cost.endpoint}`" for cost in old if cost.status >= 500})
-    over_budget_count = sum(value > SLOWEST_BUDGET for value in units.values())
-    kinds = {cost.endpoint for cost in old if cost.is_page and cost.status == 200}
-    lines = [
-        f"{len(kinds)} kinds of pages.",
-        (f"{over_budget_count} take more than {SLOWEST_BUDGET} units. Översikt may take {OVERVIEW_BUDGET}."),
-        f"Statements grow with the data in: {growing or 'none'}.",
-        f"Errors: {', '.join(failing) or 'none'}.",
-        "",
-        "| page | units, 1 year | units, 20 years | statements |",
-        "|---|---:|---:|---:|",
+    young_costs = list(crawl(*young, rounds=1, first_paths=first_paths))
+    old_costs = list(crawl(*old, rounds=2, first_paths=first_paths))
+    faults = [
+        *(
+            f"`{endpoint}` grows from {before} to {after} statements"
+            for endpoint, (before, after) in list_growing(young_costs, old_costs).items()
+        ),
+        *(f"`{cost.path}` answers {cost.status}" for cost in (*young_costs, *old_costs) if cost.status >= 500),
     ]
-    for cost in listed:
-        path = young_paths.get(cost.endpoint)
-        before = f"{_measure_units(young_app, young_client, path):.1f}" if path else "–"
-        lines.append(f"| `{cost.path}` | {before} | {units[cost]:.1f} | {cost.statements} |")
-    return lines
+    rows = _measure_slowest_pages(old, [cost for cost in old_costs if cost.is_page and cost.status == 200])
+    return [
+        row for row in sorted(rows, key=lambda row: -row.own_ms) if row.own_ms > _LISTED_SHARE * row.budget_ms
+    ], faults

@@ -64,7 +64,7 @@ def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> Be
     jinja_template = convert_template_to_docxtpl(kind, template)
     dicts = wrap_list_strings(data)
     docxtpl_ms = _measure_warm_median(lambda: render_with_docxtpl(jinja_template, dicts))
-    return BenchRow(name, floor_ms, klubba_ms, DOCUMENT_BUDGET, f"docxtpl {docxtpl_ms:.1f} ms")
+    return BenchRow.relative(name, floor_ms, klubba_ms, DOCUMENT_BUDGET, f"docxtpl {docxtpl_ms:.1f} ms")
 
 
 def _render_with_klubba(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import RecordFile
 from app.devtools import bench
-from app.devtools.bench import BenchRow, pages
+from app.devtools.bench import BenchRow, budgets, pages, reference
 from app.documents.files.domain import PDF
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
@@ -27,7 +27,6 @@ from app.site.search.domain import FileState
 from app.site.search.models import SearchFile, SearchPassage
 from app.site.search.services.files import IndexedText, add_text, prepare_text
 
-BUDGET, EVERYWHERE_BUDGET = 100, 2000  # ms
 _ROUNDS = 3
 _PASSAGES = (("a name that is nowhere", "Åsa Påhittsdotter"), ("a word in most things", "planering"))
 _YEARS, _FILES_A_YEAR, _PAGES_A_FILE, _WORDS_A_PAGE, _DISTINCT_PAGES = 20, 250, 10, 250, 500
@@ -55,8 +54,8 @@ def measure(folder: Path) -> Iterator[BenchRow]:
             f"search, 20 000 records and 50 000 pages: {name}",
             whole.floor_ms,
             whole.own_ms,
-            round(BUDGET / whole.floor_ms, 1),
-            f"{whole.note}; {growth:.2f} of its time with a tenth; budget {BUDGET} ms",
+            budgets.FILE_SEARCH,
+            f"{whole.note}; {growth:.2f} of its time with a tenth",
         )
     yield from _measure_finding_everywhere(*installations[-1])
 
@@ -74,16 +73,19 @@ def _measure_finding_everywhere(app: Flask, client: FlaskClient) -> Iterator[Ben
         if (status := client.post("/diarium/text", data={"csrf_token": token, "text": text}).status_code) != 200:
             raise RuntimeError(f"the search answered {status}")
 
+    def measure_scaled(work: pages.Call) -> float:
+        return reference.measure_scaled(partial(bench.median_ms, work, _ROUNDS, time.process_time))
+
     token = bench.read_csrf_token(client, "/diarium/text")
-    floor_ms = bench.median_ms(read_all, _ROUNDS, time.process_time)
+    floor_ms = measure_scaled(read_all)
     for name, text in _PASSAGES:
-        own_ms = bench.median_ms(partial(find, text), _ROUNDS, time.process_time)
+        own_ms = measure_scaled(partial(find, text))
         label = f"finding a word everywhere, 20 years and 50 000 pages: {name}"
-        yield BenchRow(label, floor_ms, own_ms, round(EVERYWHERE_BUDGET / floor_ms, 1), "budget 2 s")
+        yield BenchRow(label, floor_ms, own_ms, budgets.FINDING_EVERYWHERE)
 
 
 def _build_installation(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
-    app, client = pages.build_after_years(folder / f"file-search-{years}", years)
+    app, client = pages.build_after_years(folder / f"file-search-{years}", years, with_outcomes=False)
     with bench.seeding_session(app) as session:
         session.connection().exec_driver_sql("PRAGMA cache_size = -300000")  # only for the filling
         _add_files(session, years * _FILES_A_YEAR)

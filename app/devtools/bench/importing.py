@@ -1,31 +1,33 @@
 """Reading and saving a register of 5 000 rows, each a case with a record, and a tenth of that."""
 
 import csv
+import gc
 import sqlite3
 import time
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 from app.devtools import bench
-from app.devtools.bench import BenchRow
+from app.devtools.bench import BenchRow, budgets, reference
 from app.devtools.demo.people import load_association
 from app.kernel.text import lemmas
 
-BUDGET = 10_000  # ms of CPU
 ROWS = 5000
 
 
 def measure(folder: Path, rows: int = ROWS) -> BenchRow:
     """Benchmark importing a register, compared with plain SQLite and a tenth of the rows."""
     lemmas.load_dictionary()  # as a running server has
-    tenth, whole = (_measure_import(folder, count) for count in (rows // 10, rows))
-    floor = bench.median_ms(lambda: _insert_plainly(folder / f"{rows}.csv"), 5, time.process_time)
+    tenth, whole = (reference.measure_scaled(partial(_measure_import, folder, count)) for count in (rows // 10, rows))
+    insert_plainly = partial(_insert_plainly, folder / f"{rows}.csv")
+    floor = reference.measure_scaled(partial(bench.median_ms, insert_plainly, 5, time.process_time))
     return BenchRow(
         f"import of {rows:_} register rows, read, saved and indexed".replace("_", " "),
         floor,
         whole,
-        round(BUDGET / floor, 1),
-        f"CPU; {whole / tenth:.1f} times its time with a tenth; budget {BUDGET // 1000} s",
+        budgets.IMPORT,
+        f"{whole / tenth:.1f} times its time with a tenth",
     )
 
 
@@ -41,6 +43,8 @@ def _measure_import(folder: Path, rows: int) -> float:
     )
     header = "Diarienummer;Ärendemening;Datum;Riktning;Från/Till;Handling\n"
     file.write_text(header + "".join(lines), encoding="utf-8")
+    gc.collect()
+    gc.freeze()  # as the command does after loading; or each collection would walk the other benchmarks' data
     start = time.process_time()
     with app.app_context():  # or the command would use the installation that runs the benchmark
         run = app.test_cli_runner().invoke(args=["import", "register", str(file)])

@@ -60,7 +60,7 @@ def measure(folder: Path) -> BenchRow:
         f"(peak {first_run['program'] / _MB:.0f} MB, a process of its own)"
     )
     label = f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
-    return BenchRow(label, floor_run["cpu_ms"], repeat_run["cpu_ms"], DOCUMENT_BUDGET, note)
+    return BenchRow.relative(label, floor_run["cpu_ms"], repeat_run["cpu_ms"], DOCUMENT_BUDGET, note)
 
 
 def _measure_in_subprocess(mode: str, folder: Path) -> dict[str, float]:

@@ -5,8 +5,7 @@ text and sends the same bytes: what remains when nothing is decided, named or la
 """
 
 import statistics
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -19,7 +18,7 @@ from flask.testing import FlaskClient
 from sqlalchemy import Engine, event
 
 from app.devtools import bench
-from app.devtools.bench import BenchRow, figures, years
+from app.devtools.bench import BenchRow, budgets, figures, outcomes, reference, years
 from app.devtools.demo.people import load_association
 from app.kernel.core import clock
 from app.meetings.agenda.domain import MeetingState
@@ -28,13 +27,9 @@ from app.meetings.minutes.services.session import begin_minutes
 from app.site.search import services as search
 
 Call = Callable[[], object]
+Installation = tuple[Flask, FlaskClient]
 
 TURNS, WARM, ROUNDS = 6, 3, 10
-STATEMENT_BUDGET = 12  # of a meeting's page
-PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0
-MINUTES_BUDGET = 15.0
-SEARCH_BUDGET = 60  # ms
-GROWTH_BUDGET = 1.3
 YEARS = 20
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
@@ -67,7 +62,7 @@ SEARCHES = (("search that finds 800 things", "/sok?q=vägen"), ("search that fin
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """One measured page: milliseconds are medians."""
+    """One measured page: milliseconds are medians, scaled to the reference machine."""
 
     label: str
     floor_ms: float
@@ -77,20 +72,20 @@ class Page:
 
     @property
     def note(self) -> str:
-        """Return what the table says beside the ratio."""
+        """Return what the table says beside the times."""
         return f"{self.statements} statements, {self.size // 1024} kB"
 
 
-def measure(folder: Path) -> Iterator[BenchRow]:
-    """Measure the pages of a large meeting, and each list after one year and after twenty."""
+def measure(folder: Path, aged: Sequence[Installation]) -> Iterator[BenchRow]:
+    """Measure the pages of a large meeting, and each list in associations of one year and of twenty."""
     large = _build_installation(folder / "workspace")
-    for page in (page for page_spec in (WORKSPACE, PAPERS) for page in measure_page(*page_spec, large)):
-        note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
-        yield BenchRow(page.label, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
+    for (label, path), budget in ((WORKSPACE, budgets.WORKSPACE), (PAPERS, budgets.PAPERS)):
+        [page] = measure_page(label, path, large)
+        note = f"{page.note}; budget {budgets.STATEMENTS} statements"
+        yield BenchRow(label, page.floor_ms, page.own_ms, budget, note, page.statements <= budgets.STATEMENTS)
     yield from measure_writing(folder)
-    installations = [build_after_years(folder / str(count), count) for count in (1, YEARS)]
     for label, path in (*LISTS, *SEARCHES):
-        yield _build_growth_row(YEARS, *measure_page(label, path, *installations))
+        yield _build_growth_row(YEARS, *measure_page(label, path, *aged))
 
 
 def measure_writing(folder: Path) -> Iterator[BenchRow]:
@@ -102,7 +97,7 @@ def measure_writing(folder: Path) -> Iterator[BenchRow]:
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
     [minutes] = measure_page(*MINUTES, (app, client))
-    for page, budget in ((agenda, LIST_BUDGET), (minutes, MINUTES_BUDGET)):
+    for page, budget in ((agenda, budgets.AGENDA), (minutes, budgets.MINUTES)):
         yield BenchRow(page.label, page.floor_ms, page.own_ms, budget, page.note)
 
 
@@ -114,24 +109,22 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
         app = bench.create_throwaway_app(folder / f"figures-{count}")
         with bench.seeding_session(app) as writing:
             director = load_association(writing).director
-            figures.seed_years(writing, director, range(last + 1 - count, last + 1))
+            outcomes.seed_years(writing, director, range(last + 1 - count, last + 1))
         installations.append((app, bench.log_in_as_director(app)))
     for label, path in figures.PAGES:
         yield _build_growth_row(figures.YEARS, *measure_page(label, path.format(year=last), *installations))
 
 
 def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
-    growth = old.own_ms / young.own_ms
-    if old.label in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
-        note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
-        budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, budget, note)
-    statement_note = "" if young.statements == old.statements else f", {young.statements} statements then"
-    note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){statement_note}"
-    return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
+    label, growth = f"{old.label}, {year_count} years", old.own_ms / young.own_ms
+    note = f"{old.note}; {growth:.2f} of its time after one year"
+    if old.label in dict(SEARCHES):  # it may grow, since it counts all that it finds
+        return BenchRow(label, old.floor_ms, old.own_ms, budgets.SEARCH, note)
+    note += f" (budget {budgets.GROWTH})"
+    return BenchRow(label, old.floor_ms, old.own_ms, budgets.LISTS[old.label], note, growth <= budgets.GROWTH)
 
 
-def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
+def _build_installation(folder: Path, items: int = ITEMS, outcome_years: int = 0) -> Installation:
     """Build an app with one large meeting; return it with the director's client."""
     app = bench.create_throwaway_app(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
@@ -140,13 +133,16 @@ def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskC
         for item, annex in product(range(items), range(ANNEXES))
     ]
     with bench.seeding_session(app) as writing:
-        bench.create_large_meeting(writing, items, clauses, annexes)
+        director = bench.create_large_meeting(writing, items, clauses, annexes)
+        if outcome_years:
+            this_year = clock.today().year
+            outcomes.seed_years(writing, director, range(this_year - outcome_years, this_year))
     return app, bench.log_in_as_director(app)
 
 
-def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
+def build_after_years(folder: Path, count: int, *, with_outcomes: bool = True) -> Installation:
     """Build an app with a large meeting and ``count`` indexed years; return it logged in."""
-    app, client = _build_installation(folder)
+    app, client = _build_installation(folder, outcome_years=count if with_outcomes else 0)
     with bench.seeding_session(app) as writing:
         years.seed_years(writing, years=count, until=clock.today())
     with app.app_context():
@@ -154,11 +150,11 @@ def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
     return app, client
 
 
-def measure_page(label: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
+def measure_page(label: str, path: str, *installations: Installation, rounds: int = ROUNDS) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
     prepared_pages = [_prepare_page(app, client, path) for app, client in installations]
     calls = [call for prepared in prepared_pages for call in (prepared.floor, prepared.request)]
-    times = iter(_measure_medians(calls))
+    times = iter(measure_medians(calls, rounds))
     return [Page(label, next(times), next(times), *prepared[2:]) for prepared in prepared_pages]
 
 
@@ -221,20 +217,16 @@ def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[
     return floor
 
 
-# Processor time, not the clock on the wall: other programs must not change the ratios.
-def _measure_medians(calls: list[Call]) -> list[float]:
-    """Return the median milliseconds of each call.
+def measure_medians(calls: Sequence[Call], rounds: int = ROUNDS) -> list[float]:
+    """Return each call's median milliseconds of CPU, scaled to the reference machine.
 
-    They take turns, a few at a time, each warm from itself rather than cold from the others.
+    They take turns with the reference workload, a few at a time, each warm from itself rather than
+    cold from the others.
     """
+    calls, warm = [reference.build_workload(), *calls], min(WARM, rounds // 2)
     times: list[list[float]] = [[] for _ in calls]
     for _ in range(TURNS):
         for durations, call in zip(times, calls, strict=True):
-            durations.extend([_measure_cpu_ms(call) for _ in range(WARM + ROUNDS)][WARM:])
-    return [statistics.median(durations) for durations in times]
-
-
-def _measure_cpu_ms(call: Call) -> float:
-    start = time.process_time()
-    call()
-    return (time.process_time() - start) * 1000
+            durations.extend([reference.measure_ms(call) for _ in range(warm + rounds)][warm:])
+    reference_ms, *medians = map(statistics.median, times)
+    return [median * reference.REFERENCE_MS / reference_ms for median in medians]

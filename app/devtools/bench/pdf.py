@@ -48,7 +48,7 @@ def measure() -> list[BenchRow]:
 def _measure_conversion(word: bytes, archival_pdf: bytes) -> BenchRow:
     plain = to_pdf(word, suffix=".docx", options=archival.EXPORT_OPTIONS)
     postprocess_ms = _median(lambda: archival.postprocess(plain, word))
-    return BenchRow(
+    return BenchRow.relative(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),
         _median(lambda: to_archival_pdf(word)),
@@ -62,7 +62,7 @@ def measure_text_check(word: bytes) -> BenchRow:
     pdf = to_pdf(word, suffix=".docx")
     checked_ms = median_ms(lambda: to_pdf(word, suffix=".docx"), _ROUNDS, _get_processor_time)
     check_ms = median_ms(lambda: find_missing_text(word, pdf), _ROUNDS, _get_processor_time)
-    return BenchRow(
+    return BenchRow.relative(
         "protokoll, 20 §§ → PDF, checked against the Word file",
         checked_ms - check_ms,
         checked_ms,
@@ -78,7 +78,7 @@ def _get_processor_time() -> float:
 
 def _measure_sealing(archival_pdf: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
     signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.build_signer(key))
-    return BenchRow(
+    return BenchRow.relative(
         "protokoll, 20 §§: sealing",
         _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(archival_pdf)))),
         _median(lambda: pades.seal(archival_pdf, key=key, moment=_NOW)),
@@ -95,7 +95,7 @@ def _measure_verification(sealed: bytes, key: keys.SealKey) -> BenchRow:
         context = ValidationContext(trust_roots=roots, allow_fetching=False, moment=_NOW)
         validate_pdf_signature(signature, context)
 
-    return BenchRow(
+    return BenchRow.relative(
         "protokoll, 20 §§: checking the seal",
         _median(validate_with_pyhanko),
         _median(lambda: pades.verify(sealed, roots=key.others)),

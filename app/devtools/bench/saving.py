@@ -1,7 +1,5 @@
 """What the autosave of one § costs, beside the list of meetings."""
 
-import statistics
-import time
 from collections.abc import Callable, Iterator
 from functools import partial
 from http import HTTPStatus
@@ -16,15 +14,13 @@ from sqlalchemy import event
 from werkzeug.datastructures import MultiDict
 
 from app.devtools import bench
-from app.devtools.bench import BenchRow
+from app.devtools.bench import BenchRow, budgets, pages
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.minutes.services.session import begin_minutes
 
 MINUTES = f"/sammantraden/{bench.LARGE_MEETING}/protokoll/skriv"
-BUDGET, STATEMENT_BUDGET = 2.0, 12
 ITEMS, CLAUSES, ANNEXES = 20, 5, 60
-TURNS, ROUNDS = 6, 5
 
 
 def seed_open_meeting(app: Flask) -> None:
@@ -45,12 +41,11 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     client = bench.log_in_as_director(app)
     for name, field in (("background", "background"), ("an att-sats", "clauses-0")):
         save = make_autosave(client, field)
-        calls = (partial(client.get, "/sammantraden"), save)
-        turns = [[bench.median_ms(call, ROUNDS, time.process_time) for call in calls] for _ in range(TURNS)]
-        unit_ms, save_ms = map(statistics.median, zip(*turns, strict=True))
+        floor_ms, save_ms = pages.measure_medians((partial(client.get, "/sammantraden"), save))
         statements = len(list_statements(app, save))
-        note = f"floor: the list of meetings; {statements} statements, budget {STATEMENT_BUDGET}"
-        yield BenchRow(f"saving one § of {ITEMS}: {name}", unit_ms, save_ms, BUDGET, note)
+        note = f"floor: the list of meetings; {statements} statements, budget {budgets.STATEMENTS}"
+        label = f"saving one § of {ITEMS}: {name}"
+        yield BenchRow(label, floor_ms, save_ms, budgets.RAISED["minutes.save"], note, statements <= budgets.STATEMENTS)
 
 
 def make_autosave(client: FlaskClient, field: str) -> Callable[[], None]:

@@ -19,11 +19,11 @@ from pathlib import Path
 
 from app.config import ROOT
 from app.devtools import bench
-from app.devtools.bench import BenchRow, saving
+from app.devtools.bench import BenchRow, budgets, reference, saving
 from app.kernel.ops import schema
 
 KLUBBA = (sys.executable, "-P", "-m", "app.command")
-HELP_BUDGET = RUN_BUDGET = FIRST_VIEW_BUDGET = 2.0
+HELP_BUDGET = RUN_BUDGET = 2.0
 ROUNDS = 5
 PAGES = (
     ("Översikt", "/oversikt"),
@@ -49,19 +49,20 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         "WEB_WORKERS": "1",
     }
     version_ms, help_ms = (_time_command(env, option) for option in ("--version", "--help"))
-    yield BenchRow("klubba --help", version_ms, help_ms, HELP_BUDGET, "floor: --version")
+    yield BenchRow.relative("klubba --help", version_ms, help_ms, HELP_BUDGET, "floor: --version")
     load_ms = _time_command(env, "routes", rounds=3)
     with start_server(env):
         pass  # the first start after a change compiles the templates
     with start_server(env) as (pid, port):
         start_ms = sum(map(_read_total_ms, _list_processes(pid)))
         note = "floor: loading the application once"
-        yield BenchRow("klubba run, until it answers", load_ms, start_ms, RUN_BUDGET, note)
+        yield BenchRow.relative("klubba run, until it answers", load_ms, start_ms, RUN_BUDGET, note)
         [_, web_pid] = _list_processes(_list_children(pid)[0])
         for name, path in PAGES:
-            first, *later = (_time_view(web_pid, port, path, cookie) for _ in range(2 * ROUNDS))
+            view = partial(_time_view, web_pid, port, path, cookie)
+            first, *later = (reference.measure_scaled(view) for _ in range(1 + ROUNDS))
             label, note = f"first view in a new process: {name}", "floor: a later view"
-            yield BenchRow(label, statistics.median(later), first, FIRST_VIEW_BUDGET, note)
+            yield BenchRow(label, statistics.median(later), first, budgets.FIRST_VIEWS[name], note)
 
 
 def _time_command(env: dict[str, str], argument: str, rounds: int = ROUNDS) -> float:

@@ -80,7 +80,7 @@ def measure(folder: Path) -> BenchRow:
         raise RuntimeError("the demonstration had no backlog")
     floor_ms = bench.median_ms(lambda: to_archival_pdf(word, title=title), _CONVERSIONS, time.perf_counter)
     note = f"on the clock; floor: converting the same file; {backlog} PDFs were still queued"
-    return BenchRow("a PDF asked for in a new demonstration", floor_ms, waited_ms, DOCUMENT_BUDGET, note)
+    return BenchRow.relative("a PDF asked for in a new demonstration", floor_ms, waited_ms, DOCUMENT_BUDGET, note)
 
 
 def _find_signing_page(app: Flask) -> str:
@@ -110,4 +110,4 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as temporary:
         row = measure(Path(temporary))
     print(row.line())
-    raise SystemExit(row.ratio > row.budget)
+    raise SystemExit(not row.is_within)

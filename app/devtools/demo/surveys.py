@@ -48,7 +48,7 @@ def _load_english_texts() -> dict[str, str]:
     return texts
 
 
-def _invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
+def invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
     """Invent answer counts for a survey link, seeded so that every load gives the same."""
     rng = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
@@ -80,7 +80,7 @@ def _play_past_survey(session: Session, actor: Actor, year: int) -> None:
         services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     with frozen_on(date(year, 11, 6)):
         for link in list(survey.invitations):
-            counts = _invent_counts(link, _LINKS[link.group, link.name][year][1])
+            counts = invent_counts(link, _LINKS[link.group, link.name][year][1])
             answering.add_bundle(session, actor=actor, link=link, counts=counts)
         for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
             services.transition_survey(session, actor=actor, survey=survey, event=event)
@@ -99,7 +99,7 @@ def play_surveys(session: Session, actor: Actor, today: date) -> None:
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     link = survey.invitations[0]
     services.set_asked(session, actor=actor, link=link, asked=34)
-    answering.add_bundle(session, actor=actor, link=link, counts=_invent_counts(link, (11, 10, 1)))
+    answering.add_bundle(session, actor=actor, link=link, counts=invent_counts(link, (11, 10, 1)))
 
 
 def _build_figure_entry(key: str, everybody: int, women: int | None = None, men: int | None = None) -> FigureEntry:

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.devtools import bench
-from app.devtools.bench import crawl, figures, years
+from app.devtools.bench import crawl, outcomes, years
 from app.funding.initiatives.models import Initiative
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -29,16 +29,16 @@ def test_only_the_planted_page_makes_more_statements_after_more_years(tmp_path, 
     with bench.seeding_session(app) as session:
         director = bench.create_large_meeting(session, 2, ["godkänna förslaget"], [])
         # Two years, since some pages read the year before theirs when there is one.
-        figures.seed_years(session, director, range(today.year - 2, today.year), initiatives=1)
+        outcomes.seed_years(session, director, range(today.year - 2, today.year), initiatives=1)
         years.seed_years(session, years=1, until=today)
     client = bench.log_in_as_director(app)
     costs_before = list(crawl.crawl(app, client, rounds=0, max_per_endpoint=1))
 
     with bench.seeding_session(app) as session:
-        figures.seed_years(session, director, range(today.year - 6, today.year - 4), initiatives=2)
+        outcomes.seed_years(session, director, range(today.year - 6, today.year - 4), initiatives=2)
         years.seed_years(session, years=1, until=today - timedelta(days=365))
     costs_after = [crawl.measure_page(app, client, cost.path, 0)[0] for cost in costs_before]
 
     assert sum(cost.status == 200 for cost in costs_after) > 200
     [before] = (cost.statements for cost in costs_before if cost.endpoint == "planted")
-    assert crawl.list_growing(costs_before, costs_after) == {"planted": (before, before + 2 * 2)}
+    assert crawl.list_growing(costs_before, costs_after) == {"planted": (before, before + 2 * (2 + 2))}

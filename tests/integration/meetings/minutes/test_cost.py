@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.command import first_views
 from app.devtools import bench
-from app.devtools.bench import saving
+from app.devtools.bench import budgets, saving
 from app.kernel.database import db
 from app.meetings.minutes import queries
 from app.meetings.minutes.models import Paragraph
@@ -27,7 +27,7 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
     save = saving.make_autosave(client, "clauses-0")
     save()
 
-    assert len(saving.list_statements(app, save)) <= saving.STATEMENT_BUDGET
+    assert len(saving.list_statements(app, save)) <= budgets.STATEMENTS
     with app.app_context(), db.new_session() as session:
         after = queries.load_minutes(session, meeting_id)
         row = session.get_one(Paragraph, after.at(10).id)

@@ -1,0 +1,41 @@
+"""The benchmark writes its tables, and fails when anything is over its budget."""
+
+import click
+import pytest
+
+from app.devtools.bench import BenchRow, report
+
+FAST = BenchRow("list", 1.0, 7.0, 7)
+
+
+@pytest.fixture
+def log(tmp_path):
+    file = tmp_path / "benchmarks.md"
+    file.write_text(f"Method\n\n{report.MEASURED}\n\nEarlier figures\n", encoding="utf-8")
+    return file
+
+
+def test_figures_replace_the_earlier_ones(log):
+    report.write_report(log, [FAST], [], [])
+
+    text = log.read_text(encoding="utf-8")
+    assert text.startswith("Method\n")
+    assert "| list | 1.0 | 7.0 | 7 | yes |" in text
+    assert "Earlier figures" not in text
+
+
+@pytest.mark.parametrize(
+    ("rows", "slowest_pages", "faults"),
+    [
+        ([FAST, BenchRow("culprit", 1.0, 7.1, 7)], [], []),
+        ([BenchRow("culprit", 1.0, 2.0, 7, keeps_limits=False)], [], []),
+        ([BenchRow.relative("culprit", 2.0, 6.1, 3, "")], [], []),
+        ([FAST], [BenchRow("culprit", 1.0, 24.0, 23)], []),
+        ([FAST], [], ["culprit"]),
+    ],
+)
+def test_a_miss_fails_the_command_after_the_figures_are_written(log, rows, slowest_pages, faults):
+    with pytest.raises(click.ClickException, match=r"^Over budget: culprit$"):
+        report.write_report(log, rows, slowest_pages, faults)
+
+    assert "culprit" in log.read_text(encoding="utf-8")
