@@ -51,7 +51,7 @@ class Mention(NamedTuple):
 
 def may_mention(*texts: str) -> bool:
     """Tell cheaply whether the texts can name an annex. Most do not."""
-    return "bil" in " ".join(texts).lower()
+    return "bil" in " ".join(texts).lower().replace("rehabil", "")  # rehabilitering is in most of them
 
 
 def find_mentions(wording: Wording) -> list[Mention]:
