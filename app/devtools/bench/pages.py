@@ -31,6 +31,7 @@ Installation = tuple[Flask, FlaskClient]
 
 TURNS, WARM, ROUNDS = 6, 3, 10
 YEARS = 20
+_YEARS_READ = 3  # by pages that compare with earlier years, in fewer statements if there are none
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
 WORKSPACE = ("meeting workspace: 20 items, 100 clauses, 60 annexes", f"/sammantraden/{bench.LARGE_MEETING}")
@@ -142,7 +143,7 @@ def _build_installation(folder: Path, items: int = ITEMS, outcome_years: int = 0
 
 def build_after_years(folder: Path, count: int, *, with_outcomes: bool = True) -> Installation:
     """Build an app with a large meeting and ``count`` indexed years; return it logged in."""
-    app, client = _build_installation(folder, outcome_years=count if with_outcomes else 0)
+    app, client = _build_installation(folder, outcome_years=max(count, _YEARS_READ) if with_outcomes else 0)
     with bench.seeding_session(app) as writing:
         years.seed_years(writing, years=count, until=clock.today())
     with app.app_context():
