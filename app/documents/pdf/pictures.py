@@ -28,7 +28,11 @@ def picture_to_pdf(content: bytes, *, timeout: float = 120) -> bytes:
     """Return a PDF with one page, at most A4, for each picture in the file. Raises ConversionError."""
     libraries = _list_library_folders()
     command = [sys.executable, "-I", "-S", picture_decoder.__file__, *libraries]
-    interpreter = [sysconfig.get_path("stdlib"), str(Path(sys.base_prefix) / "lib")]
+    interpreter = [
+        str(Path(sys.executable).resolve()),
+        sysconfig.get_path("stdlib"),
+        str(Path(sys.base_prefix) / "lib"),
+    ]
     try:
         process = subprocess.run(  # noqa: S603 -- a fixed command
             sandbox.confine(command, readable=[*interpreter, *libraries, picture_decoder.__file__]),
