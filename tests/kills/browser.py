@@ -70,6 +70,7 @@ class Browser:
             with self.opener.open(request, timeout=60) as response:
                 return FormResponse(response.status, response.read().decode())
         except HTTPError as error:
-            return FormResponse(error.code, error.read().decode())
+            with error:
+                return FormResponse(error.code, error.read().decode())
         except OSError as error:  # refused, reset, broken off
             raise UnclearError(str(error)) from error
