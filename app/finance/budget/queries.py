@@ -291,8 +291,9 @@ def build_contributions_table(session: Session, year: int) -> Table | None:
 
 
 def map_emails_by_member(session: Session, *, money: bool = False) -> dict[int, str]:
-    """Map member id to the last e-mail address used, preferring the same kind of matter."""
-    emails: dict[int, str] = {}
+    """Map member id to the last e-mail address used, preferring the same kind of matter, or else to its own."""
+    own_addresses = select(MemberOrganisation.id, MemberOrganisation.email).where(MemberOrganisation.email != "")
+    emails = {row.id: row.email for row in session.execute(own_addresses)}
     for model in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
         statement = select(model.member_id, model.email).where(model.email != "").order_by(model.id)
         emails |= {row.member_id: row.email for row in session.execute(statement)}

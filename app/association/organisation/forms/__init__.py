@@ -90,7 +90,8 @@ class MemberEditForm(MemberForm):
     left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
     email = EmailField(
         "E-postadress",
-        description="Hit skickas justerade protokoll. Om den saknas går de till anslagstavlans registrator.",
+        description="Hit skickas justerade protokoll. Om den saknas går de till anslagstavlans registrator. "
+        "Adressen föreslås också för medlemsbidrag, samråd och årsredovisning.",
     )
 
 

@@ -47,6 +47,21 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     assert desk.client.get("/bidrag/2018/bidrag.xlsx").mimetype == XLSX
 
 
+def test_a_members_own_address_is_suggested_until_another_has_been_used(desk):
+    desk.share()
+    desk.draft()
+    last = desk.ids[-1]
+    field = f"email-{last}"
+    desk.fill(f"/forbundet/medlemmar/{last}", email="post@norrsele.example")
+
+    assert desk.client.get("/bidrag/2018/begar").value(field) == "post@norrsele.example"
+    assert desk.client.get("/samrad/2018").value(field) == "post@norrsele.example"
+
+    desk.fill("/bidrag/2018/begar?delar=2", {field: "kassa@norrsele.example"}, giro="670-6600")
+
+    assert desk.client.get("/bidrag/2018/begar").value(field) == "kassa@norrsele.example"
+
+
 def test_invalid_contribution_input_is_refused_with_reason(desk):
     last = desk.ids[-1]
     home, asking = f"/bidrag/2018/medlemmar/{last}", "/bidrag/2018/begar"
