@@ -77,6 +77,7 @@ class SeatRow(SeatFacts):
     party_type: PartyType | None
     order_of_call: int
     self_registered: bool
+    appointed_by: str
 
     @property
     def role_word(self) -> str:
@@ -197,6 +198,7 @@ def _select_seats() -> Select[*tuple[Any, ...]]:
             MemberOrganisation.party_type,
             Seat.order_of_call,
             Person.self_registered,
+            Seat.appointed_by,
         )
         .join(Person, Person.id == Seat.person_id)
         .outerjoin(Body, Body.id == Seat.body_id)

@@ -71,7 +71,7 @@ def _to_term(seat: organisation.SeatRow) -> board.Term:
         seat.person_id,
         seat.name,
         seat.role_word,
-        seat.member_organisation or "",
+        seat.member_organisation or seat.appointed_by,
         seat.valid_from,
         seat.valid_to or date.max,
     )

@@ -10,12 +10,14 @@ from PIL import Image
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.funding.figures.domain import snapshots
+from app.funding.figures.domain.exhibits import Cell
+from app.kernel.core.actor import Role
 from app.records.archive.services import papers
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services import adopting, audits, contents, sending, writing
-from tests.factories import reports
+from tests.factories import people, reports
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
 
@@ -106,6 +108,16 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
     assert refusal(contents.add_picture, document, **picture, section_id=None) == "many_pictures"
     writing.discard_draft(db_session, **at)
     db_session.flush()
+
+
+def test_an_auditor_without_a_member_is_listed_with_who_appointed_her(db_session, world):
+    auditor = people.create_person(db_session, "Rut Ring")
+    people.create_seat(db_session, auditor, Role.AUDITOR, appointed_by="Regionfullmäktige")
+
+    table = content_queries.build_board_table(db_session, 2016)
+
+    (row,) = (row for row in table.rows if row.key == f"person-{auditor.id}")
+    assert row.cells[:2] == (Cell("Revisor"), Cell("Regionfullmäktige"))
 
 
 def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_session, world):
