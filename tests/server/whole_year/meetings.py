@@ -1,0 +1,101 @@
+"""A board meeting, from its planning to the notice and the letters."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from tests.server.whole_year.association import REGISTRARS
+from tests.server.whole_year.person import Person
+
+
+class Meeting:
+    """What the director does, as its secretary."""
+
+    def __init__(self, director: Person, day: str) -> None:
+        self.director = director
+        self.day = day
+        director.start("Möten", "Planera sammanträde")
+        director.press("Planera sammanträdet", held_on=day, starts_at="9", ends_at="12", place="Kansliet")
+        self._address = director.find("a", r"\w+ \d+ \w+ 20\d\d$").get("href")
+
+    def open_page(self, *links: str) -> Person:
+        return self.director.open(self._address).follow(*links)
+
+    def add_item(self, heading: str, proposal: str) -> None:
+        self.open_page("Ändra dagordningen").press("Lägg till$", headings=heading).follow(f"Öppna {heading}")
+        self.director.press("Spara$", {"clauses-0": proposal})
+
+    def take_up(self, heading: str) -> None:
+        """Put a waiting matter on the agenda."""
+        self.open_page("Ändra dagordningen").press("Lägg till$", within=heading)
+
+    def summon(self, *coming: Person) -> None:
+        self.open_page("Granska och skicka kallelsen").press("Skicka kallelsen till")
+        for member in coming:
+            member.open_mail("/sammantraden/svar/").press("Jag kommer")
+
+    def announce_as_public(self) -> None:
+        self.open_page("Tillkännagivande")
+        for _ in REGISTRARS:
+            self.director.press("Registrera anslaget")
+
+    def open(self, attester: Person) -> None:
+        self.director.klubba.go_to(f"{self.day}T09:00")
+        self.director.start("Öppna sammanträdet").press("Öppna sammanträdet")
+        self.director.press("Spara justeraren", attester=attester.name)
+
+    def open_paragraph(self, heading: str, *links: str) -> Person:
+        return self.open_page("Protokoll$", rf"Öppna § \d+ .*{heading}", *links)
+
+    def note_recusal(self, heading: str, member: Person) -> None:
+        self.open_paragraph(heading, "Jäv$")
+        self.director.press(
+            "Anteckna jävet", person=member.name, ground_kind="Personen eller någon närstående är eller"
+        )
+
+    def move(self, heading: str, mover: Person, kind: str, **fields: Any) -> None:
+        self.open_paragraph(heading, "Yrkande$").press("Spara yrkandet", fields, movers=mover.name, kind=kind)
+
+    def amend(self, heading: str, mover: Person, verdict: str, changes: dict[str, Any]) -> None:
+        """Move that the matter be decided with other values in the fields that have these labels."""
+        self.open_paragraph(heading, "Yrkande$")
+        fields = {self.director.find_field(label): value for label, value in changes.items()}
+        self.director.press("Spara yrkandet", fields, movers=mover.name, kind="Ändring", ruling_verdict=verdict)
+
+    def put_question(self, heading: str, finding: str) -> None:
+        """Record the chair's question by the words of what was found to be decided."""
+        self.open_paragraph(heading, "Proposition$").press("Spara propositionen", finding=f".*: {finding}")
+
+    def vote(self, heading: str, *, for_proposal: list[Person], against: list[Person]) -> None:
+        self.open_paragraph(heading, "Omröstning$")
+        ballots = {}
+        for answer, voters in (("Ja", for_proposal), ("Nej", against)):
+            for voter in voters:
+                (name, *_) = self.director.find("legend", voter.name).getparent().xpath(".//input[@type='radio']/@name")
+                ballots[name] = answer
+        self.director.press("Spara omröstningen", ballots, sides="Ja: att bifalla förslaget. Nej: att bifalla")
+
+    def lock(self) -> None:
+        """Decide the remaining §§ as proposed, and lock the minutes."""
+        self.director.klubba.clock.stop(f"{self.day}T12:00")
+        self.open_page("Protokoll$").press("Besluta enligt förslagen")
+        self.director.follow("Lås protokollet").press(".*ås protokollet och numrera")
+
+    def sign(self, *signers: Person) -> None:
+        for signer in signers:
+            signer.open_mail("/justering").confirm("Justera protokollet")
+
+    def announce(self) -> None:
+        """Register the notice, send all that is ready, and publish the minutes."""
+        rows = [re.escape(row) for row in self.open_page("Efter mötet").list_choices("row")]
+        self.director.press("Skicka och registrera det markerade", row=rows)
+        self.director.follow("Granska och publicera").press("Publicera protokollet")
+
+    def take_down_notices(self) -> None:
+        self.open_page("Efter mötet")
+        for _ in REGISTRARS:
+            self.director.press("Registrera att anslaget är nedtaget")
+
+    def download_minutes(self) -> bytes:
+        return self.open_page("Efter mötet").download("Protokollet som Word")
