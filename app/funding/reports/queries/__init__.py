@@ -1,6 +1,6 @@
 """Queries for the reports that an initiative owes, and the totals of those sent."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from itertools import takewhile
@@ -188,7 +188,8 @@ def load_reporting_years(session: Session, today: date) -> ReportingYears:
     spans = select(func.min(report.starts_on).filter(~is_elsewhere), func.max(report.ends_on)).where(
         report.initiative_id.not_in([schedule.initiative.id for schedule in recent])
     )
-    for first_day, last_day in session.execute(spans.group_by(report.initiative_id).distinct()):
+    days: Iterable[tuple[date | None, date]] = session.execute(spans.group_by(report.initiative_id).distinct())
+    for first_day, last_day in days:
         years.update(range(first_day.year, last_day.year + 1) if first_day is not None else ())
         reported_years.append(last_day.year)
     return ReportingYears(sorted(years, reverse=True), min(max(reported_years, default=today.year), today.year))
