@@ -98,7 +98,7 @@ MEETING = Format(
     title="Meeting",
     about=(
         "One meeting of a body with its agenda, summonses, attendance, minutes, frozen versions, "
-        "attestations and extracts, as `flask meeting export` writes it and `flask meeting import` "
+        "attestations and extracts, as `klubba meeting export` writes it and `klubba meeting import` "
         "reads it. Postings on a notice board stay where they were made: a meeting whose notice is "
         "up is written as attested. No identity of a database row is in the file: people are named "
         "by a key of their own, cases by number, agenda items and paragraphs by their place in the "

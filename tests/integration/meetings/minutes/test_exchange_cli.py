@@ -1,4 +1,4 @@
-"""The commands ``flask meeting export`` and ``flask meeting import``."""
+"""The commands ``klubba meeting export`` and ``klubba meeting import``."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.integration.meetings.minutes.exchange_help import modify_export, rese
 
 @pytest.fixture
 def run(app, db_session, clock):
-    """Return a function that runs a ``flask meeting`` subcommand."""
+    """Return a function that runs a ``klubba meeting`` subcommand."""
     clock.stop(cycle.AFTERNOON)
     return lambda *words, **more: app.test_cli_runner().invoke(args=["meeting", *words], **more)
 

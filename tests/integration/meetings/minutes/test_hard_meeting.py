@@ -102,7 +102,7 @@ def test_minutes_are_complete_and_every_chair_and_secretary_signs(db_session, pl
 
 
 def test_export_matches_the_stored_file(db_session, play):
-    """``flask meeting export`` wrote the file; what the minutes say has not changed since."""
+    """``klubba meeting export`` wrote the file; what the minutes say has not changed since."""
     lines_by_heading = map_lines_by_heading(db_session, play.facts)
     document = json.loads(exchange.export_meeting(db_session, hard.HELD))
     stored_document = json.loads(FILE.read_bytes())
