@@ -223,7 +223,7 @@ def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts
     """Register the attested minutes, and record each decision in its case as signed."""
     register.register_record(
         session,
-        actor=actor,
+        actor=None,  # the last signer did not do this
         case_id=facts.case_id,
         dated=max(attestation.attested_on for attestation in version.attestations),
         content=f"Protokoll {facts.span}, justerat",

@@ -178,7 +178,7 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     document.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
     register.register_record(
         session,
-        actor=actor,
+        actor=None,  # the last signer did not do this
         case_id=db.require(document.case_id),
         content=f"{document.title}, {'underskriven' if document.signatures else 'fastställd'}",
         is_public=True,
