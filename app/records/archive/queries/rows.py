@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Column, ColumnElement, Date, Table, Text, and_, select, type_coerce
+from sqlalchemy import Column, ColumnElement, Date, Table, Text, and_, func, select, type_coerce
 from sqlalchemy.orm import Session
 
 from app.association.register.models import Case, Record, RecordFile
@@ -80,10 +80,17 @@ def list_file_ids(table: Table, rows: list[Row]) -> set[int]:
     return {row[name] for row in rows for name in names if row[name] is not None}
 
 
+def _list_filled_columns(table: Table) -> list[ColumnElement[Any]]:
+    """List what every archived row has a value for, and so can be dated by."""
+    if table.name == "payment_request":  # approval gives it its final Word file, and its payment
+        return [func.coalesce(table.c.approved_on, table.c.sent_on)]
+    return [column for column in table.c if not column.nullable]
+
+
 def _build_year_condition(table: Table, year: int) -> ColumnElement[bool] | None:
     if table.name in _IN_EVERY_YEAR | _REFERENCE_TABLES or table.name == "file_version":
         return None
-    for column in (column for column in table.c if not column.nullable):
+    for column in _list_filled_columns(table):
         if column.name == "year":
             return column == year
         if isinstance(column.type, Date):
@@ -104,6 +111,8 @@ def _build_record_condition(table: Table) -> ColumnElement[bool] | None:
             conditions.append(table.c.case_id.is_not(None) | table.c.submitted_at.is_not(None))
         case "application_file":
             conditions.append(table.c.file_version_id.in_(select(RecordFile.file_version_id)))
+        case "payment_request":
+            conditions.append(table.c.sent_on.is_not(None))
         case "outside_attempt":
             conditions.append(table.c.evidence_id.is_not(None))
         case Case.__tablename__:

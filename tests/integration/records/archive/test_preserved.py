@@ -19,6 +19,7 @@ from app.association.accounts.models import OutsideAttempt
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
 from app.documents.files import services as files
+from app.funding.payments.services import requesting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -29,15 +30,19 @@ from app.records.retention.domain.kinds import KINDS
 from app.records.retention.queries.holdings import find_kind
 from tests.factories import people
 from tests.factories.applications import create_application
+from tests.integration.funding.payments.cashier import Cashier
 
 E = "{https://DILCIS.eu/XML/ERMS}"
 DATA = "representations/rep1/data"
 DRAFTS = "SELECT id FROM application WHERE state = 'draft'"
+UNSENT = "SELECT id FROM payment_request WHERE sent_on IS NULL"
 NO_RECORDS = {
     "application": f"id IN ({DRAFTS})",
     "application_collaborator": f"application_id IN ({DRAFTS})",
     "application_place": f"application_id IN ({DRAFTS})",
     "applied_year": f"application_id IN ({DRAFTS})",
+    "payment_request": f"id IN ({UNSENT})",
+    **dict.fromkeys(("request_line", "request_file", "request_writer"), f"request_id IN ({UNSENT})"),
 }
 
 
@@ -148,3 +153,20 @@ def test_a_package_has_marked_records_and_evidence_but_no_drafts_or_tokens(db_se
     assert "application" not in archived
     everything = b"".join(path.read_bytes() for path in root.rglob("*") if path.is_file())
     assert [word for word in (token, "gAAAA", "Intyg <b></h3>") if word.encode() in everything] == []
+
+
+def test_a_payment_request_is_in_one_years_package_and_an_unsent_one_in_none(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    approved = cashier.approve(1_000)
+    late = cashier.step(requesting.mark_request_checked, cashier.send(2_000))
+    clock.stop("2018-01-03T12:00")
+    late.approved_on, late.approved_by_id, late.state = date(2018, 1, 3), cashier.director.person_id, approved.state
+    db_session.flush()
+    cashier.save(3_000)
+    db_session.flush()
+
+    for name, key in (("payment_request", "id"), ("request_writer", "request_id")):
+        table = db.Base.metadata.tables[name]
+        ids = [[row[key] for row in rows.list_rows(db_session, table, year)] for year in (2017, 2018, 2019)]
+        assert ids == [[approved.id], [late.id], []]
+    assert len(rows.list_rows(db_session, db.Base.metadata.tables["request_line"], 2017)) == 2
