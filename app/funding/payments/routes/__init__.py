@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
 from app.association.register.services import map_decision_urls
-from app.funding.approvers.queries import find_confirmers, list_approvers
+from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
 from app.funding.payments import domain, queries
@@ -49,10 +49,13 @@ def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Tas
     own_initiatives = (
         initiatives.list_initiatives(session, actor, everything=False) if has_applicant_role(actor, None) else ()
     )
-    return [
-        *(task for _, task in _iter_association_tasks(session, actor)),
-        *(task for initiative in own_initiatives for task in _iter_owner_tasks(session, actor, initiative)),
-    ]
+    if actor.may(APPROVE_REQUEST) and has_payments(session):
+        tasks = [task for _, task in _iter_association_tasks(session, actor)]
+        links = {task.href for task in tasks}
+        tasks += [task for task in _iter_confirmation_tasks(session, actor) if task.href not in links]
+    else:  # nothing can wait for approval, and an unconfirmed login has nothing to approve
+        tasks = [task for _, task in _iter_office_tasks(session)] if actor.may(HANDLE_MONEY) else []
+    return [*tasks, *(task for initiative in own_initiatives for task in _iter_owner_tasks(session, actor, initiative))]
 
 
 def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[int, Task]]:
@@ -106,14 +109,20 @@ def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
     )
 
 
-def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
-    """Return the user's task, if any, for a request that nobody can check or approve."""
+def _iter_confirmation_tasks(session: Session, actor: Actor) -> Iterator[Task]:
+    """Yield a task for each new or changed approver's login that the user can confirm."""
     approvers = list_approvers(session)
     confirmers = find_confirmers(session, approvers)
     for candidate in approvers:
         if any(row.person_id == actor.person_id for row in confirmers.get(candidate.person_id, ())):
             href = url_for("approvers.confirm", person_id=candidate.person_id)
-            return Task(f"Bekräfta {candidate.name} som attestant för {request_name}", href)
+            yield Task(f"Bekräfta {candidate.name} som attestant", href, mine=True)
+
+
+def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
+    """Return the user's task, if any, for a request that nobody can check or approve."""
+    if confirmation := next(_iter_confirmation_tasks(session, actor), None):
+        return Task(f"{confirmation.text} för {request_name}", confirmation.href)
     task = Task(f"Utse ytterligare en attestant för {request_name}", url_for("approvers.index"))
     return task if actor.may(HANDLE_MONEY) else None
 

@@ -85,6 +85,19 @@ def test_a_new_login_approves_only_after_a_third_person_has_confirmed_it(desk, g
     assert desk.row.approved_by_id == desk.users[double].person_id
 
 
+def test_a_login_to_confirm_is_a_task_for_those_who_can_confirm_it(desk, give_login):
+    desk.approved()
+    colleague = give_login(desk.clerk)
+    desk.session.commit()
+
+    def has_task(browser):
+        return "Bekräfta Maja Lindell som attestant" in browser.get("/oversikt").words
+
+    assert [has_task(browser) for browser in (desk.chair, desk.clerk, colleague)] == [True, False, False]
+    assert confirm(desk, desk.chair, colleague) == 303
+    assert not has_task(desk.chair)
+
+
 def test_a_chain_of_new_logins_is_confirmed_by_the_presidium_only(desk, give_login):
     second = give_login(give_login(desk.clerk), "tva@annat.example")
     assert [confirm(desk, browser, second) for browser in (desk.clerk, desk.chair)] == [403, 303]
