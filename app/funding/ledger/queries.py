@@ -142,6 +142,7 @@ _OPTIONAL_COLUMNS: dict[str, Any] = {
     "payment_kind": Text(),
     "request_number": Integer(),
     "claim_id": Integer(),
+    "disallowed": BigInteger(),
 }
 
 
@@ -317,6 +318,7 @@ def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             known_on=claim.made_on,
             withdrawn_on=claim.struck_on,
             claim_id=claim.id,
+            disallowed=func.max(ClaimYear.disallowed_ore),
         )
         .join_from(claim, Initiative, Initiative.id == claim.initiative_id)
         .outerjoin(ClaimYear, ClaimYear.claim_id == claim.id)
@@ -389,6 +391,7 @@ def _to_entry(row: Any) -> Entry:
         endings=tuple(_iter_endings(row)),
         application_id=row.application_id,
         claim_id=row.claim_id,
+        disallowed=row.disallowed,
         request_number=row.request_number,
     )
 

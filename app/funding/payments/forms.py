@@ -233,7 +233,12 @@ class ClaimForm(NoteForm, _GiroForm):
     """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
-    year = SelectField("År som återkravet gäller", description="Kravet minskar det årets kostnad.")
+    disallowed = MoneyField(
+        "Varav kostnader som inte godtas",
+        [InputRequired("Skriv hur mycket som gäller kostnader som inte godtas, eller 0.")],
+        description="Den delen minskar årets kostnad. Skriv 0 om kravet bara gäller medel som inte har använts.",
+    )
+    year = SelectField("År som återkravet gäller")
     day = DateField("Betalas senast", "Ange sista dag att betala.")
 
     def offer_years(self, paid: Sequence[int], owed: Sequence[int]) -> None:

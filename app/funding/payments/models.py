@@ -328,6 +328,14 @@ class RepaymentClaim(Base):
         repaid_ore = sum(payment.ore for payment in self.payments if not payment.struck_on)
         return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
 
+    @property
+    def unpaid_disallowed(self) -> dict[int, int] | None:
+        """The öre for disallowed costs that repayments have not covered, by year; None if the claim does not say."""
+        stated = {part.year: part.disallowed_ore for part in self.years if part.disallowed_ore is not None}
+        repayments = [payment.by_year for payment in self.payments if not payment.struck_on]
+        unpaid = {year: max(ore + sum(paid.get(year, 0) for paid in repayments), 0) for year, ore in stated.items()}
+        return unpaid or None
+
 
 class ClaimYear(Base):
     """The part of a claim that concerns one year's grant."""
@@ -339,6 +347,8 @@ class ClaimYear(Base):
     claim_id: Mapped[int] = mapped_column(ForeignKey("repayment_claim.id"))
     year: Mapped[int]
     ore: Mapped[int] = mapped_column(BigInteger)
+    # Of that, what is for costs that are not accepted. None for a claim from before the office was asked.
+    disallowed_ore: Mapped[int | None] = mapped_column(BigInteger)
 
 
 VoidableEntry = Payment | LineChange | RepaymentClaim  # what the office enters itself

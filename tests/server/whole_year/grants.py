@@ -31,9 +31,8 @@ def confirm_first_approver(director: Person, approver: Person) -> None:
 
 def confirm_colleagues(approver: Person, *colleagues: Person) -> None:
     """Only the first approver can be confirmed by the director, who gives out the logins."""
-    approver.open_mail("/attestanter/").follow("Attestanter")
     for colleague in colleagues:
-        approver.follow(f"Bekräfta {colleague.name}").confirm("Bekräfta attestanten", checked=True)
+        approver.start(f"Bekräfta {colleague.name} som attestant").confirm("Bekräfta attestanten", checked=True)
 
 
 def request_payment(owner: Person, kronor: int, **invoice: Any) -> None:
@@ -68,7 +67,8 @@ def report(owner: Person, director: Person, *, used: int, women: int, men: int, 
 
 def claim(director: Person, name: str, kronor: int) -> None:
     director.start("Ansökningar", "Insatser", name, "Alla kostnader", "Återkräv medel")
-    director.press("Skicka återkravet", amount=kronor, giro=ASSOCIATIONS_GIRO, note="Medlen kommer inte att användas.")
+    note = "Medlen kommer inte att användas."
+    director.press("Skicka återkravet", amount=kronor, disallowed="0", giro=ASSOCIATIONS_GIRO, note=note)
 
 
 def register_repayment(director: Person, name: str, kronor: int) -> None:

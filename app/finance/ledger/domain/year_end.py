@@ -7,6 +7,7 @@ from datetime import date
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
 from app.finance.ledger.domain import accounts_path, book_entries, is_booked_per_initiative
+from app.finance.ledger.domain.year_cost import YearCost, compute_year_cost
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
@@ -15,40 +16,6 @@ from app.kernel.text.swedish import format_day
 
 _TOLERANCE_ORE = 100  # a smaller difference is rounding
 _UNKNOWN = Cell("Okänt")
-
-
-def _sum_on_claims_after(ledger: Ledger, stage: Stage, year: int, activity: Activity) -> int:
-    """Sum the repayments on a year's claims, or the returns that followed them, after its end."""
-    entries = ledger.list_at(stage, activity, year)
-    return abs(sum(entry.ore for entry in entries if entry.claim_id and entry.day and entry.day.year > year))
-
-
-@dataclass(frozen=True, slots=True)
-class YearCost:
-    """The way from what an owner has used in a year to what that costs the association."""
-
-    used: int
-    overspent: int  # beyond the grant
-    disallowed: int  # claimed back, and not for money that was never used
-
-    @property
-    def ore(self) -> int:
-        return self.used - self.overspent - self.disallowed
-
-
-def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost | None:
-    """Return an initiative's cost, once accepted reports cover the whole year. ``ledger`` is the present one."""
-    last_day = date(year, 12, 31)
-    reported_to = ledger.reported_to(year, activity)
-    if reported_to is None or reported_to < last_day:
-        return None
-    used = ledger.total(Measure.USED, year, activity)
-    repaid_later = _sum_on_claims_after(ledger, Stage.PAID, year, activity)
-    # Money that has come back on a claim is counted by the claim, and must not lower the cap as well.
-    came_back = min(_sum_on_claims_after(ledger, Stage.RETURNED, year, activity), repaid_later)
-    covered = min(used, ledger.committed(year, activity) + came_back)
-    unused = max(ledger.total(Measure.PAID_FOR_YEAR, year, activity) + repaid_later - covered, 0)
-    return YearCost(used, used - covered, max(ledger.receivable(year, activity, last_day) - unused, 0))
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,7 +213,10 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
         used = ledger.amount(Measure.USED, year, activity)
         claimed = ledger.receivable(year, activity, last_day)
-        has_grant = ledger.committed(year, activity) or _sum_on_claims_after(ledger, Stage.RETURNED, year, activity)
+        returns = ledger.list_at(Stage.RETURNED, activity, year)
+        has_grant = ledger.committed(year, activity) or any(
+            entry.claim_id and entry.day and entry.day > last_day for entry in returns
+        )
         earlier_years = {entry.year for entry in at_year_end.list_at(Stage.CLAIMED, activity)} - {UNKNOWN_YEAR}
         claimed_earlier = sum(at_year_end.receivable(other, activity) for other in earlier_years if other < year)
         if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):

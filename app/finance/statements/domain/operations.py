@@ -19,7 +19,7 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import LedgerRow, book_entries
-from app.finance.ledger.domain.year_end import YearCost
+from app.finance.ledger.domain.year_cost import YearCost
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count

@@ -104,6 +104,7 @@ class Entry:
     application_id: int | None = None  # whose § granted it
     covers_to: date | None = None  # the last day that a report accounts for
     claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
+    disallowed: int | None = None  # the part of a claim that is for costs that are not accepted, if it says
     request_number: int | None = None
 
     def counts_on(self, as_of: date | None, known_on: date | None = None) -> bool:
@@ -130,11 +131,14 @@ class Ledger:
     as_of: date | None = None
     complete: frozenset[Stage] = frozenset()
     known_on: date | None = None  # a past day, when the ledger is as Klubba knew it then
+    history: Sequence[Entry] = ()  # all that it was built from, also those that do not count
 
     @classmethod
     def on(cls, entries: Iterable[Entry], as_of: date | None, known_on: date | None = None) -> Self:
         """Build a ledger of the entries that count on a day, by what was known on another; None means now."""
-        return cls([entry for entry in entries if entry.counts_on(as_of, known_on)], as_of, known_on=known_on)
+        history = list(entries)
+        counting = [entry for entry in history if entry.counts_on(as_of, known_on)]
+        return cls(counting, as_of, known_on=known_on, history=history)
 
     @cached_property
     def _index(self) -> dict[Stage, dict[Activity, list[Entry]]]:
@@ -163,6 +167,10 @@ class Ledger:
     def list_at(self, stage: Stage, activity: Activity, year: int | None = None) -> list[Entry]:
         """List an activity's entries at a stage, optionally for one year."""
         return [entry for entry in self._index[stage].get(activity, ()) if year in {None, entry.year}]
+
+    def list_ever_at(self, stage: Stage, activity: Activity, year: int) -> list[Entry]:
+        """List an activity's entries at a stage for a year, with those that are replaced or withdrawn."""
+        return [e for e in self.history if e.stage is stage and e.year == year and e.activity == activity]
 
     def list_activities_at(self, *stages: Stage) -> set[Activity]:
         return {activity for stage in stages for activity in self._index[stage]}

@@ -239,6 +239,7 @@ SENTENCES = {
     "payment.needed": "Posten kan inte makuleras: senare poster för {line} bygger på den.",
     "payment.claim_open": "Det finns redan ett återkrav. Makulera det innan du skickar ett nytt.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
+    "payment.claim_disallowed": "Skriv ett belopp från 0 kr till det belopp som ska återbetalas.",
     "payment.claim_year": "För {year} är {paid} utbetalt. Sänk beloppet eller välj ett annat år.",
     "payment.claim_day": "Ange en dag efter i dag.",
     "payment.under_way": (

@@ -492,6 +492,17 @@ def allocate_claim(account: Account, ore: int, replaced: Iterable[tuple[int, int
     return dict(years)
 
 
+def allocate_disallowed(account: Account, claimed: Mapping[int, int], ore: int) -> Counter[int]:
+    """Split a claim's disallowed costs over its years: first where more is claimed than is owed."""
+    if not 0 <= ore <= sum(claimed.values()):
+        raise DomainError("payment.claim_disallowed", field="disallowed")
+    beyond_owed = [(year, part - account.owed_by_year.get(year, 0)) for year, part in claimed.items()]
+    years = Counter(dict(_allocate_in_order(ore, beyond_owed)))
+    rest = [(year, part - years[year]) for year, part in claimed.items()]
+    years.update(dict(_allocate_in_order(ore - years.total(), rest)))
+    return years
+
+
 def revise_claim(claimed: int, owed_before: int, owed: int) -> int:
     """Return what is to be claimed when a revised decision has changed what is owed (rule BACK)."""
     if owed > owed_before:

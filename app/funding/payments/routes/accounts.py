@@ -182,6 +182,7 @@ def repayment(initiative_id: int) -> ViewResponse:
 
 def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm:
     initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
+    initial["disallowed"] = 0 if account.owed else None  # what is owed is unused or no longer granted
     form = forms.ClaimForm(data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
     form.offer_years(list(account.paid_by_year), list(account.owed_by_year))
@@ -190,7 +191,7 @@ def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm
 
 def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
     giro = form.giro_kind.data, form.giro.data or ""
-    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro, form.chosen_year)
+    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro, form.chosen_year, form.disallowed.data or 0)
 
 
 @pages.route("/aterkrav", methods=GET_POST)

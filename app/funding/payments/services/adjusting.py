@@ -48,6 +48,7 @@ class Claim:
     giro_kind: str
     giro: str
     year: int | None = None
+    disallowed_ore: int = 0  # of ``ore``, what is for costs that are not accepted
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
@@ -234,6 +235,7 @@ def _create_claim(
         years = rules.allocate_claim_to_year(account, claim.ore, claim.year)
     else:
         years = rules.allocate_claim(account, claim.ore)
+    disallowed = rules.allocate_disallowed(account, years, claim.disallowed_ore)
     repayment_claim = RepaymentClaim(
         initiative_id=adjustment.initiative.id,
         ore=claim.ore,
@@ -241,7 +243,7 @@ def _create_claim(
         note=adjustment.note,
         made_on=clock.today(),
         due_on=claim.due_on,
-        years=[ClaimYear(year=year, ore=ore) for year, ore in years.items()],
+        years=[ClaimYear(year=year, ore=ore, disallowed_ore=disallowed[year]) for year, ore in years.items()],
     )
     send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim, changes)
 

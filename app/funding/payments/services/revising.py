@@ -131,6 +131,7 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
     if ore:
         replaced = [(part.year, part.ore) for claim in open_claims for part in claim.years]
         years = rules.allocate_claim(account, ore, replaced)
+        disallowed = open_claims[0].unpaid_disallowed if open_claims else {}
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,
             ore=ore,
@@ -138,6 +139,13 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
             note=reason,
             made_on=today,
             due_on=today + domain.TIME_TO_REPAY,
-            years=[ClaimYear(year=year, ore=part) for year, part in years.items()],
+            years=[
+                ClaimYear(
+                    year=year,
+                    ore=part,
+                    disallowed_ore=None if disallowed is None else min(disallowed.get(year, 0), part),
+                )
+                for year, part in years.items()
+            ],
         )
         adjusting.send_claim(session, actor, initiative, new_claim)

@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
-from app.finance.ledger.domain.year_end import compute_year_cost
+from app.finance.ledger.domain.year_cost import compute_year_cost
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex

@@ -10,7 +10,7 @@ from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.payments import queries as payments
-from app.funding.payments.models import RepaymentClaim
+from app.funding.payments.models import ClaimYear, RepaymentClaim
 from app.funding.payments.services import adjusting, requesting, revising
 from app.reporting.annual_report.services import build_draft, writing
 from tests.factories.economy import KR, STAFF
@@ -41,8 +41,8 @@ def sum_as_of(session, stage, day, year=2017, known_on=None):
     return sum(entry.ore for entry in entries if (entry.stage, entry.year) == (stage, year)) // KR
 
 
-def claim(cashier, kronor):
-    asked = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600")
+def claim(cashier, kronor, disallowed):
+    asked = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600", disallowed_ore=disallowed * KR)
     cashier.adjust(adjusting.claim_repayment, claim=asked)
     return payments.list_outstanding_claims(cashier.session)[0]
 
@@ -77,7 +77,7 @@ def test_a_claim_lowers_its_year_and_instalments_change_nothing(cashier, db_sess
     cashier.release(staff=5_000, rent=20_000)
     assert read_row(db_session, ACCRUED, UNUSED, RECEIVABLE) == (0, 4_000, 0)
 
-    claim(cashier, 16_000)  # the unused 4 000 kr, and a trip of 12 000 kr
+    claim(cashier, 16_000, 12_000)  # the unused 4 000 kr, and a trip of 12 000 kr
 
     for day, kronor in (("2018-02-10", 4_000), ("2018-03-10", 6_000), ("2018-04-10", 6_000)):
         repay(cashier, kronor, day, to_frame=to_frame)
@@ -89,7 +89,7 @@ def test_a_claim_lowers_its_year_and_instalments_change_nothing(cashier, db_sess
 def test_a_claim_is_not_set_off_against_a_debt_and_ends_when_it_is_withdrawn(cashier, db_session):
     cashier.pay(staff=50_000)
     cashier.accept_final_report(staff=70_000, rent=0)
-    row = claim(cashier, 12_000)
+    row = claim(cashier, 12_000, 12_000)
     assert read_row(db_session, ACCRUED, RECEIVABLE) == (20_000, 12_000)
     assert read_row(db_session, RECEIVABLE, year=2018) == (12_000,)
 
@@ -102,6 +102,41 @@ def test_a_claim_is_not_set_off_against_a_debt_and_ends_when_it_is_withdrawn(cas
         65_000 * KR,
     )
     assert [sum_as_of(db_session, Stage.CLAIMED, day) for day in (date(2018, 2, 28), None)] == [12_000, 0]
+
+
+@pytest.mark.parametrize(("day", "receivable"), [("2017-11-08", 0), ("2018-01-08", 4_000)])
+def test_the_accrual_is_the_same_whenever_a_disallowed_cost_is_repaid(cashier, db_session, day, receivable):
+    cashier.pay(staff=70_000)
+    claim(cashier, 4_000, 4_000)
+    repay(cashier, 4_000, day)
+    cashier.accept_final_report(staff=74_000, rent=0)
+
+    assert read_row(db_session, ACCRUED, RECEIVABLE) == (4_000, receivable)
+
+
+@pytest.mark.parametrize(("day", "cost"), [("2017-11-08", 74_000), ("2018-01-08", 70_000)])
+def test_a_claim_that_states_nothing_counts_by_what_was_open_at_the_year_end(cashier, db_session, day, cost):
+    cashier.pay(staff=70_000)
+    values = {"made_on": date(2017, 4, 3), "due_on": YEAR_END, "years": [ClaimYear(year=2017, ore=4_000 * KR)]}
+    db_session.add(RepaymentClaim(initiative_id=cashier.initiative.id, ore=4_000 * KR, giro="", note="", **values))
+    repay(cashier, 4_000, day)
+    cashier.accept_final_report(staff=74_000, rent=0)
+
+    assert list_accruals(db_session, 2017)[0].cost == cost * KR
+
+
+def test_a_claim_that_a_revised_ruling_replaces_hands_on_its_unpaid_disallowed_costs(cashier, db_session):
+    cashier.pay(staff=70_000)
+    first = claim(cashier, 4_000, 4_000)
+    repay(cashier, 1_000, "2017-11-08", to_frame=False)
+    db_session.flush()
+    db_session.expire(first)
+
+    revising.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 20_000 * KR})
+    revising.adjust_money_after_revision(db_session, None, cashier.initiative, owed_before=0, cause="Rättelse")
+
+    (second,) = payments.list_outstanding_claims(db_session)
+    assert [(part.ore, part.disallowed_ore) for part in second.years] == [(9_000 * KR, 3_000 * KR)]
 
 
 def test_a_claim_without_a_year_is_named_and_not_counted(cashier, db_session):
@@ -149,6 +184,7 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
     db_session.commit()
     url = f"/insatser/{story.initiative.id}/pengar/aterkrav"
     form = story.office.get(url).form() | {"amount": "16 000", "giro": "5050-1055", "note": "En resa ersätts inte."}
+    form["disallowed"] = "12 000"
 
     statuses = [story.office.post(url, data=form | {"year": year}).status_code for year in ("", "2018", "2017")]
     story.book(119_000)

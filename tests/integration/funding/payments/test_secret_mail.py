@@ -97,7 +97,7 @@ def test_rule_o3_the_claims_page_says_what_the_email_leaves_out(cashier, client,
     url = f"/insatser/{cashier.initiative.id}/pengar/aterkrav"
 
     before = client.get(url)
-    typed = {"amount": "5 000", "giro_kind": "Bankgiro", "giro": "670-6600", "note": REASON}
+    typed = {"amount": "5 000", "disallowed": "0", "giro_kind": "Bankgiro", "giro": "670-6600", "note": REASON}
     after = client.post(url, data=before.form() | typed, follow_redirects=True).words
 
     assert "Återkravet är registrerat" in after

@@ -174,3 +174,11 @@ def test_a_cut_falls_on_its_own_line_or_else_on_what_is_not_paid(money, cuts, ex
 )
 def test_a_claim_changes_only_with_what_is_owed(claimed, owed_before, owed, expected):
     assert rules.revise_claim(claimed, owed_before, owed) == expected
+
+
+@pytest.mark.parametrize(("ore", "expected"), [(0, {}), (20, {2018: 20}), (35, {2017: 10, 2018: 25})])
+def test_disallowed_costs_fall_first_on_the_year_where_more_is_claimed_than_is_owed(ore, expected):
+    lines = [rules.LineAccount(rules.Key("Lön", year), agreed=100, paid=100, used=90) for year in (2017, 2018)]
+    allocated = rules.allocate_disallowed(rules.Account(lines, {}), {2017: 10, 2018: 30}, ore)
+
+    assert allocated == expected

@@ -1,0 +1,92 @@
+"""A year's cost in seeded stories, against what each story knows to be true. Amounts are öre."""
+
+import random
+from datetime import date
+
+from app.finance.ledger.domain.year_cost import compute_year_cost
+from app.funding.applications.domain import InitiativeDirection
+from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
+from app.funding.ledger.domain.activities import build_funded_activity
+
+ACTIVITY = build_funded_activity("Bron", initiative_id=1, application_id=1, direction=InitiativeDirection.INDIVIDUAL)
+GRANT, YEAR_END = 500, date(2027, 12, 31)
+NOVEMBER, JANUARY, FEBRUARY, MARCH = date(2027, 11, 8), date(2028, 1, 8), date(2028, 2, 8), date(2028, 3, 8)
+SEEDS = range(300)
+
+
+def entry(stage, ore, day=date(2027, 3, 1), **facts):
+    return Entry(stage, ACTIVITY, 2027, ore, day=day, known_on=day, **facts)
+
+
+def claim(ore, disallowed, repayments=(), *, to_frame=False, day=date(2027, 10, 1), claim_id=1):
+    yield entry(Stage.CLAIMED, ore, day, claim_id=claim_id, disallowed=disallowed)
+    for repaid_on, repaid in repayments:
+        yield entry(Stage.PAID, -repaid, repaid_on, claim_id=claim_id)
+        if to_frame:
+            yield entry(Stage.RETURNED, repaid, repaid_on, claim_id=claim_id)
+
+
+def reports(*versions):
+    """Yield the accepted (day, used, last day covered), each replaced by the next."""
+    for place, (day, used, covers_to) in enumerate(versions, 1):
+        endings = tuple(Ending(later, later) for later, _, _ in versions[place:])
+        yield entry(Stage.USED, used, day, covers_to=covers_to, endings=endings)
+
+
+def compute_cost(paid, *entries):
+    ledger = Ledger.on([entry(Stage.GRANTED, GRANT), entry(Stage.PAID, paid), *entries], None)
+    return compute_year_cost(ledger, 2027, ACTIVITY).ore
+
+
+def list_ways_to_repay(dice, ore):
+    first = dice.randint(0, ore)
+    return [[(NOVEMBER, ore)], [(JANUARY, ore)], [(NOVEMBER, first), (MARCH, ore - first)]]
+
+
+def test_the_cost_does_not_depend_on_the_day_of_repayment():
+    for seed in SEEDS:
+        dice = random.Random(seed)
+        paid, used, ore = dice.randint(100, GRANT), dice.randint(0, 600), dice.randint(1, 100)
+        disallowed, to_frame = dice.randint(0, ore), dice.random() < 0.5
+        costs = {
+            compute_cost(paid, *claim(ore, disallowed, way, to_frame=to_frame), *reports((FEBRUARY, used, YEAR_END)))
+            for way in list_ways_to_repay(dice, dice.choice([ore, dice.randint(1, ore)]))
+        }
+        assert len(costs) == 1, seed
+
+
+def test_a_claim_for_an_unused_advance_leaves_the_cost_at_what_is_used_of_the_remaining_grant():
+    for seed in SEEDS:
+        dice = random.Random(seed)
+        paid, used, ore = dice.randint(100, GRANT), dice.randint(0, 600), dice.randint(1, 100)
+        for way in [[], *list_ways_to_repay(dice, ore)]:
+            for to_frame in (False, True):
+                cost = compute_cost(paid, *claim(ore, 0, way, to_frame=to_frame), *reports((FEBRUARY, used, YEAR_END)))
+                assert cost == min(used, GRANT - (ore if way and to_frame else 0)), seed
+
+
+def test_a_disallowed_cost_is_deducted_once_whether_or_not_the_report_is_corrected():
+    for seed in SEEDS:
+        dice = random.Random(seed)
+        allowed, disallowed, paid = dice.randint(200, 440), dice.randint(1, 60), dice.randint(100, GRANT)
+        used, left_out = allowed + disallowed, dice.randint(1, disallowed)
+        ore = disallowed + max(paid - used, 0)
+        first, half_year = (FEBRUARY, used, YEAR_END), date(2027, 6, 30)
+        interim = [(date(2027, 8, 1), 100 + disallowed, half_year), (NOVEMBER, 100, half_year)]
+        histories = [
+            [first],
+            [first, (MARCH, allowed, YEAR_END)],
+            [first, (MARCH, used - left_out, YEAR_END)],
+            [first, (MARCH, allowed, date(2028, 6, 30))],
+            [*interim, (FEBRUARY, allowed, YEAR_END)],
+        ]
+        for way in [[], *list_ways_to_repay(dice, ore)]:
+            claimed = list(claim(ore, disallowed, way, to_frame=dice.random() < 0.5))
+            assert [compute_cost(paid, *claimed, *reports(*history)) for history in histories] == [allowed] * 5, seed
+
+
+def test_a_correction_before_a_claim_does_not_count_as_leaving_its_cost_out():
+    history = reports((JANUARY, 490, YEAR_END), (FEBRUARY, 460, YEAR_END))
+    claims = [*claim(10, 10, [(NOVEMBER, 10)]), *claim(20, 20, day=MARCH, claim_id=2)]
+
+    assert compute_cost(400, *claims, *history) == 440
