@@ -66,13 +66,13 @@ def remove_file(session: Session, *, actor: Actor | None, meeting: Meeting, para
             agenda_services.remove_paragraph_annex(session, actor=actor, meeting=meeting, annex=annex)
 
 
-def register_files(session: Session, actor: Actor | None, facts: MinutesFacts) -> None:
+def register_files(session: Session, facts: MinutesFacts) -> None:
     """Register the added files of attested minutes, since no summons has done so (rule O2)."""
     for paragraph in facts.paragraphs:
         for annex in (annex for annex in paragraph.annexes if annex.paragraph_id):
             register.register_record(
                 session,
-                actor=actor,
+                actor=None,
                 case_id=facts.case_id,
                 content=f"Bilaga {annex.number} till protokollet, {paragraph.label}",
                 file_version_ids=[annex.file_version_id],

@@ -230,7 +230,7 @@ def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts
         is_public=True,
         file_version_ids=[version.file_version_id],
     )
-    added_files.register_files(session, actor, facts)
+    added_files.register_files(session, facts)
     clauses = _signed_clauses(version)
     for paragraph in facts.paragraphs:
         # A § that was attested at once is already recorded (rule IMM).
@@ -253,7 +253,7 @@ def record_decision(
     if paragraph.case_id is not None:
         record = register.register_decision(
             session,
-            actor=actor,
+            actor=None,
             case_id=paragraph.case_id,
             meeting_on=facts.held_on,
             body_name=facts.body_name,

@@ -84,6 +84,7 @@ def test_every_decision_goes_back_to_its_case_once_when_the_minutes_are_attested
     after = list(db_session.scalars(content))[len(before) :]
     assert after[:2] == ["Protokoll §§ 1–8, justerat", "Beslut § 5, Styrelsen 2016-11-18"]
     assert sum(text.startswith("Beslut") for text in after) == 1
+    assert set(db_session.scalars(select(Record.registered_by).where(Record.content.in_(after[:2])))) == {"Klubba"}
 
 
 def test_rule_att_nobody_signs_twice(db_session, world):
