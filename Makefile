@@ -61,7 +61,7 @@ format-js:  ## Format the scripts and styles (needs Node)
 	@sh scripts/js_tools.sh
 	$(JS_BIN)/biome check --write --linter-enabled=false .
 
-bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
+bench: dev  ## Measure pages and documents against their budgets (docs/development/benchmarks.md)
 	$(BIN)/klubba bench
 	$(BIN)/python -m tests.crowd
 	$(BIN)/python -m tests.mailbox_load
@@ -90,7 +90,7 @@ handbook-pictures: dev  ## Take the pictures in docs/handbok/bilder from the dem
 migration: dev  ## Generate the next migration from the models: make migration m="add case number"
 	$(BIN)/python -m scripts.migration "$(m)" $(renamed)
 
-release: dev  ## Prepare a release for review and commit: make release version=0.4.0
+release: dev  ## Prepare a release for review and commit: make release version=1.1.0
 	$(BIN)/python -m scripts.release "$(version)"
 
 first-migration:
