@@ -54,7 +54,6 @@ _CHART_PREFIXES = {
         "suppliers": "244",
         "taxes": "25",
         "prepaid": "297",
-        "contributions": "398",
         "sale_gains": "381 397",
         "sale_losses": "797",
         "rent": "50",
@@ -80,7 +79,6 @@ _CHART_PREFIXES = {
         "pensions": "222",
         "suppliers": "241 251",
         "prepaid": "298",
-        "contributions": "35",
         "staff": "5",
         "rent": "601",
         "depreciation": "79",
@@ -99,6 +97,8 @@ _LINE_BY_PREFIX = {
     }
     for chart, chart_prefixes in _CHART_PREFIXES.items()
 }
+_REGION = r"region(?!al)|landsting"  # not Regionalfonden
+_MUNICIPALITY = r"kommun(?!ik)"
 _UNREALISED = r"^(?!.*valuta).*(?:oreal|verkligt värde|värdeförändring|nedskr)"
 # A word in the name says more than the number, but only within the number's section.
 _NAME_PATTERNS = {
@@ -113,7 +113,8 @@ _NAME_PATTERNS = {
     "pensions": r"pension",
     "other_income": r"\beu\b|\besf|projekt|övrig",
     "state": r"\bstat|försäkringskass|arbetsförmedl",
-    "contributions": r"medlem|kommun|region|landsting|parter",
+    # Never by number: both charts keep grants from anybody in the same group.
+    "contributions": rf"medlem|parter|{_MUNICIPALITY}|{_REGION}|^(?:erhållna )?drifts?bidrag[\W\d]*$",
     "structural": r"struktur",
     "individual": r"individ|insats|köp av (?:huvud)?verksamhet|bidrag till|lämnade bidrag",
     "financial_audit": r"räkenskapsrevis",
@@ -259,7 +260,7 @@ def _suggest_account_line(
 
 
 def _sum_contributions(parsed: ParsedFile, chart: AccountChart, lines: Mapping[str, BookLine]) -> int:
-    """Return the öre on the accounts whose names or numbers say that they are members' contributions."""
+    """Return the öre on the accounts whose names say that they are members' contributions."""
     total = 0
     for account in parsed.list_keys_to_place():
         line = _suggest_account_line(parsed, chart, account, lines) or ""
@@ -332,8 +333,8 @@ def _match_member_lines(name: str, candidates: list[BookLine]) -> list[str]:
     name_stems = _word_stems(name)
     if matching_keys := [line.key for line in members if (_word_stems(line.name) - _GENERIC_WORDS) & name_stems]:
         return matching_keys
-    regions = {stem for stem in name_stems if stem.startswith(("region", "landsting"))}
-    municipalities = {stem for stem in name_stems if stem.startswith("kommun")}
+    regions = {stem for stem in name_stems if re.match(_REGION, stem)}
+    municipalities = {stem for stem in name_stems if re.match(_MUNICIPALITY, stem)}
     names_somebody_else = name_stems - regions - municipalities - _GENERIC_WORDS - {"bidrag", "medlemsbidrag"}
     if names_somebody_else:
         return []

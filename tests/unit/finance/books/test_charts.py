@@ -108,6 +108,11 @@ def test_other_money_from_the_state_is_no_members_contribution(chart):
         ("3520", "3984", "Driftbidrag från regioner", -1_875_000, "member-1"),
         ("3530", "3985", "Bidrag från kommunerna", -1_875_000, "member-2"),
         ("3550", "3986", "Bidrag från kommun och region", -1_000, "contributions"),
+        ("3551", "3987", "Driftbidrag", -1_000, "contributions"),
+        ("3552", "3988", "Bidrag från Europeiska socialfonden", -1_000, "other_income"),
+        ("3553", "3989", "Driftbidrag från Allmänna arvsfonden", -1_000, "other_income"),
+        ("3554", "3990", "Bidrag från Regionalfonden", -1_000, "other_income"),
+        ("3555", "3991", "Bidrag till kommunikation", -1_000, "other_income"),
     ]
     parsed = ledger_of(chart, rows)
     assert [charts.suggest_line(parsed, chart, row[COLUMNS[chart]], LINES) for row in rows] == [row[4] for row in rows]
