@@ -405,9 +405,7 @@ def _load_participation(
         year_situation.before,
     )
     previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
-    summary = year_situation.summary
-    if summary and as_of < date(year, 12, 31):
-        summary += " Uppgifterna gäller till och med varje insats senaste rapport i perioden."
+    summary = f"{year_situation.summary} {reports.describe_reach(schedules, year, as_of)}".strip()
     unaccepted = reports.describe_unaccepted(schedules, year)
     return Participation(
         year, initiatives, year_situation.results, summary, year_situation.outside, previous, unaccepted

@@ -131,7 +131,7 @@ class FreezeForm(forms.ConfirmForm):
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
     release_reason = forms.ApprovalReasonField()
     confirms_texts = BooleanField(
-        "Jag har läst texterna ovan, och de stämmer också i år",
+        "Jag har läst texterna ovan, och de stämmer fortfarande",
         [InputRequired("Bekräfta att texterna stämmer, eller ändra dem först.")],
     )
 

@@ -112,13 +112,22 @@ class Sources:
         return list_unreported_names(self.schedules, self.year)
 
     @property
-    def unaccepted_note(self) -> str:
-        """What a table of the results must say if a goal counts participants that are not accepted."""
+    def _counts_participants(self) -> bool:
         origins = {goal.aim.yardstick.origin for goal in self.plan.goals}
         if any(goal.measure == "index" for goal in self.plan.goals):
             gender_sources = (gender.SOURCES.get(measure.source) for measure in self.plan.measures)
             origins |= {source.origin for source in gender_sources if source}
-        return reports.describe_unaccepted(self.schedules, self.year) if goals.REPORTS in origins else ""
+        return goals.REPORTS in origins
+
+    @property
+    def reach_note(self) -> str:
+        """What a table of the results must say if a goal counts participants whose reports end early."""
+        return reports.describe_reach(self.schedules, self.year, self.as_of) if self._counts_participants else ""
+
+    @property
+    def unaccepted_note(self) -> str:
+        """What a table of the results must say if a goal counts participants that are not accepted."""
+        return reports.describe_unaccepted(self.schedules, self.year) if self._counts_participants else ""
 
     @cached_property
     def participants(self) -> Participants | None:
@@ -328,7 +337,11 @@ def build_goals_table(session: Session, year: int, *, results: bool, as_of: date
     if not goals.flatten_goals(goal_areas):
         return None
     table = chapter_rules.build_goals_table(goal_areas, year, results=results)
-    return replace(table, remark=sources.unaccepted_note) if sources and results else table
+    if not results:
+        return table
+    if sources is None:
+        return replace(table, remark=json.loads(goal_year.frozen).get("reach_note", ""))
+    return replace(table, remark=f"{sources.reach_note} {sources.unaccepted_note}".strip())
 
 
 def _build_participant_parts(sources: Sources) -> list[str | Table]:
@@ -412,6 +425,7 @@ def serialize_snapshot(sources: Sources, goal_areas: Sequence[Area]) -> str:
     snapshot = {
         "areas": [asdict(area) for area in goal_areas],
         "measures": [asdict(measure) for measure in sources.measures],
+        "reach_note": sources.reach_note,
         **{document.value: snapshots.serialize_document(paper) for document, paper in papers.items()},
     }
     return json.dumps(snapshot, ensure_ascii=False)

@@ -52,6 +52,7 @@ _CONTINGENCY_ITEMS = (
         for key in ("pension_obligations", "other_obligations")
     ),
 )
+CONTINGENCY_ROWS = tuple(item.key for item in _CONTINGENCY_ITEMS)
 
 
 def _compute_rows(books: Books, booked: BookOutcome) -> dict[str, int]:

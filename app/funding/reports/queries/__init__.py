@@ -493,6 +493,19 @@ def describe_unaccepted(all_schedules: Sequence[Schedule], year: int) -> str:
     return f"Deltagaruppgifterna från {names} är medräknade, men inte godkända av förbundet ännu." if names else ""
 
 
+def describe_reach(all_schedules: Sequence[Schedule], year: int, as_of: date | None) -> str:
+    """Return what to print beside a year's participants if some reports end before the document's period does."""
+    names_by_day: dict[date, list[str]] = {}
+    for schedule in all_schedules:
+        sent = _list_sent_for_year(schedule, year)
+        if schedule.individual and sent and not sent[-1].final and sent[-1].ends_on < (as_of or date(year, 12, 31)):
+            names_by_day.setdefault(sent[-1].ends_on, []).append(schedule.initiative.name)
+    return " ".join(
+        f"Deltagarna i {join_words(names)} är bara räknade till och med {format_day(day)}."
+        for day, names in sorted(names_by_day.items())
+    )
+
+
 def _are_accepted(report_schedule: Schedule, sent: Sequence[Period]) -> bool:
     return all(report_schedule.sent[period.number].accepted_at for period in sent)
 

@@ -3,12 +3,13 @@
 The rule reads the computed tables and never the text, so no wording can satisfy it by accident.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
 from app.finance.statements.domain import PaperKind, Statements, income_statement
 from app.kernel.text.swedish import join_words
+from app.reporting.annual_report.domain.figures import Figure, iter_figures
 
 # The answers are stored under these keys, among the explanations of failed checks.
 DEFICIT = "disclosure:deficit"
@@ -38,6 +39,7 @@ class Disclosure:
     section_key: str
     heading: str
     question: str
+    figures: tuple[Figure, ...]  # what it concerns; the answer is asked for again when they change
     stops: bool = True
     is_lasting: bool = False  # the answer seldom changes, so last year's is offered
     may_contradict: bool = False  # last year's text of the section probably says the opposite
@@ -57,6 +59,17 @@ def _read_row(computed: Statements, table_key: str, row_key: str) -> list[int | 
     return [cell.value for row in rows for cell in row.cells]
 
 
+def _pick_figures(
+    computed: Statements, table_key: str, row_keys: Collection[str], columns: slice
+) -> tuple[Figure, ...]:
+    return tuple(iter_figures((table for table in computed.tables if table.key == table_key), row_keys, columns))
+
+
+def _pick_results(computed: Statements, years: int) -> tuple[Figure, ...]:
+    totals = _pick_figures(computed, "balance_requirement", ["total"], slice(years))
+    return totals + _pick_figures(computed, "overview", ["result"], slice(len(totals), years))
+
+
 def _describe_deficits(ore_by_year: dict[int, int | None]) -> str:
     negative = {year: ore for year, ore in sorted(ore_by_year.items()) if ore and whole_kronor(ore) < 0}
     return join_words(f"{year} ({format_whole_kronor(ore)})" for year, ore in negative.items())
@@ -73,13 +86,16 @@ def _ask_about_deficits(computed: Statements) -> Iterator[Disclosure]:
             f"Balanskravsresultatet är negativt för {deficit}. Ange när och hur det ska regleras, "
             f"eller skälen till att det inte regleras (11 kap. 11 § lag (2018:597))."
         )
-        yield Disclosure(DEFICIT, "balance", "Årets underskott", question, may_contradict=True)
+        yield Disclosure(
+            DEFICIT, "balance", "Årets underskott", question, _pick_results(computed, 1), may_contradict=True
+        )
     if deficits := _describe_deficits(ore_by_year):
         question = (
             f"Förbundet hade underskott {deficits}. Ange hur negativa balanskravsresultat har "
             f"reglerats och vad som återstår att reglera (11 kap. 11 § lag (2018:597))."
         )
-        yield Disclosure(EARLIER_DEFICIT, "balance", "Tidigare års underskott", question, may_contradict=True)
+        results = _pick_results(computed, _YEARS_TO_RESTORE + 1)  # this year's decides what remains
+        yield Disclosure(EARLIER_DEFICIT, "balance", "Tidigare års underskott", question, results, may_contradict=True)
 
 
 def _ask_about_sick_leave(computed: Statements) -> Iterator[Disclosure]:
@@ -91,7 +107,9 @@ def _ask_about_sick_leave(computed: Statements) -> Iterator[Disclosure]:
             "för kvinnor, män och åldrarna högst 29, 30–49 och minst 50 år, men inte för en grupp med högst tio "
             "anställda eller om uppgiften kan hänföras till en enskild (11 kap. 6 § lag (2018:597))."
         )
-        yield Disclosure(SICK_LEAVE, "staff", "Sjukfrånvaro", question)
+        yield Disclosure(
+            SICK_LEAVE, "staff", "Sjukfrånvaro", question, _pick_figures(computed, "overview", ["staff"], slice(2))
+        )
 
 
 def _ask_about_assets(computed: Statements) -> Iterator[Disclosure]:
@@ -100,14 +118,16 @@ def _ask_about_assets(computed: Statements) -> Iterator[Disclosure]:
 
     if items := join_words(name for row_key, name in _VALUED_ROWS.items() if is_held(row_key)):
         question = f"Balansräkningen innehåller {items}. Ange principerna för värderingen (9 kap. 4 § lag (2018:597))."
-        yield Disclosure(VALUATION, "principles", "Värderingsprinciper", question, is_lasting=True)
+        amounts = _pick_figures(computed, "balance_sheet", _VALUED_ROWS, slice(1))
+        yield Disclosure(VALUATION, "principles", "Värderingsprinciper", question, amounts, is_lasting=True)
     if any(map(is_held, _DEPRECIATED_ROWS)):
         question = (
             "Ange den bedömda genomsnittliga nyttjandeperioden för inventarier och andra materiella "
             "anläggningstillgångar, och skälen om en immateriell tillgång skrivs av på mer än fem år "
             "(9 kap. 9 och 10 §§ lag (2018:597))."
         )
-        yield Disclosure(USEFUL_LIFE, "principles", "Nyttjandeperioder", question, is_lasting=True)
+        amounts = _pick_figures(computed, "balance_sheet", _DEPRECIATED_ROWS, slice(1))
+        yield Disclosure(USEFUL_LIFE, "principles", "Nyttjandeperioder", question, amounts, is_lasting=True)
 
 
 def _ask_about_forecast_deficit(computed: Statements) -> Iterator[Disclosure]:
@@ -120,7 +140,9 @@ def _ask_about_forecast_deficit(computed: Statements) -> Iterator[Disclosure]:
             "svara på det om balanskravsresultatet blir negativt (11 kap. 11 § lag (2018:597))."
         )
         heading = "Bedömning av balanskravet"
-        yield Disclosure(FORECAST_DEFICIT, "forecast", heading, question, stops=False, may_contradict=True)
+        column = slice(income_statement.FORECAST, income_statement.FORECAST + 1)
+        forecast = _pick_figures(computed, income_statement.KEY, ["result"], column)
+        yield Disclosure(FORECAST_DEFICIT, "forecast", heading, question, forecast, stops=False, may_contradict=True)
 
 
 def _ask_about_planned_deficit(computed: Statements) -> Iterator[Disclosure]:
@@ -130,4 +152,5 @@ def _ask_about_planned_deficit(computed: Statements) -> Iterator[Disclosure]:
             f"Budgeten och planen visar underskott {deficits}. Budgetens intäkter ska överstiga kostnaderna "
             "(11 kap. 5 § kommunallagen), så ange skälen, till exempel att eget kapital ska användas."
         )
-        yield Disclosure(PLANNED_DEFICIT, "budget", "Skäl till planerat underskott", question, stops=False)
+        planned = _pick_figures(computed, "budget", ["resultat"], slice(None))
+        yield Disclosure(PLANNED_DEFICIT, "budget", "Skäl till planerat underskott", question, planned, stops=False)

@@ -8,18 +8,20 @@ from functools import cached_property
 from itertools import takewhile
 from typing import TypeVar
 
-from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements
+from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements, balance_sheet
 from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report.domain import commitments, initiatives, notes
 from app.reporting.annual_report.domain.disclosures import Disclosure, list_disclosures
+from app.reporting.annual_report.domain.figures import Figure, describe_changes, iter_figures
 
 T = TypeVar("T")
 
 GOALS = "goals"  # the table of the association's own goals
 BOARD = "board"  # the table of the board and the auditors
+_PLEDGES = "pledges"  # a section about some rows of the balansräkning
 
 # Klubba numbers the annexes itself.
 _ANNEX_LABEL = re.compile(r"^bilaga\s*\d+[\s.:–—-]+(?=\S)", re.IGNORECASE)
@@ -35,6 +37,10 @@ class SectionTemplate:
     level: int = 1
     exhibits: tuple[str, ...] = ()
     required: bool = False
+
+    @property
+    def has_figures(self) -> bool:
+        return self.key == _PLEDGES or any(key != BOARD for key in self.exhibits)
 
 
 def _computed_section(key: str, hint: str = "", level: int = 1) -> SectionTemplate:
@@ -105,7 +111,7 @@ OUTLINES = {
         _computed_section("income_statement"),
         _computed_section("balance_sheet"),
         SectionTemplate(
-            "pledges",
+            _PLEDGES,
             "Panter och ansvarsförbindelser",
             "Beloppen står i balansräkningen. Skriv bara om de behöver en kommentar.",
             level=2,
@@ -233,7 +239,18 @@ class Flaw:
     check: bool = False
     href: str = ""
     initiative_id: int | None = None
-    is_confirmable: bool = False  # a text from an earlier year, which the person who locks may confirm
+    is_confirmable: bool = False  # a text from an earlier year or for other figures, which whoever locks may confirm
+
+
+@dataclass(frozen=True, slots=True)
+class OutdatedText:
+    """A section's text or a disclosure's answer, whose figures have changed since it was written or confirmed."""
+
+    key: str
+    heading: str
+    text: str  # as it is printed
+    changes: Sequence[str]
+    section_id: int | None = None  # an answer has none
 
 
 @dataclass(frozen=True)
@@ -250,6 +267,7 @@ class Draft:
     board: Table | None = None
     pages: Sequence[initiatives.InitiativePage] = ()
     secret_names: Sequence[str] = ()
+    confirmed_figures: Mapping[str, Mapping[str, int]] = field(default_factory=dict)  # by section or disclosure
 
     @property
     def cover(self) -> Picture | None:
@@ -298,6 +316,36 @@ class Draft:
         """The printed texts from an earlier year that can be confirmed together when locking."""
         confirmable_ids = {flaw.section_id for flaw in self._iter_carried_over() if flaw.is_confirmable}
         return [section for section in self.sections if section.id in confirmable_ids]
+
+    def list_figures(self, key: str) -> list[Figure]:
+        """List the figures that the text of a section, or the answer to a disclosure, is about."""
+        if key == _PLEDGES:
+            tables = (table for table in self.computed.tables if table.key == balance_sheet.KEY)
+            return [*iter_figures(tables, balance_sheet.CONTINGENCY_ROWS)]
+        exhibit_keys = get_section_template(self.computed.kind, key).exhibits
+        chapters = (Chapter("", self.computed.exhibits.get(exhibit_key, ())) for exhibit_key in exhibit_keys)
+        return [
+            *iter_figures([self.goals] if self.goals and GOALS in exhibit_keys else [], words=True),
+            *iter_figures(iter_tables(chapters)),
+            *(figure for disclosure in self.disclosures if disclosure.key == key for figure in disclosure.figures),
+        ]
+
+    @cached_property
+    def outdated_texts(self) -> dict[str, OutdatedText]:
+        """The printed texts that were written for other figures, by the key of their section or disclosure."""
+        texts: list[tuple[str, str, str, int | None]] = [
+            (section.key, section.heading, section.text, section.id) for section in self.sections
+        ]
+        texts += [
+            (disclosure.key, disclosure.heading, self.explanations.get(disclosure.key, ""), None)
+            for disclosure in self.disclosures
+        ]
+        return {
+            key: OutdatedText(key, heading, prose.fill_fields(text, self.computed.fields), changes, section_id)
+            for key, heading, text, section_id in texts
+            if text and key in self.confirmed_figures
+            if (changes := describe_changes(self.confirmed_figures[key], self.list_figures(key)))
+        }
 
     def parts(self, section: DraftSection) -> tuple[Part, ...]:
         """Return what is printed under a heading: the prose, its pictures, its tables, then disclosures."""
@@ -445,7 +493,7 @@ class Draft:
         names = join_words(self.get_annex_name(key) for key, chapters in self.chosen_annexes.items() if not chapters)
         empty_annex_flaws = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
         flaws = [*self._iter_figure_flaws(), *self._iter_disclosure_flaws(), *in_sections, *self._iter_carried_over()]
-        flaws += [*self._list_unreviewed(), *empty_annex_flaws]
+        flaws += [*self._iter_outdated(), *self._list_unreviewed(), *empty_annex_flaws]
         return sorted(flaws, key=lambda flaw: not flaw.stops)
 
     @property
@@ -459,6 +507,12 @@ class Draft:
             remedy = "Kontrollera vad den säger om underskott." if is_doubtful else "Bekräfta att den stämmer."
             text = f"{section.heading}: Texten är från {section.from_year}. {remedy}"
             yield Flaw(text, stops=True, section_id=section.id, is_confirmable=not is_doubtful)
+
+    def _iter_outdated(self) -> Iterator[Flaw]:
+        for outdated in self.outdated_texts.values():
+            text = f"{outdated.heading}: Texten skrevs för andra siffror. {' '.join(outdated.changes)}"
+            is_answer = outdated.section_id is None
+            yield Flaw(text, stops=True, section_id=outdated.section_id, check=is_answer, is_confirmable=True)
 
     def _iter_disclosure_flaws(self) -> Iterator[Flaw]:
         for disclosure in self.disclosures:

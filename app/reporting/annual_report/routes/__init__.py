@@ -193,6 +193,8 @@ def section_state(draft: outline.Draft, section: outline.DraftSection) -> tuple[
         return ("missing", f"Från {section.from_year}, se fälten" if section.from_year else "Rätta ett fält")
     if section.from_year:
         return "warning", f"Från {section.from_year}"
+    if section.key in draft.outdated_texts:
+        return "warning", "Nya siffror"
     if section.text or section.id in draft.pictures:
         return "done", "Skrivet"
     template = outline.get_section_template(draft.computed.kind, section.key)
@@ -228,6 +230,7 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
         "cover": draft.cover,
         "checks": len(draft.checks) + len(draft.disclosures),
         "has_carried_over": bool(draft.confirmable_sections),
+        "has_outdated": bool(draft.outdated_texts),
     }
 
 

@@ -45,7 +45,7 @@ def freeze(year: int, name: str) -> ViewResponse:
     draft = services.build_draft(db.session(), document)
     form = forms.FreezeForm(version=editing.content_version(draft))
     carried_over = [(section, draft.chapter(section)) for section in draft.confirmable_sections]
-    if not carried_over:
+    if not (carried_over or draft.outdated_texts):
         del form.confirms_texts
     if form.run_on_submit(adopting.freeze_document, document_id=document.id):
         annex_note = _ANNEX_REPLACED_MESSAGE if document.meeting_on else ""
@@ -56,6 +56,7 @@ def freeze(year: int, name: str) -> ViewResponse:
         document=document,
         sections=draft.sections,
         carried_over=carried_over,
+        outdated_texts=draft.outdated_texts.values(),
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
         findings=screening.list_unapproved_findings(db.session(), draft.scan_for_personal_numbers(document.path)),

@@ -65,6 +65,7 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
         document=document,
         written=draft_section,
         usual=template,
+        outdated=draft.outdated_texts.get(draft_section.key),
         chapter=draft.chapter(draft_section),
         section_remarks=_format_remarks(draft, draft_section),
         disclosures=[
@@ -210,6 +211,7 @@ def checks(year: int, name: str) -> ViewResponse:
             for number, disclosure in enumerate(draft.disclosures, len(draft.checks))
         ],
         offered=offered,
+        outdated_texts=draft.outdated_texts,
     )
 
 

@@ -143,6 +143,7 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
         board=content_queries.build_board_table(session, document.year) if is_annual else None,
         pages=pages,
         secret_names=sorted(initiative_queries.list_secret_names(session)),
+        confirmed_figures=document.confirmed_figures or {},
     )
 
 

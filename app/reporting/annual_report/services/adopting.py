@@ -36,7 +36,7 @@ from app.reporting.annual_report.services import (
     record_audit,
     transition,
 )
-from app.reporting.annual_report.services.writing import confirm_section
+from app.reporting.annual_report.services.writing import confirm_texts
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
@@ -47,7 +47,8 @@ def freeze_document(
 ) -> None:
     """Freeze a draft as a Word file, hold a plan's budget, and update open agendas.
 
-    ``confirms_texts`` says that the actor has read the texts from earlier years, and that they hold.
+    ``confirms_texts`` says that the actor has read the texts from earlier years and those whose figures have
+    changed, and that they hold.
 
     Raises:
         DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
@@ -63,8 +64,7 @@ def freeze_document(
     screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("year_document.holds_number", field="release_reason")
-    for section in draft.confirmable_sections:
-        confirm_section(session, actor, queries.get_section(document, section.id))
+    confirm_texts(session, actor, document, draft)
     if document.kind is PaperKind.PLAN:
         document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
         draft = build_draft(session, document)  # the budget is no longer called a draft

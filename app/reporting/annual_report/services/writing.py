@@ -17,7 +17,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import unmark_duty
 from app.reporting.annual_report import domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentState, PaperKind, outline
+from app.reporting.annual_report.domain import DocumentState, PaperKind, figures, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit
 
@@ -135,7 +135,7 @@ def save_section(
     text: str,
     read_through: bool = False,
 ) -> YearSection:
-    """Save a section; last year's text counts as this year's once edited or ``read_through``.
+    """Save a section; its text holds for this year and today's figures once edited or ``read_through``.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
@@ -149,10 +149,12 @@ def save_section(
     changes = editing.save(session, section, values, version=version, labels=_LABELS)
     if changes is None:
         if read_through:
-            confirm_section(session, actor, section)
+            _confirm_section(session, actor, document, section)
         return section
     if read_through or "text" in changes["before"]:
         section.from_year = None
+        if outline.get_section_template(document.kind, section.key).has_figures:
+            _store_figures(document, build_draft(session, document, annexes=False), section.key)
     if not _is_same_edit_session(session, actor, section) or _removes_over_half(changes["before"], section.text):
         message = f"skrev i avsnittet ”{section.heading}”"
         record_audit(session, actor, section, "written", message, replaced=changes["replaced"])
@@ -160,12 +162,37 @@ def save_section(
     return section
 
 
-def confirm_section(session: Session, actor: Actor, section: YearSection) -> None:
-    """Record that a text from an earlier year holds for this one too."""
+def confirm_texts(session: Session, actor: Actor, document: YearDocument, draft: outline.Draft) -> None:
+    """Record that the texts which the page that locks asks about still hold."""
+    for section in draft.confirmable_sections:
+        _confirm_section(session, actor, document, queries.get_section(document, section.id), draft)
+    for outdated in draft.outdated_texts.values():
+        _confirm_figures(session, actor, document, draft, outdated.key)
+
+
+def _confirm_section(
+    session: Session, actor: Actor, document: YearDocument, section: YearSection, draft: outline.Draft | None = None
+) -> None:
+    """Record that a section's text holds for this year and for today's figures."""
     if section.from_year:
         section.from_year = None
         record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
-        session.flush()
+    if outline.get_section_template(document.kind, section.key).has_figures:
+        _confirm_figures(session, actor, document, draft or build_draft(session, document, annexes=False), section.key)
+    session.flush()
+
+
+def _confirm_figures(session: Session, actor: Actor, document: YearDocument, draft: outline.Draft, key: str) -> None:
+    if outdated := draft.outdated_texts.get(key):
+        subject = queries.get_section(document, outdated.section_id) if outdated.section_id else document
+        message = f"angav att texten ”{outdated.heading}” stämmer med de nya siffrorna"
+        record_audit(session, actor, subject, "confirmed", message)
+    _store_figures(document, draft, key)
+
+
+def _store_figures(document: YearDocument, draft: outline.Draft, key: str) -> None:
+    values = figures.map_values(draft.list_figures(key))
+    document.confirmed_figures = {**(document.confirmed_figures or {}), key: values}
 
 
 def _is_same_edit_session(session: Session, actor: Actor, section: YearSection) -> bool:
@@ -268,6 +295,7 @@ def explain_check(session: Session, *, actor: Actor, document_id: int, key: str,
     document.explanations = {check_key: explanation for check_key, explanation in explanations.items() if explanation}
     replaced = [("Förklaring", previous)] if previous else []
     if key in disclosures:
+        _store_figures(document, draft, key)
         message = f"{'lämnade' if text.strip() else 'tog bort'} upplysningen ”{disclosures[key].heading}”"
     else:
         verb = "förklarade" if text.strip() else "tog bort förklaringen till"
@@ -298,6 +326,7 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
         in_thousands=original.in_thousands,
         annexes=list(original.annexes),
         explanations=dict(original.explanations),
+        confirmed_figures=original.confirmed_figures,
         initiative_reviews=dict(original.initiative_reviews),
         clauses=[],
         replaces=domain.format_decision_reference(original.paragraph_label, original.adopted_on),

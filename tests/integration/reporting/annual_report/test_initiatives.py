@@ -8,9 +8,11 @@ from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
+from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import adopting
+from app.reporting.goals import queries as goal_queries
 from app.reporting.goals.queries import build_goals_table
 from tests.factories import year_documents as make
 from tests.factories.reports import create_initiative, send_report
@@ -55,13 +57,36 @@ def test_unaccepted_participants_are_pointed_out_wherever_they_stand(office, db_
     report = send_report(db_session, director, initiative)
     document = make.create_written_document(db_session, world, PaperKind.INTERIM)
 
-    assert build_goals_table(db_session, 2016, results=True).remark == UNACCEPTED
+    reach = "Deltagarna i Bron är bara räknade till och med 30 juni 2016."
+    assert " ".join(build_goals_table(db_session, 2016, results=True).remark.split()) == f"{reach} {UNACCEPTED}"
+    assert build_goals_table(db_session, 2016, results=True, as_of=date(2016, 6, 30)).remark == UNACCEPTED
+    assert reach in " ".join(read_annex(db_session)[0].split())
     assert build_goals_table(db_session, 2016, results=False).remark == ""
     assert UNACCEPTED in read_annex(db_session, PaperKind.INTERIM)[0]
     assert office.get(f"{document.path}/text").words.count(UNACCEPTED) == 3  # and on the initiative's page
 
     reports.accept_report(db_session, actor=director, initiative=initiative, number=1, version=report.version_id)
-    assert "inte godkända" not in office.get(f"{document.path}/text").words
+    printed = office.get(f"{document.path}/text").words
+    assert ("inte godkända" in printed, printed.count(reach)) == (False, 2)
+
+
+def test_goals_say_how_far_they_reach_and_a_new_result_reopens_their_text(office, db_session, world, director):
+    make.import_books(db_session, world)
+    office.post("/mal/2016/borja", data={"start": "styrkort"})
+    goal = {"text": "Fler", "measure": "new", "target": "200"}
+    office.post("/mal/2016/nytt", data=office.get("/mal/2016/nytt").form() | goal)
+    initiative = create_initiative(db_session, director, "Bron", year=2016)
+    document = make.create_written_document(db_session, world)
+
+    send_report(db_session, director, initiative)
+    assert "Förbundets mål 2016, Fler (Resultat) är nu" in office.get(f"{document.path}/las").words
+
+    goal_year = goal_queries.find_goal_year(db_session, 2016)
+    sources = goal_queries.Sources(db_session, goal_year)
+    goal_year.frozen = goal_queries.serialize_snapshot(sources, goal_queries.compute_areas(sources))
+    goal_year.final_at = clock.now()
+    remark = build_goals_table(db_session, 2016, results=True).remark
+    assert " ".join(remark.split()) == "Deltagarna i Bron är bara räknade till och med 30 juni 2016."
 
 
 def test_a_small_share_is_printed_once_the_report_says_that_it_counts_things(office, db_session, director):

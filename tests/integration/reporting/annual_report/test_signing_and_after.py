@@ -214,7 +214,7 @@ def test_changed_books_are_flagged_and_correction_repeats_whole_workflow(
     assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
     assert refusal(writing.discard_draft, new) == "has_case"
 
-    adopting.freeze_document(db_session, actor=make.office(world), document_id=new.id)
+    adopting.freeze_document(db_session, actor=make.office(world), document_id=new.id, confirms_texts=True)
     (matter,) = adopting.list_waiting_matters(db_session)
     assert (why in matter.background, "ersätta" in matter.ruling.clauses[-1]) == (True, True)
     make.decide(db_session, old, label="§ 8")

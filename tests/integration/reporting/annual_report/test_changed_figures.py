@@ -1,0 +1,145 @@
+"""A text is asked for again when the figures that it was written for have changed."""
+
+import os
+import random
+from datetime import date
+
+import pytest
+
+from app.finance.books import queries as book_queries
+from app.finance.books import services as books
+from app.finance.books.domain.outcome import Contingencies
+from app.kernel.database import audit_log
+from app.reporting.annual_report import services
+from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.domain.disclosures import DEFICIT
+from app.reporting.annual_report.services import adopting, writing
+from tests.factories import year_documents as make
+from tests.integration.reporting.annual_report.conftest import REPORT
+from tests.integration.reporting.annual_report.test_statements import use_book
+
+LOCK, ANSWERS, YEAR_END = f"{REPORT}/las", f"{REPORT}/avvikelser", date(2016, 12, 31)
+
+
+def enter_liability(session, director, kronor):
+    record = book_queries.find_latest_contingency_record(session, YEAR_END)
+    amounts = Contingencies(other_obligations=100 * kronor)
+    version = record.version_id if record else 0
+    books.save_contingencies(session, actor=director, day=YEAR_END, version=version, amounts=amounts)
+
+
+def get_section(document, key):
+    return next(section for section in document.sections if section.key == key)
+
+
+def unlock(session, director, document):
+    if document.state is DocumentState.PROPOSED:
+        adopting.reopen_document(session, actor=director, document_id=document.id)
+
+
+def list_outdated(session, document):
+    session.expire_all()
+    return [*services.build_draft(session, document, annexes=False).outdated_texts]
+
+
+def test_an_answer_about_another_deficit_is_shown_with_both_amounts(office, db_session, world, director):
+    make.import_books(db_session, world, costs=1_442_715)
+    document = make.create_written_document(db_session, world)
+    office.post(ANSWERS, data=office.get(ANSWERS).form() | {"text": "Underskottet på 442 715 kr återställs."})
+    make.import_books(db_session, world)
+    make.import_books(db_session, world, costs=1_962_715)
+
+    page, change = office.get(LOCK), "har ändrats från −442 715 kr till −962 715 kr."
+    assert f"{change} Underskottet på 442 715 kr återställs." in page.words
+    assert office.post(LOCK, data=page.form()).status_code == 422
+    answers = office.get(ANSWERS)
+    assert change in answers.words
+    office.post(ANSWERS, data=answers.form())
+    assert list_outdated(db_session, document) == ["balance"]
+
+    assert office.post(LOCK, data=office.get(LOCK).form() | {"confirms_texts": "y"}).status_code == 303
+    entry = audit_log.list_entries(db_session, get_section(document, "balance"))[0]
+    assert (entry.action, entry.user_id) == ("year_document.confirmed", director.user_id)
+
+
+def test_a_liability_and_a_gain_reopen_the_sections_that_deny_them(office, db_session, world, director):
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
+    make.write_section(db_session, world, document, "pledges", "Inga panter eller ansvarsförbindelser.")
+    enter_liability(db_session, director, 0)
+    writing.choose_unit(db_session, actor=director, document_id=document.id, in_thousands=True)
+    assert list_outdated(db_session, document) == []
+
+    enter_liability(db_session, director, 250_000)
+    gain = b'\n#KONTO 3973 "Vinst vid avyttring"\n#RES 0 3973 -500\n#RES 0 3010 -999500'
+    use_book(db_session, director, make.sie().replace(b"#RES 0 3010 -1000000\n", b"") + gain, YEAR_END, {})
+    assert list_outdated(db_session, document) == ["balance", "pledges"]
+    assert office.get(REPORT).words.count("Nya siffror") == 2
+
+    address = f"{REPORT}/avsnitt/{get_section(document, 'pledges').id}"
+    page = office.get(address)
+    assert "är nu 250 000 kr." in page.words
+    office.post(address, data=page.form() | {"heading": "Panter", "do": "save"})
+    assert list_outdated(db_session, document) == ["balance", "pledges"]
+    office.post(address, data=office.get(address).form() | {"do": "next"})
+    assert list_outdated(db_session, document) == ["balance"]
+
+    document.confirmed_figures = None  # as the upgrade leaves it
+    db_session.flush()
+    assert list_outdated(db_session, document) == []
+
+
+def test_a_correction_asks_about_the_texts_of_the_adopted_version(db_session, world, director):
+    original = make.create_adopted_report(db_session, world)
+    make.import_books(db_session, world, costs=950_000)
+
+    correction = writing.begin_correction(db_session, actor=director, document_id=original.id, reason="En faktura.")
+
+    assert list_outdated(db_session, correction) == ["balance"]
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("KLUBBA_TEXT_SEEDS", "1"))))
+def test_no_text_is_locked_with_other_figures_than_it_was_confirmed_for(db_session, world, director, refusal, seed):
+    """The model knows only what was entered. A lock without the tick must succeed exactly when it has no doubt."""
+    chance, entered = random.Random(seed), {"costs": 1_100_000, "liability": 0}
+    concerns = {"balance": "costs", "income_statement": "costs", DEFICIT: "costs", "pledges": "liability"}
+    make.import_books(db_session, world, costs=entered["costs"])
+    document = make.create_written_document(db_session, world)
+    document_args, confirmed_for, outcomes = {"actor": director, "document_id": document.id}, {}, set()
+
+    def list_printed():
+        return [key for key in concerns if key != DEFICIT or entered["costs"] > 1_000_000]
+
+    def write(key, text=None):
+        if key == DEFICIT:
+            writing.explain_check(db_session, **document_args, key=key, text=text or document.explanations[key])
+        else:
+            section = get_section(document, key)
+            values = {"section_id": section.id, "version": section.version_id, "heading": section.heading}
+            writing.save_section(
+                db_session, **document_args, **values, text=text or section.text, read_through=not text
+            )
+        confirmed_for[key] = entered[concerns[key]]
+
+    for key in concerns:
+        write(key, "Först.")
+    for number, step in enumerate(chance.sample(["import", "liability", "edit", "confirm", "lock"] * 5, 25)):
+        if step == "import":
+            entered["costs"] = chance.choice([*sorted({900_000, 1_100_000, 1_200_000} - {entered["costs"]})])
+            use_book(db_session, director, make.sie(costs=entered["costs"]) + b"\n" * (number + 1), YEAR_END, {})
+        elif step == "liability":
+            entered["liability"] = chance.choice([0, 250_000])
+            enter_liability(db_session, director, entered["liability"])
+        else:
+            unlock(db_session, director, document)
+            if step != "lock":
+                write(chance.choice(list_printed()), f"Text {number}." if step == "edit" else None)
+                continue
+            doubted = {key for key in list_printed() if confirmed_for[key] != entered[concerns[key]]}
+            assert set(list_outdated(db_session, document)) == doubted
+            if doubted:
+                assert refusal(adopting.freeze_document, document) == "flawed"
+            adopting.freeze_document(db_session, **document_args, confirms_texts=bool(doubted))
+            confirmed_for |= {key: entered[concerns[key]] for key in doubted}
+            outcomes.add(bool(doubted))
+    assert seed or outcomes == {False, True}
