@@ -1,6 +1,6 @@
 """Pictures of the demonstration: ``python -m scripts.screenshots [readme|handbook [NAME ...]]``.
 
-Needs the developer's packages and a chromium; the pictures come out the same on the same machine.
+Needs the developer's packages, a chromium and LibreOffice; the pictures come out the same on the same machine.
 """
 
 from __future__ import annotations
@@ -19,12 +19,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from flask import Flask
-from PIL import Image
+from PIL import Image, ImageOps
 from werkzeug.serving import make_server
 
 from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.demo import loading
+from app.documents.pdf import page_images, to_pdf
 from app.kernel.core import clock
 from app.kernel.health import heartbeat
 from app.site.handbook.domain.chapters import PICTURE_HEIGHT, PICTURE_WIDTH
@@ -39,10 +40,13 @@ WIDTH, HEIGHT = 1280, 900
 # File name, who looks, address.
 PICTURES = (
     ("overview", "helena", "/oversikt"),
-    ("workspace", "helena", f"/sammantraden/{(TODAY + timedelta(days=9)).date()}"),
     ("editor", "helena", f"/sammantraden/{TODAY.date()}/protokoll/skriv?oppen=5"),
     ("decisions", "", "/beslut"),
 )
+# The README's picture: a page, and beside it the first page of a Word document.
+FRONT_PAGE = f"/sammantraden/{(TODAY + timedelta(days=9)).date()}"
+FRONT_DOCUMENT = "/sammantraden/2016-11-18/protokoll.docx"
+_FRONT_GAP = 24
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 
 
@@ -164,6 +168,7 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
 
 def _take_readme_screenshots(chromium: Browser, base_url: str) -> None:
     FOLDER.mkdir(parents=True, exist_ok=True)
+    _take_front_picture(_open_page(chromium, base_url, "helena", WIDTH, HEIGHT))
     for name, login_key, page_path in PICTURES:
         page = _open_page(chromium, base_url, login_key, WIDTH, HEIGHT)
         if name == "editor":
@@ -171,6 +176,19 @@ def _take_readme_screenshots(chromium: Browser, base_url: str) -> None:
         page.goto(page_path, wait_until="networkidle")
         page.screenshot(path=FOLDER / f"{name}.png")
         print(FOLDER / f"{name}.png")
+
+
+def _take_front_picture(page: Page) -> None:
+    page.goto(FRONT_PAGE, wait_until="networkidle")
+    screen = Image.open(io.BytesIO(page.screenshot()))
+    pdf = to_pdf(page.request.get(FRONT_DOCUMENT).body(), suffix=".docx")
+    sheet = ImageOps.contain(Image.open(io.BytesIO(page_images.render_page(pdf, 1) or b"")), screen.size)
+    left, right = (ImageOps.expand(part, border=2, fill="darkgray") for part in (screen, sheet))
+    picture = Image.new("RGB", (left.width + _FRONT_GAP + right.width, left.height), "white")
+    picture.paste(left, (0, 0))
+    picture.paste(right, (left.width + _FRONT_GAP, 0))
+    picture.save(FOLDER / "front.png", optimize=True)
+    print(FOLDER / "front.png")
 
 
 def _take_handbook_pictures(chromium: Browser, address: str, shots: Sequence[Shot]) -> None:
