@@ -1,10 +1,12 @@
 """The figures that a text was written for, and how they have changed since. Pure.
 
-Only keys and numbers are stored. Zero, unknown and a missing row count as the same, and so do kronor and tkr.
+Only checksums and numbers are stored, since a row's key may hold a typed name. Zero, unknown and a missing row
+count as the same, and so do kronor and tkr.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from hashlib import sha256
 from zlib import crc32
 
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
@@ -37,7 +39,8 @@ def iter_figures(
     for table in tables:
         for row in (row for row in table.rows if row_keys is None or row.key in row_keys):
             for heading, cell in [*zip(table.columns[1:], row.cells, strict=False)][columns]:
-                key, label = f"{table.key}/{row.key}/{heading}", f"{table.caption}, {row.label} ({heading})"
+                key = sha256(f"{table.key}/{row.key}/{heading}".encode()).hexdigest()[:16]
+                label = f"{table.caption}, {row.label} ({heading})"
                 if cell.value is not None and cell.unit in {Unit.ORE, Unit.ORE_AS_TKR}:
                     ore = whole_kronor(cell.value) * _ORE_PER_KRONA
                     yield Figure(key, label, ore, format_whole_kronor(ore), is_money=True)
