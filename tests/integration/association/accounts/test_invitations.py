@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Invitation, Person, User
+from app.association.accounts.services import entry_links
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
@@ -110,6 +111,20 @@ def test_the_link_is_used_once_and_signs_in(
     assert again.status_code == 410
     assert "Länken har redan använts." in again.words
     assert new_client().get(link).status_code == 410
+
+
+def test_an_invited_person_may_choose_the_password_with_the_link_in_a_request_instead(
+    client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
+) -> None:
+    invitation = extract_link_path(invite(client, bo))
+    text = entry_links.issue_link(db_session, actor=None, person_id=bo.id, target="/mitt-konto")
+    browser = new_client()
+
+    entered = browser.post(urlsplit(text.split()[0]).path, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD})
+
+    assert entered.location == "/mitt-konto"
+    assert "Bo Berg" in browser.get("/mitt-konto").words
+    assert new_client().get(invitation).status_code == 410
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ import threading
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, timedelta
+from time import monotonic
 
 import pytest
 from sqlalchemy import event, select
@@ -17,6 +18,7 @@ from app.association.inbox import domain, queries, services
 from app.association.inbox.models import InboxMessage
 from app.association.inbox.services import checking, fetching
 from app.kernel.core import clock as time
+from app.kernel.core.app_state import get_state
 from app.kernel.core.settings import settings
 from app.kernel.database.storage import get_storage
 from app.kernel.health.conditions import HealthState
@@ -24,7 +26,7 @@ from app.kernel.jobs import worker
 from app.kernel.mail import imap
 from app.kernel.text import emails
 from tests.integration.kernel.mail.test_outbox import queue_email
-from tests.support import dovecot, processes, smtp, tokens
+from tests.support import careless_imap, dovecot, processes, smtp, tokens
 from tests.support.emails import build_eml
 from tests.support.health import use_only_health_checks
 from tests.support.installations import run
@@ -90,6 +92,13 @@ def test_old_mail_is_left_until_it_is_asked_for_or_moved_into_the_folder(mailbox
 
     configure(imap=replace(mailbox.settings, since=date(2017, 2, 1)))
     assert fetch(db_session) == ["I natt", "Ditflyttat", "Förra veckan", "I går kväll"]
+
+
+def test_a_folder_with_only_old_mail_is_stepped_past_at_once(mailbox, db_session):
+    deliver(mailbox, "Ett", "Två", days=30)
+
+    assert fetch(db_session) == []
+    assert queries.find_cursor(db_session).last_uid == 2
 
 
 def test_mail_that_arrives_while_the_first_login_fails_is_taken(mailbox, db_session, configure, clock):
@@ -187,6 +196,30 @@ def test_a_message_that_the_server_keeps_failing_on_is_listed_and_holds_up_no_ot
     assert [row.problem for row in list_rows(db_session)] == ["", domain.WITHHELD, "", ""]
 
 
+def test_an_empty_answer_is_not_taken_for_the_message(server, db_session, clock):
+    db_session.commit()
+    with (
+        careless_imap.serving_once(server.folder, announced_size=100, content=b"") as careless,
+        pytest.raises(imap.MailboxError, match=domain.WITHHELD),
+    ):
+        fetching.fetch_batch(careless)
+
+    assert list_rows(db_session) == []
+    cursor = queries.find_cursor(db_session)
+    assert (cursor.last_uid, cursor.failed_uid, cursor.failures) == (0, 1, 1)
+
+
+def test_a_message_that_is_too_large_though_announced_as_small_is_listed_by_its_headers(server, db_session, clock):
+    db_session.commit()
+    large = write("Stort", text="x" * emails.MAX_SIZE)
+    with careless_imap.serving_once(server.folder, announced_size=100, content=large) as careless:
+        fetching.fetch_batch(careless)
+
+    (row,) = list_rows(db_session)
+    assert (row.subject, row.problem, row.is_whole) == ("Stort", "Meddelandet är större än 25 MB.", False)
+    assert get_storage().get(row.sha256) == b"From: Asa <asa@kommun.example>\r\nSubject: Stort\r\n\r\n"
+
+
 def test_a_full_list_pauses_the_fetching(mailbox, db_session, monkeypatch):
     monkeypatch.setattr(domain, "MAX_WAITING_SIZE", 10)
     deliver(mailbox, "Ett", "Två")
@@ -210,6 +243,24 @@ def test_the_job_rests_between_looks_and_an_idle_look_writes_nothing(mailbox, db
 
     assert [row.subject for row in list_rows(db_session)] == ["Ett"]
     assert {statement.split()[0] for statement in statements} - {"BEGIN"} == {"SELECT"}
+
+
+def test_the_job_goes_on_at_once_while_more_is_waiting(mailbox, db_session, monkeypatch):
+    monkeypatch.setattr(fetching, "BATCH_SIZE", 1)
+    deliver(mailbox, "Ett", "Två")
+
+    assert [fetching.fetch_post(), fetching.fetch_post()] == [True, False]
+    assert [row.subject for row in list_rows(db_session)] == ["Ett", "Två"]
+
+
+def test_the_job_rests_for_half_an_hour_after_a_refused_login(mailbox, db_session, configure):
+    configure(imap=replace(mailbox.settings, password="fel"))
+    begun_at = monotonic()
+
+    assert fetching.fetch_post() is False
+
+    assert get_state(fetching._Schedule, fetching._Schedule).due_at >= begun_at + 30 * 60
+    assert "tog inte emot inloggningen" in queries.find_cursor(db_session).trouble
 
 
 def test_a_folder_with_swedish_letters_is_read_over_starttls(mailbox, server, db_session, configure):

@@ -14,6 +14,7 @@ from app.config import ImapSettings
 from app.documents.files import services as files
 from app.kernel.core import clock as time
 from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.storage import get_storage
 from app.kernel.health.conditions import HealthState
 from app.kernel.ops import cleanup
@@ -172,6 +173,19 @@ def test_a_dismissed_message_can_be_put_back_for_thirty_days(office, db_session,
     db_session.commit()
     cleanup.run_pending_cleanups()
     assert get_storage().list_names() == remaining
+
+
+def test_a_second_press_on_put_back_or_erase_does_nothing_more(office, db_session):
+    row = create_inbox_message(db_session, build_eml())
+    path = f"{INBOX}/{row.id}"
+    office.post(f"{INBOX}/sortera-bort", data={"message": [row.id]})
+
+    for button in ("flytta-tillbaka", "flytta-tillbaka", "gallra", "gallra"):
+        office.post(f"{path}/{button}")
+
+    assert "Meddelandet är redan diariefört eller gallrat." in office.get(INBOX).words
+    actions = select(AuditEntry.action).where(AuditEntry.action.startswith("inbox.")).order_by(AuditEntry.id)
+    assert db_session.scalars(actions).all() == ["inbox.dismissed", "inbox.restored", "inbox.erased"]
 
 
 @pytest.mark.sqlite_only

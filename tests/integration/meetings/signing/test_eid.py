@@ -193,6 +193,22 @@ def test_confirmation_is_personal_single_use_and_expires_in_ten_minutes(
     refuse(world.chair, second, "other_person")
 
 
+def test_a_form_sent_before_the_answer_signs_nothing_and_a_late_failure_leaves_the_signature(
+    provider, chair, db_session
+):
+    provider.set_scene()
+    path = provider.authenticate(chair.post(PAGE, data=read_form(chair)))
+    form = chair.get(path).form()
+
+    assert "Du har inte bekräftat med e-legitimation." in chair.post(PAGE, data=form).words
+    assert list_signatures(db_session) == []
+
+    complete_callback(chair, path)
+    attempt = attempts.find_attempt(db_session, form["eid_reference"])
+    attempts.store_failure_reason(db_session, attempt, "Svaret är redan använt.")  # the loser of a double click
+    assert (len(list_signatures(db_session)), attempt.continuation) == (1, "")
+
+
 def test_an_outside_login_is_not_taken_for_a_fresh_password(provider, version, db_session, world, client):
     bind(db_session, world.chair, "a", "kommun")
     provider.visit(client, "/logga-in/extern/kommun", claims={"oid": "a"})
