@@ -6,11 +6,11 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register import queries, services
-from app.association.register.domain import Confidentiality
+from app.association.register.domain import Confidentiality, RecordFacts
 from app.association.register.models import CaseLink, Record
 from app.association.register.services import moving
-from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_chain, audit_log
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_chain, audit_log, db
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
@@ -23,6 +23,7 @@ from app.site.search import wiring as search
 from tests.factories import meetings, saved_mail
 from tests.support import traces
 from tests.support.emails import build_eml
+from tests.support.races import overtaken
 
 MESSAGE = build_eml("Rabarberprojektet", subject="Krusbärsfrågan", date="Fri, 10 Feb 2017 10:00:00 +0100")
 MARK = Confidentiality("21 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
@@ -85,6 +86,44 @@ def test_a_mark_goes_with_the_record_also_back_again(db_session, director, cases
     assert marks == [("2017/0001-1", ""), ("2017/0002-1", ""), ("2017/0001-2", MARK.provision)]
 
 
+def test_an_erased_record_is_neither_moved_nor_corrected_and_none_moves_to_its_own_case(db_session, director, cases):
+    first, second = cases
+    in_first = {"actor": director, "case_id": first.id}
+    erased, plain = (services.register_record(db_session, **in_first, content=text) for text in ("Intyg", "Brev"))
+    db_session.flush()
+    erasure.erase_record(db_session, actor=director, record_id=erased.id, ground=Ground(GroundKind.NOT_A_RECORD, "Fel"))
+    records_before = [queries.list_records(db_session, case.id) for case in cases]
+    facts = RecordFacts(erased.direction, erased.dated, "Kommunen", "Intyg")
+
+    for record, target, code in ((erased, second, "move_erased"), (plain, first, "same_case")):
+        with pytest.raises(DomainError, match=code):
+            moving.move_record(db_session, **in_first, serial=record.serial, to_case_id=target.id)
+    with pytest.raises(DomainError, match="record_erased"):
+        services.correct_record(db_session, **in_first, serial=erased.serial, facts=facts)
+
+    assert [queries.list_records(db_session, case.id) for case in cases] == records_before
+
+
+def test_a_record_that_two_move_at_once_is_moved_once(db_session, database_kind, director, cases):
+    first, second = cases
+    services.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
+    db_session.commit()
+
+    def move():
+        with db.new_transaction() as session:
+            moving.move_record(session, actor=director, case_id=first.id, serial=1, to_case_id=second.id)
+
+    if database_kind == "postgresql":
+        with overtaken(move, at="loaded_as_persistent"), pytest.raises(DomainError, match="already_moved"):
+            move()
+    else:  # SQLite has one writer at a time
+        move()
+        with pytest.raises(NotFound):
+            move()
+
+    assert [row.content for row in queries.list_records(db_session, second.id)] == ["Intyg"]
+
+
 def test_a_record_that_klubba_has_made_stays(db_session, world, office, director, cases):
     meeting = meetings.create_seed_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
@@ -110,6 +149,7 @@ def test_a_link_shows_in_both_cases_but_only_the_number_of_a_secret_one(db_sessi
     page = office.get(f"/diarium/{plain.id}")
     assert ("2017/0002 Sekretess" in page.words, secret.heading in page.text) == (True, False)
     office.post(f"/diarium/{secret.id}/hanvisa/ta-bort", data={"other": plain.id})
+    moving.unlink_cases(db_session, actor=director, case_id=plain.id, other_id=secret.id)  # twice is once
     assert db_session.scalars(select(CaseLink)).all() == []
     actions = [entry.action for entry in audit_log.list_entries(db_session, plain)]
     assert actions == ["registry.unlink_case", "registry.link_case", "registry.open_case"]

@@ -13,7 +13,7 @@ from app.association.organisation.domain import Charter
 from app.association.organisation.models import Setting
 from app.association.organisation.services import change_settings
 from app.association.register import queries, services
-from app.association.register.domain import CaseState, Confidentiality, RecordDirection
+from app.association.register.domain import CaseState, Confidentiality, EarlierCase, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
@@ -107,6 +107,16 @@ def test_imported_case_number_is_skipped(db_session, actor):
     with pytest.raises(DomainError) as refusal:
         services.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Igen", opened_on=date(2017, 1, 2))
     assert refusal.value.code == "registry.number_taken"
+
+
+def test_no_case_of_a_batch_is_imported_if_one_number_is_taken(db_session, actor, case):
+    batch = [EarlierCase(number, "Äldre", date(2017, 1, 2), "", ()) for number in ("Dnr 12", case.number)]
+
+    with pytest.raises(DomainError) as refusal:
+        services.adopt_cases(db_session, actor=actor, cases=batch)
+
+    assert (refusal.value.code, refusal.value.details["number"]) == ("registry.number_taken", case.number)
+    assert list(queries.list_unvoided_cases(db_session)) == [case]
 
 
 def test_a_number_by_an_earlier_pattern_is_never_given_again(db_session, actor):
@@ -215,6 +225,21 @@ def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(d
     with pytest.raises(IntegrityError):
         db_session.flush()
     db_session.rollback()
+
+
+def test_a_corrected_date_is_logged_once_and_leaves_the_record_public(db_session, actor, case):
+    record = register_record(db_session, actor, case)
+    record.is_public = True
+    db_session.flush()
+    facts = RecordFacts(record.direction, date(2017, 2, 14), record.counterpart, record.content)
+
+    for _ in range(2):
+        services.correct_record(db_session, actor=actor, case_id=case.id, serial=1, facts=facts)
+
+    assert (record.dated, record.is_public) == (date(2017, 2, 14), True)
+    correction, earlier, *_ = audit_log.list_entries(db_session, case)
+    assert correction.details["changes"] == {"dated": ["2017-02-15", "2017-02-14"]}
+    assert earlier.action == "registry.register_record"
 
 
 def test_a_record_of_a_case_that_does_not_exist_is_refused(db_session, actor):

@@ -16,6 +16,7 @@ from app.documents.files.models import FileVersion
 from app.documents.screening.queries import list_upload_findings
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState
+from app.kernel.core.errors import DomainError
 from app.kernel.text import emails
 from app.meetings.agenda.models import Annex
 from app.meetings.agenda.services import agenda
@@ -131,6 +132,22 @@ def test_a_message_that_is_not_registered_is_erased_on_cancel_or_after_a_day(db_
     assert list_erased() == [True, True, False, False, False]
 
 
+def test_a_message_that_was_cancelled_or_registered_meanwhile_opens_no_case(db_session, director):
+    cancelled = services.store_original(db_session, actor=director, content=build_eml("Rabarber"))
+    services.discard_message(db_session, actor=director, file_version_id=cancelled.id)
+    record = saved_mail.register(db_session, director, MESSAGE)
+    facts = services.propose_record(db_session, emails.read_message(MESSAGE))
+
+    for file_id, code in ((cancelled.id, "gone"), (record.files[0].file_version_id, "registered")):
+        with pytest.raises(DomainError, match=f"saved_mail.{code}"):
+            services.register_message(db_session, actor=director, file_version_id=file_id, case_id=None, facts=facts)
+
+    assert (db_session.scalars(select(Case)).all(), db_session.scalars(select(Record)).all()) == (
+        [record.case],
+        [record],
+    )
+
+
 def test_a_senders_markup_is_shown_as_text(db_session, office, director):
     html = b'<p>&lt;b&gt;Fet&lt;/b&gt; <a href="https://x.example/a">hit</a><img src="https://x.example/i"><script>x()'
     head = b'From: "<i>Bo</i>" <b@x.example>\nSubject: <h1>Hej\nContent-Type: text/html\n\n'
@@ -168,11 +185,12 @@ def test_an_attachment_becomes_an_annex_once_and_takes_the_records_mark(db_sessi
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Annat")
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Växthus")
     item.case_id = record.case_id
-    _, plan, _, macros = (link.file_version_id for link in record.files)
+    original, plan, _, macros = (link.file_version_id for link in record.files)
     proposed = office.get(url_of(record)).form(url_of(record, "bifoga"))
 
     for data in (proposed, proposed, proposed | {"file": macros}, proposed | {"destination": "agenda_item:999"}):
         assert office.post(url_of(record, "bifoga"), data=data).status_code == 303
+    assert office.post(url_of(record, "bifoga"), data=proposed | {"file": original}).status_code == 404
 
     annex = db_session.scalars(select(Annex)).one()
     assert (annex.agenda_item_id, annex.file_version_id) == (item.id, plan)

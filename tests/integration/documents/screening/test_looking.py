@@ -7,7 +7,7 @@ import pytest
 from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries, services
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scanning import ensure_scanned, scan_next_file
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import SensitiveKind, scan_text
 from tests.support import tampering
@@ -26,6 +26,8 @@ def test_new_annex_is_scanned_once(app, db_session, clock):
 
     assert scan_next_file()
     assert not scan_next_file()
+    tampering.get_stored_path(file.sha256).unlink()
+    ensure_scanned(file.sha256)  # as a packet does; the saved result stands
 
     (finding,) = queries.list_file_findings(db_session, {file.sha256: "Bilaga 1, Lista"})
     assert finding.description == "Bilaga 1, Lista: personnummer (811228-…)"

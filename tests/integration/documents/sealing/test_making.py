@@ -162,6 +162,8 @@ def test_transient_error_is_retried_and_then_fails(db_session, store, clock, mon
     services.retry_export(db_session, actor=None, export=export)
     monkeypatch.setattr(export_job, "to_archival_pdf", real_convert)
     run_export(db_session, export)
+    with pytest.raises(DomainError, match=r"sealing\.not_failed"):
+        services.retry_export(db_session, actor=None, export=export)
 
     assert (export.state, export.tries) == (JobState.DONE, MAX_ATTEMPTS + 1)
 

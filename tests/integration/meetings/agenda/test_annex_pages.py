@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.documents.files import services as files
 from app.documents.files.models import PdfCopy
 from app.documents.files.services import copies
+from app.documents.pdf import ConversionError
 from app.documents.screening.queries import list_file_findings
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core.errors import DomainError
@@ -129,6 +130,8 @@ def test_a_file_that_cannot_be_converted_is_kept_and_says_what_to_do(db_session,
 
 def test_no_copy_is_kept_of_a_file_that_is_erased_while_it_is_converted(db_session):
     copies.copy_stored_file(other_formats.HEIC, "image/heic")
+    with pytest.raises(ConversionError):  # nor a note of why there is none
+        copies.copy_stored_file(other_formats.HEIC[:-600], "image/heic")
 
     assert db_session.scalars(select(PdfCopy)).all() == []
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 import pytest
+from sqlalchemy import select
 
+from app.association.reminders.models import Reminder, ReminderMessage
 from app.meetings.minutes.services import freezing
 from app.meetings.review import queries
 from tests.factories import cycle
@@ -373,3 +375,10 @@ def test_a_reminder_goes_to_the_corrected_address(db_session, world, as_user, ou
     assert office.post(action).status_code == 303
     assert office.post(f"{page}/paminn/{world.auditor.person_id}").status_code >= 400
     assert [message.recipient for message in outbox()[before:]] == ["rattad@example.org"]
+
+    world.chair.person.email = "rattad.igen@example.org"
+    db_session.commit()
+    assert office.post(action).status_code == 303
+    assert [message.recipient for message in outbox()[before + 1 :]] == ["rattad.igen@example.org"]
+    listed = db_session.scalars(select(Reminder)).one()  # the day's first stands for both
+    assert db_session.scalars(select(ReminderMessage.reminder_id)).all() == [listed.id] * 2

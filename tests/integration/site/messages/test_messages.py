@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.association.outgoing.queries import find_case_id_of_sent
 from app.association.register.models import Case, Record
-from app.association.register.services import close_case, mark_case, open_case
+from app.association.register.services import close_case, mark_case, open_case, register_record
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.models import Call
@@ -162,6 +162,22 @@ def test_rule_k12_a_recusal_in_the_minutes_bars_but_one_that_was_rejected_does_n
     offered = list_offered(client, f"/meddelande/arende/{case.id}")
 
     assert {user.person.email for user in world.board_users} - set(offered) == {world.board_users[2].person.email}
+
+
+def test_rule_o3_a_marked_record_of_an_application_bars_the_group_and_the_board(
+    client, db_session, world, send, outbox
+):
+    application = create_application_in_preparation(db_session, world)
+    url, case_args = f"/meddelande/arende/{application.case_id}", {"actor": None, "case_id": application.case_id}
+    deciders = {user.person.email for user in (*world.group_users, *world.board_users)}
+    assert deciders <= set(list_offered(client, url))
+    record = register_record(db_session, **case_args, content="Intyg")
+    mark_case(db_session, **case_args, serial=record.serial, mark=MARK)
+
+    refused = send(url, to_0=[world.group_users[0].person.email])
+
+    assert (refused.status_code, outbox()) == (422, [])
+    assert deciders.isdisjoint(list_offered(client, url))
 
 
 def test_rule_o3_nothing_is_sent_in_a_case_that_was_marked_meanwhile(client, db_session, world, director, outbox):

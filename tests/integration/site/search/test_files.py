@@ -10,7 +10,7 @@ from sqlalchemy import select
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
 from app.documents.files import services as files
-from app.documents.files.domain import PDF
+from app.documents.files.domain import DOC, HEIC, PDF
 from app.documents.pdf import ocr
 from app.kernel.core import clock as kernel_clock
 from app.kernel.health.conditions import HealthState
@@ -26,8 +26,9 @@ from app.site.search.queries import terms
 from app.site.search.queries.files import get_progress, list_incomplete
 from app.site.search.services import files as search_files
 from app.site.search.services import reading
-from tests.factories import meetings, office_files
-from tests.support import traces
+from tests.factories import meetings, office_files, other_formats
+from tests.support import tampering, traces
+from tests.support.races import overtaken
 
 REPORT = office_files.pdf("Inledning om budget", "Växthuset får ny budget.\nGäller 19121212-1212")
 MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
@@ -52,9 +53,9 @@ def download(browser):
     return [browser.get(address).data for address, _, _ in search(browser)]
 
 
-def register_file(session, content):
+def register_file(session, content, filename="brev.pdf", media_type=PDF):
     case = register.open_case(session, actor=None, heading="Lokaler")
-    names = {"kind": "handling", "title": "Brev", "filename": "brev.pdf", "media_type": PDF}
+    names = {"kind": "handling", "title": "Brev", "filename": filename, "media_type": media_type}
     file = files.store(session, actor=None, content=content, **names)
     record_args = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
     return register.register_record(
@@ -241,6 +242,77 @@ def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, dire
     run_worker(db_session)
 
     traces.assert_erased("Växthuset")
+
+
+def test_a_file_that_another_worker_takes_first_is_left_to_it(db_session, database_kind, clock):
+    moments = ["after_transaction_end"]  # between finding the file and claiming it
+    if database_kind == "postgresql":  # SQLite lets only one claim begin at a time
+        moments.append("before_flush")
+
+    for moment in moments:
+        register_file(db_session, office_files.pdf("Växthuset"))
+        db_session.commit()
+        with overtaken(reading.read_next_file, at=moment):
+            assert not reading.read_next_file()
+
+    assert db_session.scalars(select(SearchPassage.text)).all() == ["Växthuset"] * len(moments)
+
+
+def test_a_worker_that_has_lost_its_lease_leaves_the_file_as_the_next_one_read_it(db_session, clock):
+    register_file(db_session, office_files.pdf("Växthuset"))
+    db_session.commit()
+    finished_at = []
+
+    def take_over():
+        clock.move(minutes=11)
+        assert reading.read_next_file()
+        finished_at.append(kernel_clock.now())
+        clock.move(minutes=1)
+
+    with overtaken(take_over, at="after_commit"):
+        assert reading.read_next_file()
+
+    assert db_session.execute(select(SearchFile.state, SearchFile.due_at)).one() == (FileState.DONE, *finished_at)
+    assert db_session.scalars(select(SearchPassage.text)).all() == ["Växthuset"]
+
+
+def test_a_later_page_without_new_words_keeps_its_passage(db_session, clock):
+    file_id = register_file(db_session, REPORT).files[0].file_version_id
+    db_session.add(SearchFile(id=file_id, state=FileState.SCANNING, due_at=kernel_clock.now()))
+
+    for page in ("sidan 1", "sidan 2"):
+        search_files.add_text(db_session, file_id, search_files.prepare_text([(page, "Växthuset")]))
+
+    assert sorted(db_session.scalars(select(SearchPassage.page))) == ["sidan 1", "sidan 2"]
+
+
+@pytest.mark.parametrize("is_scanning", [False, pytest.param(True, marks=pytest.mark.tesseract)], ids=["text", "scan"])
+def test_a_file_that_is_missing_from_the_storage_is_tried_again_later(db_session, clock, is_scanning):
+    file = register_file(db_session, office_files.scan("Ett")).files[0].file_version
+    db_session.commit()
+    if is_scanning:
+        reading.read_next_file()
+    read_next = reading.read_next_scan if is_scanning else reading.read_next_file
+    tampering.get_stored_path(file.sha256).unlink()
+
+    assert [read_next(), read_next()] == [True, False]
+    clock.move(minutes=11)
+    assert read_next()
+
+    row = db_session.scalars(select(SearchFile)).one()
+    assert (row.attempts, row.problem, row.scans_left) == (2, "", [1] if is_scanning else [])
+
+
+def test_a_file_waits_for_libreoffice_but_a_damaged_one_is_listed(db_session, clock, monkeypatch, tmp_path):
+    register_file(db_session, other_formats.HEIC[:-600], "kvitto.heic", HEIC)
+    run_worker(db_session)
+    register_file(db_session, other_formats.DOC, "brev.doc", DOC)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    run_worker(db_session)
+
+    assert get_progress(db_session) == (1, 0, 1)
+    [damaged] = list_incomplete(db_session)
+    assert (damaged.filename, "Bilden gick inte att göra om till PDF" in damaged.problem) == ("kvitto.heic", True)
 
 
 def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(db_session, office, clock, monkeypatch):

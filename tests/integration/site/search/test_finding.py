@@ -19,6 +19,7 @@ from app.site.search.domain import Kind
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
 from tests.factories import cycle, people
 from tests.factories.applications import create_application
+from tests.support.races import overtaken
 
 pytestmark = pytest.mark.both_databases
 FAMILIES = Path(__file__).parents[3] / "data" / "word_families.txt"
@@ -253,6 +254,19 @@ def test_backfill_indexes_rows_that_predate_the_index(app, db_session, find, mon
     assert set(db_session.scalars(select(SearchFilling.kind))) == set(Kind) - {Kind.FILE}
     db_session.commit()
     assert services.backfill() == 0
+
+
+def test_backfill_leaves_what_another_worker_has_finished_meanwhile(db_session, find):
+    open_case(db_session, "Gammalt ärende")
+    db_session.commit()
+    for table in (SearchWord, SearchEntry):
+        db_session.execute(delete(table))
+    db_session.commit()
+
+    with overtaken(services.backfill, at="after_transaction_end"):
+        assert services.backfill() == 0
+
+    assert len(find("gammalt")) == 1
 
 
 def test_the_order_is_the_same_whatever_was_indexed_first(db_session, find):

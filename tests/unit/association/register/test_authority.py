@@ -64,3 +64,34 @@ def test_a_rattelse_may_restore_the_verdict_that_an_earlier_one_overturned():
 )
 def test_who_must_sign(ground, is_signed):
     assert (find_refusal(ground.check_signers, lacks_signatures=True) is None) == is_signed
+
+
+def test_a_doubted_ruling_is_not_restated_while_another_paragraph_awaits_signatures():
+    check = authority.Statement().check_ruling
+    doubted = {"takes_statement": False, "is_within_paragraph": lambda ruling: ruling == GRANT}
+
+    assert find_refusal(check, has_locked_ruling=False, **doubted) is None
+    assert find_refusal(check, has_locked_ruling=True, **doubted) == "decision.awaits_signatures"
+
+
+@pytest.mark.parametrize("ground", [authority.SignedParagraph(), authority.Statement(), authority.SignedCorrection()])
+def test_a_paragraph_that_a_later_ruling_has_replaced_rules_no_more(ground):
+    replaced = SimpleNamespace(is_open_to_body=True, has_later_ruling=True, in_effect=None)
+
+    with pytest.raises(DomainError, match=r"matter\.later_ruling"):
+        ground.check_open(replaced)
+
+
+@pytest.mark.parametrize(
+    "ground", [authority.Delegation(frozenset()), authority.UrgentDecision(frozenset()), authority.PerCapsulam()]
+)
+def test_between_meetings_only_a_prepared_matter_is_decided_and_none_is_postponed(ground):
+    unprepared = SimpleNamespace(needs_meeting=False, is_undecided=True, is_before_meeting=False, is_prepared=False)
+    postponements = [MatterRuling(verdict, {}) for verdict in Verdict if verdict.postpones]
+
+    with pytest.raises(DomainError, match=r"authority\.not_ready"):
+        ground.check_open(unprepared)
+    assert [find_refusal(ground.check_ruling, ruling) for ruling in (GRANT, REJECTION)] == [None, None]
+    assert {find_refusal(ground.check_ruling, ruling) for ruling in (None, *postponements)} == {
+        "authority.only_settles"
+    }

@@ -180,3 +180,9 @@ def test_nothing_and_too_much_is_not_received():
     for content in (b"", b"x" * (MAX_UPLOAD_SIZE + 1)):
         with pytest.raises(DomainError):
             detect_incoming_type("Svar.msg", content)
+
+
+def test_a_received_archive_that_is_broken_is_not_said_to_have_macros():
+    with_macros = files.archive({"word/vbaProject.bin": b"x"})
+
+    assert [domain.has_macros(content) for content in (with_macros, with_macros[:20])] == [True, False]

@@ -10,7 +10,7 @@ import pytest
 from app.documents.files.domain import DOCX, ODT, PDF, PPTX, XLSX
 from app.kernel.text.sensitive import MASKED
 from app.site.search import documents
-from app.site.search.domain import join_divided_words, split_passages
+from app.site.search.domain import find_match_spans, join_divided_words, split_passages, tokenize_query
 from tests.factories import office_files
 
 
@@ -118,7 +118,7 @@ def test_passages_lose_nothing_and_cut_no_amount(padding):
     assert any("1 487 000" in passage for passage in passages)
 
 
-@pytest.mark.parametrize("number", ["19121212-1212", "121212-\n1212", "1912\u00ad12121212"])
+@pytest.mark.parametrize("number", ["19121212-1212", "121212-\n1212", "121212-12\n12", "1912\u00ad12121212"])
 def test_passages_hold_no_personnummer(number):
     assert list(split_passages(f"Gäller {number} här")) == [f"Gäller {MASKED} här"]
 
@@ -127,3 +127,13 @@ def test_an_amount_over_two_lines_stays_in_one_passage():
     passages = split_passages(f"{'ord ' * 120}blir 654\n000 kr {'ord ' * 20}")
 
     assert any("654\n000" in passage for passage in passages)
+
+
+def test_words_longer_than_a_passage_are_cut_and_leave_no_empty_passage():
+    assert list(split_passages(f"{'a' * 500} {'b' * 600}")) == ["a" * 500, "b" * 500, "b" * 100]
+
+
+def test_a_word_inside_a_phrase_is_marked_once_with_the_phrase():
+    words = list(tokenize_query('"vår öppna mottagning" öppna'))
+
+    assert find_match_spans("Vår öppna mottagning har öppna dörrar", words) == [(0, 20), (25, 30)]
