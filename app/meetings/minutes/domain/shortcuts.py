@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, NO_DELIBERATION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import compute_progress_mark
 
@@ -37,8 +37,6 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
         return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
-    if paragraph.kind in ASKS_FOR_DECISION:
-        return None
     if paragraph.background or paragraph.notes:
         return Shortcut.AS_WRITTEN
     is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS
