@@ -372,3 +372,14 @@ def test_the_lock_warns_of_an_amendment_that_leaves_a_members_contribution(db_se
     sitting.save(do="annex")
     sitting.attest()
     assert [row.ore for row in budget.lines if row.line == "state"] == [1_500_000 * KR]
+
+
+def test_the_annex_is_made_once_and_goes_when_the_budget_is_rejected(sitting):
+    sitting.save(do="annex", **sitting.fill(MOVED))
+    annexes = sitting.paragraph.annexes
+
+    sitting.save(do="annex")
+    assert (len(annexes), sitting.paragraph.annexes) == (2, annexes)
+
+    sitting.save(do="annex", ruling_verdict="reject")
+    assert sitting.read_annexes() == [3_000_000]

@@ -26,6 +26,8 @@ from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import waiting
 from app.meetings.corrections.models import Correction
+from app.meetings.corrections.services import list_correctable_verdicts
+from app.meetings.minutes.models import Paragraph
 from app.site.public import queries as public
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
@@ -168,6 +170,11 @@ def test_two_people_correct_the_reasons_of_a_voted_rejection(db_session, world, 
 
     in_effect = find_matter(db_session, application.case_id).find_latest_ruling()
     assert (in_effect.verdict, in_effect.terms) == (Verdict.REJECT, {"reasons": "Ramen för året är förbrukad."})
+    paragraph = db_session.get_one(Paragraph, sitting.paragraph.id)
+    assert list_correctable_verdicts(db_session, paragraph, in_effect) == [Verdict.REJECT]
+    # Had a rättelse of an earlier release made it a grant, the rejection could be restored.
+    overturned = sitting.paragraph.proposed_ruling
+    assert list_correctable_verdicts(db_session, paragraph, overturned) == [Verdict.ADOPT, Verdict.REJECT]
 
 
 def test_a_signer_without_a_password_is_asked_with_a_link_that_lets_them_in(db_session, world, sitting, office):

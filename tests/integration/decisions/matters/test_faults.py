@@ -20,13 +20,18 @@ from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.services.agenda import add_item, edit_item, remove_item
 from app.meetings.minutes import exchange
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import set_ruling
+from app.meetings.minutes.services.outcomes import approve_decision
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
-from tests.factories.meetings import PDF, send_summons
+from tests.factories.meetings import PDF, create_meeting, send_summons
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, Sitting, grant, hold
 from tests.integration.meetings.minutes.exchange_help import reset_database
 
@@ -281,3 +286,49 @@ def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, 
     assert list_faults(replace(signed, terms="")) == set()
     offered = agreements.offer_agreement(db_session, **where).file_version.data
     assert offered["villkor"] == [{"mellanrubrik": "Styrelsens villkor"}, {"punkt": "Kommunen står för lokalen."}]
+
+
+def call_at_paragraph(sitting, service, **values):
+    where = {"meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
+    return service(sitting.session, actor=cycle.office(sitting.world), **where, **values)
+
+
+def test_a_postponement_needs_its_reason_or_a_later_day_and_a_removed_ruling_is_not_as_proposed(sitting):
+    before = sitting.paragraph
+    for ending, code, field in (
+        (Ending(Outcome.REFERRED_BACK), "outcome.no_reason", "ruling_reason"),
+        (Ending(Outcome.TABLED, until=sitting.meeting.held_on), "outcome.day_passed", "ruling_until"),
+    ):
+        with pytest.raises(DomainError) as refusal:
+            call_at_paragraph(sitting, set_ruling, ruling=ending.to_ruling())
+        assert (refusal.value.code, refusal.value.field) == (code, field)
+    assert sitting.paragraph == before
+
+    call_at_paragraph(sitting, set_ruling, ruling=None)
+    with pytest.raises(DomainError, match=r"decision\.not_as_proposed"):
+        call_at_paragraph(sitting, approve_decision, as_proposed=True)
+
+    assert (sitting.paragraph.ruling, sitting.paragraph.outcome) == (None, before.outcome)
+    assert sitting.list_problems() == ["freeze.no_decision", "freeze.ruling_missing"]
+
+
+def test_a_ruling_is_not_locked_while_another_meeting_has_one_or_when_the_matter_is_gone(
+    db_session, world, application, sitting
+):
+    ruling = sitting.paragraph.ruling
+    later = {"actor": cycle.office(world), "meeting": create_meeting(db_session, world, held_on=date(2017, 3, 24))}
+    item = add_item(
+        db_session, heading="Ansökan", kind=ItemKind.DECISION, case_id=sitting.case_id, ruling=ruling, **later
+    )
+    assert sitting.list_problems() == ["freeze.ruling_elsewhere"]
+
+    with pytest.raises(DomainError, match=r"agenda\.has_ruling") as refusal:
+        edit_item(db_session, item_id=item.id, version=item.version_id, kind=ItemKind.INFORMATION, **later)
+    assert (refusal.value.field, item.kind) == ("kind", ItemKind.DECISION)
+    remove_item(db_session, item_id=item.id, **later)
+    assert sitting.list_problems() == []
+
+    application.state = ApplicationState.WITHDRAWN
+    assert sitting.list_problems() == ["freeze.matter_gone"]
+    with pytest.raises(DomainError, match=r"decision\.no_matter"):
+        call_at_paragraph(sitting, set_ruling, ruling=ruling)

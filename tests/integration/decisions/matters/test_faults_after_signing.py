@@ -26,7 +26,7 @@ from tests.factories import board, cycle, earlier_release
 from tests.factories.decisions import countersign_correction
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_body, create_seat
-from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
+from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, grant, hold
 from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
 
@@ -288,3 +288,15 @@ def test_a_paragraph_that_was_signed_with_its_ruling_gets_no_other(db_session, g
     assert office.post(address, data=REJECT).status_code == 422
 
     assert matters.list_unconfirmed(db_session) == []
+
+
+def test_a_grant_stands_when_a_later_paragraph_of_the_same_meeting_falls(db_session, world, as_user):
+    application = board.create_ready_application(db_session, world)
+    meeting = hold_with_review(db_session, world, board.place_on_agenda(db_session, world, application), application)
+    later = Sitting(db_session, world, as_user(world.director), meeting, application.case_id)
+
+    later.submit("proposition", finding=f"{REJECTION}-{PROPOSAL}")
+    later.save(do="confirm")
+
+    assert later.paragraph.draft.upholding == f"Det tidigare beslutet om ansökan {application.name} står fast."
+    assert (later.paragraph.ruling, later.list_problems()) == (None, [])

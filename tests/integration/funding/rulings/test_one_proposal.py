@@ -13,6 +13,7 @@ import app
 from app.association.register.domain.wording import word_as_release_3
 from app.decisions.matters.services import find_matter
 from app.documents.files import services as files
+from app.documents.screening import queries as screening
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import briefs
@@ -261,3 +262,16 @@ def test_only_the_gate_writes_a_proposal():
                 callers[function.name] = any("follow_proposal(" in call for call in calls)
 
     assert callers == {"save_proposal": True, "_propose_again": False}  # a tabled matter has left its agenda
+
+
+def test_the_senders_reason_does_not_release_what_is_new_in_a_brief_made_at_the_sending(db_session, world):
+    meeting = create_meeting(db_session, world)
+    application = place(db_session, world, meeting, 140_000)
+    application.name = "Stöd till Anna 121212-1212"
+
+    send_summons(db_session, world, meeting, release_reason="Jag har läst bilagorna")
+
+    brief = find_attached_brief(db_session, get_item(db_session, application).id)
+    findings = screening.list_file_findings(db_session, {brief.sha256: "Beredningsunderlag"})
+    assert findings
+    assert list(screening.list_unapproved_findings(db_session, findings)) == findings

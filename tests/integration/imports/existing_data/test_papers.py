@@ -20,6 +20,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, counters
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.legacy_minutes import queries as legacy_minutes
+from app.meetings.legacy_minutes import services as legacy_services
+from app.meetings.legacy_minutes.domain import EarlierFacts, EarlierParagraphFacts
 from app.meetings.legacy_minutes.models import EarlierParagraph
 from app.meetings.minutes.domain.terms import counter_name, series_of
 from app.records.archive import services as archive
@@ -383,3 +385,17 @@ def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_se
 
     assert register.find_case(db_session, "19-006")
     assert register_services.open_case(db_session, actor=None, heading="Nästa").number[:5] == first.number[:5]
+
+
+def test_minutes_with_the_same_paragraph_twice_are_refused(db_session, world):
+    facts = EarlierFacts(
+        date(2015, 3, 4), paragraphs=(EarlierParagraphFacts(4, "Val"), EarlierParagraphFacts(4, "Budget"))
+    )
+
+    with pytest.raises(DomainError, match=r"earlier\.number_twice") as refusal:
+        legacy_services.import_minutes(
+            db_session, actor=None, body_id=world.board.id, facts=facts, filename="protokoll.txt", content=b"Protokoll"
+        )
+
+    assert refusal.value.details["number"] == 4
+    assert legacy_minutes.list_minutes(db_session) == []

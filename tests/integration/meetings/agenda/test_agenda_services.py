@@ -221,3 +221,26 @@ def test_when_the_meeting_has_begun_only_late_items_are_added(db_session, world,
 
     late = add("Väckt vid mötet", added_late=True, kind=ItemKind.DECISION)
     assert late.added_late
+
+
+def test_a_conflict_over_text_that_no_page_has_numbered_quotes_both_as_they_are(add, edit):
+    item = add("Budget")
+    version = item.version_id
+    edit(item, background="Se bilaga 1.")
+
+    with pytest.raises(EditConflict) as conflict:
+        edit(item, background="Se bilaga 2.", version=version)
+
+    assert [field[2:] for field in conflict.value.fields if field[0] == "background"] == [
+        ("Se bilaga 2.", "Se bilaga 1.")
+    ]
+    assert item.background == "Se bilaga 1."
+
+
+def test_removing_the_annex_of_a_ruling_takes_no_other_annex(db_session, director, meeting, add):
+    where = {"actor": director, "meeting": meeting, "item_id": add("Budget").id}
+    annex = annexes.add_annex(db_session, filename="Budget.txt", content=b"Budget", **where)
+
+    annexes.set_ruling_annex(db_session, paper=None, **where)
+
+    assert [row.id for row in agenda.list_annexes(db_session, meeting.id)] == [annex.id]

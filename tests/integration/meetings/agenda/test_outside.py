@@ -8,12 +8,13 @@ from sqlalchemy import select
 from app.association.organisation.models import Seat
 from app.association.register.models import Record
 from app.association.reminders.services import send_urgent_reminders
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.services import agenda, summoning
-from app.meetings.agenda.services.reminders import set_reminder
+from app.meetings.agenda.services import agenda, outside, summoning
+from app.meetings.agenda.services.reminders import find_reminder_day, set_reminder
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import writing
 from tests.factories import meetings as make
@@ -109,3 +110,30 @@ def test_marking_as_held_requires_a_past_meeting_with_members(db_session, meetin
     assert f"{MEETING}/hallet/uppdrag" in office.get(f"{MEETING}/hallet").text
     office.post(f"{MEETING}/hallet/uppdrag")
     assert post("2017-03-02T10:00") == 303
+
+
+def test_a_revision_sent_outside_follows_the_first_summons_and_changes_something(db_session, director, meeting, clock):
+    clock.stop("2017-02-15T10:00")
+
+    def record(day, after_version):
+        by_post = OutsideSending(date(2017, 2, day), OutsideMethod.POST)
+        outside.record_outside_summons(
+            db_session, actor=director, meeting=meeting, outside=by_post, after_version=after_version
+        )
+
+    record(10, after_version=0)
+
+    with pytest.raises(DomainError, match=r"summons\.outside_too_early") as refusal:
+        record(9, after_version=1)
+    assert (refusal.value.field, refusal.value.details["first_day"]) == ("sent_on", "2017-02-10")
+    with pytest.raises(DomainError, match=r"summons\.nothing_changed"):
+        record(10, after_version=1)
+    assert [row.outside_on for row in sending.list_summonses(db_session, meeting.id)] == [date(2017, 2, 10)]
+
+
+def test_only_a_summons_that_klubba_is_to_send_gets_a_day_for_its_reminder(db_session, director, meeting, clock):
+    clock.stop("2017-02-15T10:00")
+    set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
+
+    assert find_reminder_day(db_session, meeting, is_to_be_sent=True) == date(2017, 2, 21)
+    assert find_reminder_day(db_session, meeting, is_to_be_sent=False) is None

@@ -10,6 +10,9 @@ import pytest
 from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
+from app.association.organisation.models import Seat
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
 from app.association.register.models import Record
 from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
@@ -17,16 +20,17 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import CorrectionRequest
-from app.meetings.corrections.models import Correction
+from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services import changes
 from tests.factories import cycle, immediately
-from tests.factories.people import PASSWORD
+from tests.factories.people import PASSWORD, actor_for
 from tests.support.second_factor import build_signing_credentials
+from tests.unit.meetings.minutes.matters import grant
 
 CORRECTION = CorrectionRequest.of("tre insatser", "en insats", "Rubriken blev fel när det skrevs.")
 
@@ -167,6 +171,8 @@ def test_rule_k12_recused_chair_cannot_correct_the_paragraph(db_session, world):
 
     with pytest.raises(DomainError, match=r"correction\.recused"):
         prepare_correction(db_session, world, meeting)
+    correctors = services.map_correctors(db_session, meeting, get_paragraph_number(db_session, meeting))
+    assert [seat.person_id for seat, role in correctors.items() if role == "chair"] == [vice.person_id]
 
 
 def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, world):
@@ -318,3 +324,70 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
     assert codes == ["correction.changed"]
     assert [row.number for row in queries.list_meeting_corrections(db_session, meeting_id)] == [1]
     assert kernel_clock.today() == cycle.AFTERNOON.date()
+
+
+OF_DECISION = CorrectionRequest.of("31 mars", "31 maj", "Fel dag.")
+
+
+def countersign_as_attester(session, world, meeting, sha256):
+    attester = cycle.signers(world)[2]
+    return services.countersign_correction(
+        session,
+        actor=actor_for(attester),
+        meeting=meeting,
+        number=get_paragraph_number(session, meeting),
+        sha256=sha256,
+        credentials=build_signing_credentials(session, attester, PASSWORD),
+    )
+
+
+def test_rule_unl_no_rattelse_is_begun_of_a_ruling_that_is_not_there_or_without_a_justerare(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+
+    with pytest.raises(DomainError, match=r"decision\.no_matter"):
+        prepare_correction(db_session, world, meeting, CorrectionRequest("", "", "Fel belopp.", grant(400)))
+
+    for seat in db_session.scalars(select(Seat).filter_by(person_id=cycle.signers(world)[2].person_id)):
+        seat.valid_to = cycle.HELD
+    with pytest.raises(DomainError, match=r"correction\.nobody_signs"):
+        prepare_correction(db_session, world, meeting, OF_DECISION)
+
+
+def test_rule_unl_a_waiting_rattelse_survives_a_second_click_and_gives_way_to_another(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    first = sign_correction(db_session, world, meeting, OF_DECISION)
+
+    assert sign_correction(db_session, world, meeting, OF_DECISION) is first
+    assert (len(first.signatures), first.closed_at) == (1, None)
+
+    second = sign_correction(db_session, world, meeting, CorrectionRequest.of("31 mars", "30 juni", "Fel dag."))
+
+    assert (first.closed_at, first.correction_id) == (kernel_clock.now(), None)
+    assert queries.find_open_proposal(db_session, first.paragraph_id) is second
+    with pytest.raises(DomainError, match=r"correction\.changed"):
+        countersign_as_attester(db_session, world, meeting, first.sha256)
+
+
+def test_rule_unl_a_rattelse_that_no_longer_reads_as_it_was_signed_gets_no_signature(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    signed = prepare_correction(db_session, world, meeting, OF_DECISION)
+    texts = {"was": OF_DECISION.was, "should_be": "30 juni", "reason": OF_DECISION.reason}
+    proposal = CorrectionProposal(paragraph_id=signed.paragraph.id, ruling={}, sha256=signed.sha256, **texts)
+    db_session.add(proposal)
+
+    with pytest.raises(DomainError, match=r"correction\.overtaken"):
+        countersign_as_attester(db_session, world, meeting, signed.sha256)
+
+    assert proposal.signatures == []
+
+
+def test_rule_o3_a_rattelse_in_a_secret_case_is_reported_to_the_board_without_its_words(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    proposal = sign_correction(db_session, world, meeting, OF_DECISION)
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", cycle.HELD)
+    register.mark_case(db_session, actor=None, case_id=proposal.paragraph.case_id, mark=mark)
+
+    correction = countersign_as_attester(db_session, world, meeting, proposal.sha256)
+
+    reported = db_session.scalars(select(WaitingMatter).filter_by(correction_id=correction.id)).one()
+    assert reported.told == f"gjord den 2016-11-21 av {correction.made_by}"

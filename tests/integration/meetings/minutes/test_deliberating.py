@@ -12,9 +12,10 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, EditConflict, NotFound, format_error
 from app.kernel.database import audit_log
+from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
-from app.meetings.minutes.domain.options import POINT_OF_ORDER, TODAY
-from app.meetings.minutes.domain.terms import Capacity, MotionKind, StatementKind
+from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, TODAY
+from app.meetings.minutes.domain.terms import Capacity, MotionKind, Outcome, StatementKind
 from app.meetings.minutes.models import Dissent, Paragraph
 from app.meetings.minutes.services import attendance, deliberating, freezing, writing
 from tests.factories.minutes import SeedMeeting, seed_minutes_closed
@@ -258,3 +259,18 @@ def test_rule_k2_nobody_dissents_twice_from_a_decision_in_the_database(opened: S
     }
     with pytest.raises(IntegrityError), session.begin_nested():
         session.execute(insert(Dissent).values(**row))
+
+
+def test_tabling_until_today_and_a_finding_on_no_question_are_refused(opened: SeedMeeting) -> None:
+    before = get_deliberation(opened)
+
+    with pytest.raises(DomainError, match=r"outcome\.day_passed"):
+        save_motion(
+            opened, "karin", kind=MotionKind.TABLING, ending=Ending(Outcome.TABLED, until=opened.meeting.held_on)
+        )
+    with pytest.raises(DomainError, match=r"question\.unknown"):
+        call_for_paragraph(
+            opened, deliberating.save_proposition, proposition=PropositionFacts(0, "", "", TODAY, PROPOSAL)
+        )
+
+    assert get_deliberation(opened) == before

@@ -21,6 +21,7 @@ from app.meetings.minutes.domain.terms import ChangeKind, SignerRole
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 from app.meetings.minutes.services import changes, writing
 from app.meetings.minutes.services import freezing as freezing_services
+from app.meetings.minutes.services.closing import close_and_freeze
 from app.meetings.minutes.services.session import open_meeting, set_duties
 from tests.factories import cycle
 
@@ -336,3 +337,15 @@ def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_propo
     assert paragraph_data["forslag_inledning"] == "Samordningsförbundet föreslås besluta"
     assert paragraph_data["expedieras"] == ["Insatsägarna", "LSG"]
     assert data["paragrafer"][3]["forslag"] == []
+
+
+def test_a_second_click_on_closing_and_locking_changes_nothing(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    form = {"closed_at": time(15), "closed_on": None, "version": "läst före låsningen"}
+
+    close_and_freeze(
+        db_session, actor=cycle.office(world), meeting=meeting, without_unsaved=False, without_left_out=False, **form
+    )
+
+    assert db_session.scalars(select(MinutesVersion.id)).all() == [version.id]
+    assert cycle.load_minutes_facts(db_session, meeting).closed_at == time(14)

@@ -18,6 +18,7 @@ from app.meetings.minutes.services import deliberating
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
 from tests.integration.meetings.minutes.deliberating_help import (
     PARAGRAPH_NUMBER,
+    build_option,
     call_for_paragraph,
     get_deliberation,
     save_ballot,
@@ -136,3 +137,16 @@ def test_legacy_minutes_keep_all_propositions_first_until_one_is_added(opened: S
     assert list_order(opened) == ["P1", "P2", "O1"]
     add_proposition(opened, WHOLE)
     assert list_order(opened) == ["P1", "P2", "O1", "P2"]
+
+
+def test_a_ballot_on_a_proposal_that_must_be_put_anew_comes_last(opened: SeedMeeting) -> None:
+    amendment = build_option(save_motion(opened, "karin", kind=MotionKind.AMENDMENT, text="vänta", keys=(1,)))
+    add_proposition(opened, WHOLE)
+    for winner, loser in ((amendment, options.PROPOSAL), (options.REJECTION, amendment)):
+        call_for_paragraph(
+            opened, deliberating.save_proposition, proposition=PropositionFacts(0, "", "", winner, loser)
+        )
+
+    add_ballot(opened, WHOLE)
+
+    assert list_order(opened) == ["P2", "P2", "P2", "O2"]

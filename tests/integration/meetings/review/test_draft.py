@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import pytest
 
+from app.kernel.core.errors import DomainError
 from app.meetings.minutes.services import freezing, writing
-from app.meetings.review import queries
+from app.meetings.review import queries, services
+from app.meetings.review.models import REMOVED_COMMENT
+from app.meetings.review.services import drafts
 from tests.factories import cycle
+from tests.factories.people import actor_for
 
 PAGE = "/sammantraden/2016-11-18/granskning/utkast"
 
@@ -91,3 +95,31 @@ def test_the_lock_ends_the_draft_and_keeps_its_comments(db_session, world, meeti
     assert [row.text for row in queries.list_comments(db_session, version)] == ["Fel lokal."]
     assert chair.get(PAGE).location == "/sammantraden/2016-11-18/justering"
     assert chair.get("/sammantraden/2016-11-18/granskning").status_code == 200
+
+
+def test_the_draft_needs_another_chair_with_an_address_and_a_comment_needs_text(db_session, world, meeting):
+    chair = actor_for(world.chair)
+
+    with pytest.raises(DomainError, match=r"review\.no_chair"):
+        drafts.send_draft(db_session, actor=chair, meeting=meeting)
+    with pytest.raises(DomainError, match=r"review\.no_text"):
+        drafts.comment_on_draft(db_session, actor=chair, meeting=meeting, paragraph_id=None, text=" ")
+    world.chair.person.email = ""
+    with pytest.raises(DomainError, match=r"review\.chair_without_email"):
+        drafts.send_draft(db_session, actor=cycle.office(world), meeting=meeting)
+
+    assert queries.list_draft_requests(db_session, meeting.id) == []
+    assert queries.list_meeting_comments(db_session, meeting.id) == []
+
+
+def test_a_comment_that_is_taken_back_keeps_who_dealt_with_it(db_session, world, meeting):
+    chair = {"actor": actor_for(world.chair), "meeting": meeting}
+    comment = drafts.comment_on_draft(db_session, paragraph_id=None, text="Fel lokal.", **chair)
+    db_session.flush()
+    services.resolve_comment(db_session, actor=cycle.office(world), comment_id=comment.id)
+
+    drafts.remove_comment(db_session, comment_id=comment.id, **chair)
+
+    db_session.flush()
+    db_session.refresh(comment)
+    assert (comment.text, comment.resolved_by) == (REMOVED_COMMENT, world.director.person.name)

@@ -20,6 +20,7 @@ from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.review import queries, services
 from app.meetings.review.models import ReviewComment, ReviewMark, ReviewReading, ReviewRefusal, ReviewReminder
+from app.meetings.review.services.reminders import remind_signer
 from tests.factories import cycle
 from tests.factories.people import create_person
 
@@ -361,3 +362,13 @@ def test_reading_recorded_from_a_read_only_session_is_stored_once(db_session, wo
 
     assert queries.has_read(db_session, version_id=version.id, person_id=chair)
     assert not queries.has_read(db_session, version_id=version.id, person_id=outsider.id)
+
+
+def test_a_signer_without_an_address_is_not_said_to_be_reminded(db_session, world):
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    world.chair.person.email = ""
+
+    with pytest.raises(DomainError, match=r"review\.no_address"):
+        remind_signer(db_session, actor=cycle.office(world), version=version, person_id=world.chair.person_id)
+
+    assert db_session.scalars(select(Reminder)).all() == []

@@ -6,7 +6,8 @@ import socket
 from base64 import b64decode
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import event, func, select
+from sqlalchemy.orm import Session
 
 from app.documents.files import queries as files
 from app.documents.files import services as file_services
@@ -14,6 +15,7 @@ from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.state_machine import JobState
+from app.kernel.database import db
 from app.kernel.jobs.job_queue import LEASE_DURATION
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
@@ -323,3 +325,24 @@ def test_signer_gets_the_link_and_the_office_can_cancel_the_request(db_session, 
     assert "Godkänn i Klubba" not in signer.words
     assert "Väntar på underskrift" in listed.words
     assert "Återkallad" in office.get(f"{DAY}/justering").words
+
+
+def test_a_request_that_another_worker_takes_first_is_left_to_it(db_session, world, upload, printed):
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    signing_request = request_signatures(db_session, version)
+    printed(version)
+    db_session.commit()
+
+    def take_request(*_):
+        with db.new_transaction() as session:
+            assert outside.requests.acquire(session)
+
+    # The first transaction to end is the one in which the worker sees that a request is due.
+    event.listen(Session, "after_transaction_end", take_request, once=True)
+    try:
+        assert not outside.process_next_request()
+    finally:
+        event.remove(Session, "after_transaction_end", take_request)
+
+    db_session.expire_all()
+    assert (signing_request.claims, upload.documents) == (1, {})

@@ -199,3 +199,10 @@ def test_an_election_that_does_not_say_what_it_is_to_is_a_warning():
     assert "Ärende 7 säger inte vad valet gäller" in [
         lack.text for lack in check_before_meeting(build_facts(items=[election]))
     ]
+
+
+def test_a_past_meeting_that_was_never_summoned_lacks_only_members():
+    past = {"today": date(2017, 2, 25), "items": []}
+
+    assert check_before_meeting(build_facts(**past)) == ()
+    assert [lack.place for lack in check_before_meeting(build_facts(**past, regulars=0))] == ["seats"]

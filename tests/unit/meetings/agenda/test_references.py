@@ -85,3 +85,13 @@ def test_a_heading_or_a_rulings_clause_is_never_rewritten():
     text = EMPTY.edit(Wording("", (), ("bevilja enligt bilaga 1",)), BEFORE, BEFORE).follow(AFTER)
     (remark,) = text.list_remarks(AFTER)
     assert (remark.is_warning, text.settle(remark.reference.key, 71, AFTER)) == (True, text)
+
+
+def test_settling_one_citation_leaves_the_others():
+    text = type_text("Avtalets bilaga 1 gäller. Läs också bilaga 2.").follow(AFTER)
+    warning = next(remark for remark in text.list_remarks(AFTER) if remark.is_warning)
+
+    settled = text.settle(warning.reference.key, 71, AFTER)
+
+    assert settled.wording.background == "Avtalets bilaga 9 gäller. Läs också bilaga 10."
+    assert settled.references[1] == text.references[1]

@@ -10,11 +10,13 @@ from app.kernel.core.errors import DomainError
 from app.meetings.corrections.domain import (
     MAX_TEXT_LENGTH,
     CorrectionRequest,
+    build_ruling_correction,
     describe_correction,
     format_correction_title,
     list_paragraph_texts,
     validate_text_correction,
 )
+from tests.unit.meetings.minutes.matters import grant
 
 ROW = {
     "tal": 62,
@@ -72,3 +74,18 @@ def test_rule_unl_the_sentence_names_who_made_it_and_when():
         "Rättelsen är gjord av Bo Almqvist, ordförande, den 5 december 2016."
     )
     assert format_correction_title(2) == "Rättelse 2"
+
+
+@pytest.mark.parametrize(
+    ("texts", "code", "field"),
+    [
+        (("Bo Ek", "", "Fel belopp."), "correction.text_and_ruling", "was"),
+        (("", "Bo Eek", "Fel belopp."), "correction.text_and_ruling", "was"),
+        (("", "", " "), "correction.no_reason", "reason"),
+    ],
+)
+def test_rule_unl_a_rattelse_of_a_ruling_has_a_reason_and_corrects_no_text(texts, code, field):
+    with pytest.raises(DomainError) as refused:
+        build_ruling_correction(CorrectionRequest.of(*texts), grant(600), grant(400))
+
+    assert (refused.value.code, refused.value.field) == (code, field)

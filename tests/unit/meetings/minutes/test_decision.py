@@ -12,9 +12,10 @@ from hypothesis import strategies as st
 from app.association.register.domain.rulings import Verdict
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain import motions
+from app.meetings.minutes.domain.acts import build_deliberation_context
 from app.meetings.minutes.domain.decision import compute_decision, list_returning, with_ruling
 from app.meetings.minutes.domain.decision_checks import decision_problems
-from app.meetings.minutes.domain.drafts import RULING_KEY, draft_from_proposal
+from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
 from app.meetings.minutes.domain.endings import FILED_CLAUSE, IMMEDIATE_CLAUSE, NOTED_CLAUSE, REJECTED_CLAUSE, Ending
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY, motion_of
 from app.meetings.minutes.domain.outcomes import describe_outcome
@@ -255,3 +256,34 @@ def test_a_ruling_can_be_entered_under_an_amendment_of_a_proposal_in_words():
 
     problems = decision_problems(*matter(*acts, draft=draft))
     assert [problem.code for problem in problems] == ["freeze.motion_without_ruling"]
+
+
+def test_a_part_that_is_tabled_by_a_motion_and_as_the_outcome_is_tabled_once():
+    tabling = motion(1, MotionKind.TABLING, keys=(2,), ending=TABLED)
+
+    decision = decided(tabling, finding(tabling, TODAY), draft=DRAFT.with_postponement(TABLED, [2]))
+
+    assert decision.texts == (PLAN, f"{TABLING} i den del som gäller att {BUDGET}", STAFF)
+
+
+def test_the_words_of_a_motion_about_another_motion_count_when_its_side_wins():
+    addition = motion(1, MotionKind.ADDITION, "följa upp")
+    support = motion(2, MotionKind.APPROVAL, "det sker i maj", target_id=addition.id)
+    against = motion(3, MotionKind.REJECTION, "det får vänta", target_id=addition.id)
+
+    assert decided(addition, support, against, finding(addition, REJECTION)).worded_motions == (support,)
+    assert decided(addition, support, against, finding(REJECTION, addition)).worded_motions == (against,)
+
+
+def test_a_fallen_reconsideration_that_is_worded_as_proposed_is_not_printed_again():
+    upheld = Confirmation("", "Helena", "Det tidigare beslutet står fast", upholds=True)
+
+    fallen = matter(finding(REJECTION, PROPOSAL), draft=replace(DRAFT, confirmation=upheld))
+
+    assert build_deliberation_context(*fallen)["yrkanden"] == []
+
+
+def test_the_minutes_say_that_the_proposal_of_the_summons_was_withdrawn():
+    context = build_deliberation_context(*matter(proposal=(), summoned_proposal=POINTS))
+
+    assert context["yrkanden"] == ["Förslaget i kallelsen har dragits tillbaka före sammanträdet."]

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from app.kernel.text.sensitive import ERASED_TEXT
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import (
     confirmation_problems,
@@ -193,3 +194,28 @@ def test_rule_k6_an_election_is_confirmed_and_the_answer_lapses_with_another_win
     assert not needs_confirmation(build_election("Karin Ek"), draft=draft)
     assert needs_confirmation(build_election("Göran Ek"), draft=draft)
     assert needs_confirmation(build_election("Karin Ek"), draft=draft.without_clause(2))
+
+
+def test_rule_k6_a_proposal_that_won_is_not_the_ruling_on_a_later_version():
+    draft = replace(GRANT_DRAFT, ruling=replace(GRANT, version="2"))
+
+    (problem,) = decision_problems(*matter(APPROVED, ruling=replace(GRANT, version="1"), draft=draft))
+
+    assert (problem.code, problem.field) == ("freeze.ballot_against", "ruling_verdict")
+    assert "ärendet har ändrats sedan det lades fram" in problem.sentence
+
+
+def test_erased_text_is_asked_about_with_the_other_question_and_stays_out_of_what_is_printed():
+    facts, paragraph = matter(proposal=[f"anställa {ERASED_TEXT}"])
+    decision = compute_decision(facts, paragraph)
+
+    pending = find_confirmation_query(paragraph, decision, "ansökan")
+    upheld = find_confirmation_query(paragraph, decision, "ansökan", is_decided=True)
+
+    assert "Skriv annars om den. Avgör eller ändrar paragrafen" in pending.question
+    assert pending.statement == (
+        "Beslutet framgår trots att text i en att-sats är gallrad. "
+        "Paragrafen varken avgör eller ändrar beslutet om ansökan"
+    )
+    assert "Skriv annars om den. Förslaget föll." in upheld.question
+    assert (upheld.statement, upheld.upholds) == ("Det tidigare beslutet om ansökan står fast", True)

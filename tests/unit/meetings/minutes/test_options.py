@@ -15,6 +15,7 @@ from app.meetings.minutes.domain.options import (
     REJECTION,
     TODAY,
     Question,
+    Wording,
     find_question,
     list_questions,
     word_option,
@@ -159,3 +160,12 @@ def test_custom_wording_is_printed_alone_only_when_it_decides_nothing(propositio
     facts, _ = matter(proposition)
 
     assert proposition_sentences(facts, 1) == [f"Ordföranden ställer proposition på {words}."]
+
+
+def test_a_point_of_order_is_not_worded_as_a_question_on_the_proposal():
+    facts, paragraph = matter(AGAINST)
+
+    assert word_question(facts, paragraph, POINT_OF_ORDER) == "en ordningsfråga"
+    assert {word_option(facts, paragraph, POINT_OF_ORDER, side) for side in POINT_OF_ORDER.sides} == {
+        Wording("", "", "")
+    }
