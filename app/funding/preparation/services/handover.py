@@ -23,6 +23,7 @@ from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_reasons
+from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -108,9 +109,7 @@ def _send_on(
 
 def _attach_papers(session: Session, actor: Actor, application: Application, board_meeting_id: int) -> None:
     case_id = application_queries.get_case_id(application)
-    item = agenda_queries.find_item_about_case(session, meeting_id=board_meeting_id, case_id=case_id)
-    if item is None:
-        raise RuntimeError(f"The application {application.id} has no item on the agenda that it was put on")
+    item = db.require(agenda_queries.find_item_about_case(session, meeting_id=board_meeting_id, case_id=case_id))
     papers = (
         agenda.make_brief_paper(session, actor, application),
         *agenda.list_application_papers(session, application),

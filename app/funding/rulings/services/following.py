@@ -35,9 +35,7 @@ def follow_proposal(
     session: Session, actor: Actor, application: Application, proposed: Ruling, former: Ruling | None
 ) -> None:
     """Rewrite the items about an application that no summons has sent, and the briefs on their agendas."""
-    if application.case_id is None:
-        return
-    for item in agenda_queries.list_items_about_case(session, application.case_id):
+    for item in agenda_queries.list_items_about_case(session, application_queries.get_case_id(application)):
         if item.meeting.state not in AGENDA_OPEN:
             continue
         agenda_queries.lock_meeting(session, item.meeting_id)  # a summons may be on its way out
