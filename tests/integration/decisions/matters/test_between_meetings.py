@@ -15,9 +15,10 @@ from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.finance.budget.queries import find_budget_year
 from app.funding.agreements.documents import get_agreement_context
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain import ApplicationOutcome, ApplicationState, Stance
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
+from app.funding.preparation.services import rounds
 from app.funding.rulings.services import frame, letters
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
@@ -32,6 +33,7 @@ from tests.factories.people import PASSWORD
 from tests.integration.decisions.matters.office import Office, create_association
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant
 from tests.integration.decisions.matters.test_faults_of_other_matters import hold_on_budget, hold_on_report
+from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, get_latest_round
 from tests.support import snapshots
 from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
@@ -406,3 +408,16 @@ def test_members_and_the_public_see_a_grant_between_meetings(db_session, world, 
     case.confidentiality_authority = "Kansliet"
     db_session.commit()
     assert application.name not in read(new_client(), "/beslut")
+
+
+def test_a_delegated_decision_closes_a_round_that_was_left_open(db_session, world, office):
+    application = create_application_in_preparation(db_session, world)
+    about = {"actor": cycle.office(world), "application_id": application.id}
+    rounds.set_position(
+        db_session, **about, version=get_latest_round(db_session, application).version_id, stance=Stance.GRANT
+    )
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
+
+    assert office.post(DELEGATION, data=form | REJECT).status_code == 303
+
+    assert (get_latest_round(db_session, application).open, application.outcome) == (False, ApplicationOutcome.REJECTED)

@@ -139,6 +139,14 @@ def test_a_claim_that_a_revised_ruling_replaces_hands_on_its_unpaid_disallowed_c
     assert [(part.ore, part.disallowed_ore) for part in second.years] == [(9_000 * KR, 3_000 * KR)]
 
 
+def test_an_instalment_before_the_year_end_lowers_the_receivable(cashier, db_session):
+    cashier.pay(staff=70_000)
+    claim(cashier, 4_000, 4_000)
+    repay(cashier, 1_000, "2017-11-08")
+
+    assert read_row(db_session, RECEIVABLE) == (3_000,)
+
+
 def test_a_claim_without_a_year_is_named_and_not_counted(cashier, db_session):
     cashier.pay(staff=50_000)
     days = {"made_on": YEAR_END, "due_on": YEAR_END}

@@ -12,8 +12,9 @@ from app.funding.applications.models import ApplicationFile
 from app.funding.applications.queries import list_attachments
 from app.funding.applying import queries
 from app.funding.applying.services import collaborators, drafts
+from app.funding.applying.services.attachments import list_applications
 from app.funding.applying.services.drafts import MAX_FILES
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application
@@ -158,3 +159,10 @@ def test_comment_on_unknown_section_or_other_application_is_not_found(db_session
     db_session.flush()
     with pytest.raises(NotFound):
         collaborators.settle_comment(db_session, actor=fatima, application_id=draft.id, comment_id=other_comment.id)
+
+
+def test_an_application_is_offered_for_a_file_only_to_those_who_may_read_it(db_session, world, fatima):
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
+    actors = (world.actor(world.director, Role.DIRECTOR), fatima)
+
+    assert [len(list_applications(db_session, actor, application.case_id)) for actor in actors] == [1, 0]

@@ -13,15 +13,16 @@ from app.association.organisation.models import Seat
 from app.funding.applications import queries
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
-from app.funding.applications.services import Colleague
+from app.funding.applications.services import Colleague, find_or_create_colleague
 from app.funding.applying.domain import invitations as rules
 from app.funding.applying.models import ColleagueInvitation
 from app.funding.applying.services import invitations
 from app.kernel.core.actor import Role
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, NotFound
 from tests.factories import people
 from tests.factories.applications import create_application
 from tests.integration.funding.applying.applicant_acts import add_collaborator
+from tests.support.effects import refused
 
 ARVID = "arvid@medlefors.example"
 PASSWORD = "fyra ord om hösten"
@@ -172,3 +173,45 @@ def test_the_limits_hold_for_an_application_a_login_and_the_installation(
     monkeypatch.setattr(rules, "MAX_PER_INSTALLATION", 3)
     assert send_until_refused(applicant) == (3, "today")
     assert send_until_refused(director) == (10, "waiting")
+
+
+def test_an_invitation_is_sent_once_and_withdrawn_only_from_its_application(
+    db_session, fatima, applicant, application, invite
+):
+    invite(ARVID)
+    invitation, other = (
+        db_session.scalars(select(ColleagueInvitation)).one(),
+        create_application(db_session, applicant=fatima),
+    )
+
+    with refused(db_session, "invitation.already_waiting"):
+        invitations.invite(
+            db_session, actor=applicant, application_id=application.id, colleague=Colleague("A", "B", ARVID)
+        )
+    with pytest.raises(NotFound):
+        invitations.withdraw_invitation(
+            db_session, actor=applicant, application_id=other.id, invitation_id=invitation.id
+        )
+
+    assert invitation.state is rules.InvitationState.WAITING
+
+
+def test_an_invitation_replaces_neither_a_password_nor_a_part(db_session, world, application, invite, as_user):
+    world.chair.password_hash = "her own"
+    link = invite(world.chair.email)
+    with refused(db_session, "invitation.other_login"):
+        invitations.accept_with_new_login(db_session, token=link.rpartition("/")[2], **NEW_LOGIN)
+    add_collaborator(db_session, application, world.chair.person, WriterPart.WRITE)
+
+    assert as_user(world.chair).post(link).status_code == 303
+
+    parts = [row.part for row in queries.list_collaborators(db_session, application.id)]
+    assert (parts, world.chair.password_hash) == ([WriterPart.SUBMIT, WriterPart.WRITE], "her own")
+
+
+def test_a_colleague_needs_an_address_whose_login_is_not_closed(db_session, world):
+    world.auditor.closed_at = world.auditor.created_at
+
+    for email, code in ((" ", "collaborator_email_missing"), (world.auditor.email, "login_closed")):
+        with refused(db_session, f"application.{code}"):
+            find_or_create_colleague(db_session, None, Colleague("A", "B", email), self_service=True)

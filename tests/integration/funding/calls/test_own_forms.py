@@ -347,3 +347,16 @@ def test_call_can_copy_earlier_form_and_accepts_paper_after_deadline(office, db_
     assert create_published_call(office, db_session, str(first.id)).form == first.form
     first.closes_on = date(2017, 2, 14)
     assert start_application(office, db_session, first).call == first
+
+
+def test_a_call_is_published_as_it_is_created_and_its_terms_take_no_personal_number(office, db_session):
+    days = {"opens_on": "2017-01-01", "closes_on": "2017-03-31"}
+    submit_form(office, f"{ALL}/ny", title="Insatser 2017", text="Insatser.", do="publish", **days)
+    call = db_session.scalars(select(Call)).one()
+    url, form = f"{ALL}/{call.id}/fragor", call.form
+
+    page = office.post(url, data=office.get(url).form() | {"terms": "Gäller 850709-9806."})  # mistyped
+
+    db_session.expire_all()
+    assert (page.status_code, "850709-…" in page.words) == (422, True)
+    assert (call.published_at is not None, call.form) == (True, form)

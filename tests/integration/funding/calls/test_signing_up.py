@@ -11,6 +11,7 @@ from sqlalchemy.exc import IntegrityError
 
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation import queries as organisation
+from app.funding.applications.domain.tailoring import Requirement, TailoredForm, serialize_form
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.applications.queries import get_answers
 from app.funding.calls.domain import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL
@@ -137,6 +138,15 @@ class TestTheLink:
         ]
         assert not db_session.scalars(select(User).filter_by(email="fatima@medlefors.example")).one().is_activated
 
+    def test_no_contact_is_filled_in_where_the_form_can_do_without(self, client, db_session, call, outbox):
+        call.own_form = serialize_form(TailoredForm(asks=frozenset({(("contacts", "people"), Requirement.OPTIONAL)})))
+        request_sign_up(client, call)
+
+        client.post(extract_sign_up_link(outbox()[0]))
+
+        (application,) = db_session.scalars(select(Application))
+        assert "contacts" not in get_answers(db_session, application.id)
+
     def test_it_can_be_used_once(self, client, db_session, call, outbox):
         request_sign_up(client, call)
         request_sign_up(client, call)
@@ -210,6 +220,13 @@ class TestAccountsAreNotDisclosed:
         clock.move(hours=2)
         request_sign_up(client, call)
         assert len(outbox()) == SIGN_UPS_PER_EMAIL + 1
+
+    def test_an_address_silently_gets_no_more_than_ten_emails_a_day(self, client, call, outbox, clock):
+        for _ in range(11):
+            assert request_sign_up(client, call).status_code == 303
+            clock.move(minutes=30)
+
+        assert len(outbox()) == 10
 
     def test_sign_ups_are_rate_limited_per_ip_address(self, client, call, outbox):
         for number in range(SIGN_UPS_PER_ADDRESS):

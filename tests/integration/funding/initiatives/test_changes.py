@@ -23,12 +23,14 @@ from app.funding.applying.services import changes, drafts
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries, services
+from app.funding.initiatives.domain import OwnDescription
 from app.funding.payments import queries as payments
 from app.funding.payments.models import LineChange
 from app.funding.payments.services.adjusting import Adjustment, release_to_frame
+from app.funding.preparation.services import rounds, sheet
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as time
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.text.json_files import ImportRefused
 from tests.factories import board
 from tests.factories.applications import full_answers
@@ -154,6 +156,7 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933"}
     tove = {"name": "Tove Lind", "email": "tove@alvby.example"}
     people = [{"role": role, **tove} for role in ("contact", "signatory")]
+    people.append({"role": "contact", "name": "Maj Ek", "email": story.world.director.email})  # never the owner's
     assert "Organisationens namn" in story.check(change)
     kwargs = {"actor": story.actor, "application_id": change.id, "version": 0}
     organisation = answers["organisation"] | new
@@ -438,3 +441,26 @@ def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(s
     change.extends_id = board.create_ready_application(story.session, story.world).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
         build_default_terms(story.session, change)
+
+
+def test_the_group_cannot_divide_a_change_that_gives_money_back(story):
+    change = story.send(story.write("end", **KINDS["end"][0]))
+    about = {"actor": story.actor, "application_id": change.id}
+    rounds.reopen_preparation(story.session, **about)
+    round_ = rounds.assign_to_group(story.session, **about, body_id=story.world.group.id, meets_on=time.today())
+
+    (column,) = sheet.load_sheet(story.session, round_.meeting, story.actor).columns
+
+    assert (column.is_divisible, column.takes_in_full) == (False, {2019: -75_000 * KR, 2020: -150_000 * KR})
+
+
+def test_a_granted_initiative_is_not_rewritten_as_an_own_project(story):
+    initiative = story.initiative
+    description = OwnDescription("Nytt namn", initiative.direction, initiative.starts_on, initiative.ends_on, 2017)
+
+    with pytest.raises(NotFound):
+        services.describe_own_project(
+            story.session, actor=story.actor, initiative_id=initiative.id, description=description
+        )
+
+    assert initiative.name == "Vägen vidare"

@@ -26,7 +26,9 @@ from app.funding.initiatives import queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
+from app.funding.reports.services import extend_deadline
 from app.kernel.core.actor import Role
+from app.kernel.core.errors import NotFound
 from app.kernel.core.features import Feature
 from app.kernel.mail.outbox import OutboxMessage
 from app.reporting.annual_report import services as annual_report
@@ -139,6 +141,10 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
             if "POST" in rule.methods and of_grants:
                 assert office.client.post(path, data={"do": "end", "fragat": "ja"}).status_code == 404, path
 
+    with pytest.raises(NotFound):
+        extend_deadline(
+            office.session, actor=office.actor, initiative=office.team, number=3, day=date(2018, 3, 1), reason="Sjukdom"
+        )
     assert len(rules) > 20
     assert shown[office.dialogue.id] == {"followup.initiative", "followup.describe", "books.initiative"}
     assert shown[office.team.id] == {*shown[office.dialogue.id], "reports.report", "reports.word"}

@@ -16,6 +16,8 @@ from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_person_seats
 from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import queries
+from app.funding.approvers.domain import list_confirmers
+from app.funding.approvers.services import confirm_approver
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.queries import get_account_version
 from app.funding.payments.services import adjusting, requesting
@@ -285,3 +287,21 @@ def test_a_new_login_and_its_giver_cannot_void_a_payment_together(desk, give_log
         adjust(adjusting.request_voiding, asker, row=payment)
         with refused(desk.session, code):
             adjust(adjusting.void_entry, voider, row=payment)
+
+
+def test_only_a_waiting_login_is_confirmed_and_never_by_its_giver(desk, give_login):
+    session, waiting_id = desk.session, desk.users[give_login(desk.clerk)].person_id
+    approvers = {row.person_id: row for row in queries.list_approvers(session)}
+    chair = approvers[desk.world.chair.person_id]
+
+    for candidate, code in ((approvers[waiting_id], "not_confirmer"), (chair, "not_waiting")):
+        with refused(session, f"approvers.{code}"):
+            confirm_approver(
+                session,
+                actor=desk.actors[desk.clerk],
+                person_id=candidate.person_id,
+                last_entry_id=candidate.last_entry_id,
+            )
+
+    assert list(queries.find_unconfirmed(session)) == [waiting_id]
+    assert list_confirmers(chair, approvers.values(), (), date(2017, 4, 3)) == []

@@ -8,22 +8,26 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.queries import get_association
+from app.decisions.matters.services import find_matter
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting
+from app.funding.applying.services.completions import request_completion
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import opinions, rounds
+from app.funding.preparation.services import handover, meetings, opinions, rounds, sheet
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
+from app.kernel.core.features import Feature
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
-from tests.factories import board
+from tests.factories import board, decisions
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
@@ -467,3 +471,65 @@ def test_an_opinion_on_an_agenda_is_found_under_its_application(client, db_sessi
     found = find_passage(db_session, director_actor(world), Passage("Påhittsdotter"))
 
     assert [group.places[0].name for group in found.groups] == ["Ansökan Tidig kontakt"]
+
+
+def test_an_application_that_awaits_a_completion_stays_with_the_group(client, db_session, world, applications):
+    actor, awaiting = director_actor(world), applications[1]
+    post(client, TYPED)
+    db_session.expire_all()
+    request_completion(
+        db_session, actor=actor, application_id=awaiting.id, points=[("budget", "Ange hyran.")], due_on=date(2017, 3, 1)
+    )
+
+    first, again = (handover.hand_over(db_session, actor=actor, meeting_id=1, board_meeting_id=None) for _ in range(2))
+
+    assert first == again
+    assert (first.proposed, first.awaiting_completion) == (["Steg för steg", "Skapande vardag"], ["Tidig kontakt"])
+    assert [application.state for application in applications] == [
+        "ready_for_board",
+        "in_preparation",
+        "ready_for_board",
+    ]
+    assert [find_matter(db_session, application.case_id).is_prepared for application in applications] == [
+        True,
+        False,
+        True,
+    ]
+
+
+def test_the_boards_decision_closes_a_round_that_was_left_open(client, db_session, applications):
+    post(client, TYPED)
+    db_session.expire_all()
+    application = applications[0]
+
+    decisions.record_paragraph(db_session, application.case_id, ruling=board.build_ruling(db_session, application))
+
+    assert (get_latest_round(db_session, application).open, application.granted_ore) == (False, 600_000_00)
+
+
+def test_a_report_of_an_earlier_release_is_not_queued_when_it_is_renewed(client, db_session, world, applications):
+    about = {"actor": director_actor(world), "meeting_id": 1}
+    post(client, {})
+    db_session.expire_all()
+    meetings.make_report(db_session, **about)
+    post(client, {"place": "Älvby"})
+    db_session.expire_all()
+
+    handover.deliver_report(db_session, **about)
+
+    assert db_session.get_one(GroupMeeting, 1).file_version.number == 2
+    assert db_session.scalars(select(WaitingMatter)).all() == []
+
+
+def test_no_money_is_counted_where_the_association_has_turned_it_off(db_session, world, applications):
+    get_association(db_session).hidden_features = [Feature.MONEY.value]
+    db_session.flush()
+
+    assert sheet.load_sheet(db_session, db_session.get_one(GroupMeeting, 1), director_actor(world)).available == {}
+
+
+def test_nobody_is_told_of_a_move_to_a_day_that_has_passed(client, db_session, applications, outbox):
+    client.post(f"{URL}/flytta", data={"held_on": "2017-02-14"})
+
+    db_session.expire_all()
+    assert (db_session.get_one(GroupMeeting, 1).held_on, outbox()) == (date(2017, 2, 14), [])

@@ -18,9 +18,10 @@ from app.funding.applications.domain import OpinionState, Stance
 from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services import links, rounds
 from app.kernel.core import clock
+from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import SensitiveKind
-from tests.factories.people import create_world
+from tests.factories.people import create_person, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     create_application_in_preparation,
     director_actor,
@@ -28,6 +29,7 @@ from tests.integration.funding.preparation.preparing_acts import (
     send_opinion_for_member,
     snapshot_opinion,
 )
+from tests.support.effects import refused
 
 pytestmark = pytest.mark.usefixtures("clock")
 OTHERS_TEXT = "Regionen säger blankt nej."
@@ -197,3 +199,17 @@ def test_sending_again_after_login_says_that_it_is_sent(client, sign_in, db_sess
     words = client.post(url, data={"version": before.version_id}, follow_redirects=True).words
 
     assert ("redan skickat" in words, "försök igen" in words) == (True, False)
+
+
+def test_only_those_who_speak_for_a_member_are_asked(db_session, world, application, outbox):
+    create_seat(db_session, create_person(db_session, email="gast@alvby.example"), Role.MEMBER, body=world.group)
+
+    assert rounds.resend_opinion_request(db_session, actor=director_actor(world), application_id=application.id) == 5
+    assert "gast@alvby.example" not in [mail.recipient for mail in outbox()]
+
+
+def test_nobody_is_asked_again_in_a_round_without_opinions(db_session, world):
+    application = create_application_in_preparation(db_session, world, meeting_only=True)
+
+    with refused(db_session, "preparation.nobody_to_ask"):
+        rounds.resend_opinion_request(db_session, actor=director_actor(world), application_id=application.id)

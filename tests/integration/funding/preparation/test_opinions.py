@@ -11,6 +11,7 @@ from app.funding.applications.domain import ApplicationState, OpinionState, Stan
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions
 from app.funding.preparation.services.opinions import can_see_round_opinions
+from app.funding.preparation.services.requests import reopen_opinion
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
@@ -251,3 +252,12 @@ def test_the_board_reads_the_opinions_when_the_application_has_come_to_it(db_ses
     chair = world.actor(world.chair, Role.CHAIR)
 
     assert can_see_round_opinions(db_session, actor=chair, access=access, round_=round_)
+
+
+def test_an_opinion_is_not_reopened_without_a_reason(db_session, world, application):
+    send_opinion_for_member(db_session, world, application, 0)
+    about = {"actor": director_actor(world), "opinion_id": snapshot_opinion(db_session, application, 0).id}
+
+    assert_refused("opinion.reopen_reason_missing", reopen_opinion, db_session, reason=" ", **about)
+
+    assert snapshot_opinion(db_session, application, 0).state is OpinionState.SENT

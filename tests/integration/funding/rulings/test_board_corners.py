@@ -9,6 +9,7 @@ import pytest
 
 from app.association.register import services as register
 from app.association.register.domain import MatterPaper
+from app.decisions.matters.services import find_matter
 from app.documents.files import services as files
 from app.funding.agreements import services
 from app.funding.agreements.domain import AgreementState, PlannedReport, SignedBy
@@ -16,19 +17,21 @@ from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applying.services.submissions import withdraw_application
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import GrantLine
 from app.funding.rulings.queries import frame as frame_queries
-from app.funding.rulings.services import frame, letters, proposals
+from app.funding.rulings.services import following, frame, letters, proposals
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.meetings.agenda.queries import agenda
 from tests.factories import board, cycle, decisions
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_world
+from tests.support.effects import refused
 
 
 @pytest.fixture
@@ -174,6 +177,8 @@ def test_invalid_agreement_operations_are_refused(db_session, world, actor, agre
         services.begin_agreement(db_session, actor=actor, application_id=undecided.id)
     with pytest.raises(NotFound):
         services.offer_agreement(db_session, actor=actor, application_id=undecided.id)
+    with refused(db_session, "agreement.not_handed_in"):
+        services.return_copy(db_session, reason="Underskriften saknas.", **kwargs)
     terms, version = read_terms(agreement), agreement.version_id
     assert services.save_agreement(db_session, version=0, terms=terms, **kwargs) is agreement
     twice = replace(terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1))))
@@ -257,3 +262,24 @@ def test_a_grant_once_proposed_as_one_sum_stays_one(db_session, world):
     db_session.flush()
     (whole,) = queries.list_applied_lines(db_session, application.id)
     assert (whole.position, whole.years) == (0, {2017: 12_000_000})
+
+
+def test_an_application_on_no_agenda_has_no_item_to_follow_or_update(db_session, world, actor):
+    application = board.create_ready_application(db_session, world)
+    board.propose(db_session, world, application)
+
+    for act in (following.update_item, proposals.restore_placed_proposal):
+        with refused(db_session, "board.not_on_agenda"):
+            act(db_session, actor=actor, application_id=application.id)
+
+
+def test_a_tabling_has_no_effect_left_when_the_application_is_withdrawn(db_session, world, actor):
+    application = board.create_ready_application(db_session, world, state=ApplicationState.ON_AGENDA)
+    tabling = board.build_ruling(db_session, application, DecisionKind.TABLE)
+    decisions.record_paragraph(db_session, application.case_id, ruling=tabling)
+    matter = find_matter(db_session, application.case_id)
+    assert [effect.ruling for effect in matter.list_effects()] == [tabling]
+
+    withdraw_application(db_session, actor=actor, application_id=application.id)
+
+    assert matter.list_effects() == []

@@ -10,6 +10,7 @@ import docx
 import pytest
 
 import app
+from app.association.organisation.domain import BodyKind
 from app.association.register.domain.wording import word_as_release_3
 from app.decisions.matters.services import find_matter
 from app.documents.files import services as files
@@ -24,11 +25,12 @@ from app.funding.rulings.queries.frame import load_frame_facts
 from app.funding.rulings.services import following, letters
 from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.queries import list_items_about_case
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
-from tests.factories.people import create_world
+from tests.factories.people import create_body, create_world
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -247,6 +249,52 @@ def test_the_item_of_a_reinstated_meeting_follows_the_proposal(db_session, world
     planning.reinstate_meeting(db_session, actor=actor, meeting=meeting)
 
     assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
+
+
+def edit_clauses(session, world, item, clauses):
+    about = {"meeting": item.meeting, "item_id": item.id, "version": item.version_id}
+    agenda.edit_item(session, actor=cycle.office(world), clauses=clauses, **about)
+
+
+def test_a_preparing_bodys_advice_follows_the_proposal_until_somebody_rewords_it(db_session, world):
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    meeting = create_meeting(db_session, world, body_id=committee.id)
+    application = place(db_session, world, meeting, 140_000)
+    (item,) = list_items_about_case(db_session, application.case_id)
+    advice = item.free_texts
+    edit_clauses(db_session, world, item, [*advice, "kalla sökanden"])
+
+    propose_part(db_session, world, application, 120_000)
+
+    assert "140\xa0000" in "".join(advice)
+    assert item.free_texts == (*(text.replace("140\xa0000", "120\xa0000") for text in advice), "kalla sökanden")
+    assert item.ruling is None
+
+    edit_clauses(db_session, world, item, ["avstyrka ansökan"])
+    propose_part(db_session, world, application, 100_000)
+    assert item.free_texts == ("avstyrka ansökan",)
+
+
+def test_an_item_of_release_2_gets_the_new_proposal_as_a_ruling(db_session, world):
+    application = place(db_session, world, create_meeting(db_session, world), 140_000)
+    item = get_item(db_session, application)
+    item.ruling = None
+    db_session.flush()
+
+    propose_part(db_session, world, application, 120_000)
+
+    assert (item.ruling["terms"]["ore_2017_0"], item.free_texts) == (120_000 * KR, ())
+
+
+def test_an_item_that_only_informs_the_board_gets_no_proposal(db_session, world):
+    application = create_application_in_preparation(db_session, world)
+    values = {"heading": "Information om ansökan", "case_id": application.case_id, "clauses": ["notera informationen"]}
+    item = agenda.add_item(db_session, actor=cycle.office(world), meeting=create_meeting(db_session, world), **values)
+
+    for kronor in (140_000, 120_000):
+        propose_part(db_session, world, application, kronor)
+
+    assert (item.ruling, item.free_texts) == (None, ("notera informationen",))
 
 
 def test_only_the_gate_writes_a_proposal():

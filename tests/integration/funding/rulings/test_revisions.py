@@ -213,6 +213,10 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     rows = extracts.list_decision_letters(db_session, [application.case_id])
     assert [row.sent_at is not None for row in rows] == [True, False]
 
+    terms = read_terms(agreement)
+    revise(db_session, application, replace(FULL_GRANT, reasons="Behovet är stort."))
+    assert (agreement.state, read_terms(agreement)) == (AgreementState.DRAFT, terms)
+
 
 def test_a_closed_rejection_becomes_a_grant_and_is_revoked_again(db_session, world):
     application = board.create_decided_application(db_session, world, DecisionKind.REJECT, reasons="Ramen är slut.")
@@ -238,6 +242,13 @@ def test_a_grant_that_was_referred_back_waits_for_the_board_again(db_session, wo
     assert (application.granted_ore, application.decision_record_id) == (None, None)
     assert (queries.get_current_round(db_session, application.id), get_frame(db_session)) == (2, {})
     assert office.get(f"/ansokningar/{application.id}").status_code == 200
+
+    decision = revise(db_session, application, replace(REFERRAL, refer_to="till LSG"))
+    assert (decision.refer_to, application.state, application.outcome) == (
+        "till LSG",
+        ApplicationState.REGISTERED,
+        None,
+    )
 
 
 def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world):
@@ -475,7 +486,9 @@ def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(db_session, cl
     )
     extension = board.create_ready_application(db_session, story.world, answers=answers)
     extension.kind, extension.extends_id = ApplicationKind.EXTENSION, story.first.id
-    story.decide(extension)
+    revise(db_session, story.first, grant_in_part({(2017, 0): 120_000}))
+    story.decide(extension, DecisionKind.REJECT, reasons="Ramen är slut.")
+    revise(db_session, extension, FULL_GRANT)
     story.agree(extension)
 
     revise(db_session, story.first, grant_in_part({(2017, 0): 100_000}))
@@ -500,3 +513,25 @@ def test_an_imported_grant_cannot_be_revised(db_session, ledger):
     imported = initiative_services.import_initiative(db_session, actor=None, grant=grant, case_id=case.id)
 
     assert_refused(db_session, imported.application, REJECTION, "revision.moved_in")
+
+
+def test_a_rejected_change_is_not_revived_once_another_has_been_sent(db_session, clock, new_client, sign_in):
+    story = Story(db_session, clock, new_client, sign_in)
+    rejected = story.send(story.write("money", {"ore_2017_1": "160 000"}))
+    story.decide(rejected, DecisionKind.REJECT, reasons="Ramen är slut.")
+
+    later = story.send(story.write("money", {"ore_2017_1": "155 000"}))
+    assert_refused(db_session, rejected, FULL_GRANT, "change.under_way")
+
+    story.decide(later)
+    story.agree(later)
+    assert_refused(db_session, rejected, FULL_GRANT, "revision.changed_since")
+
+
+def test_a_revision_needs_a_decision_and_a_cause(db_session, world):
+    application = board.create_ready_application(db_session, world)
+    paragraph = record_later_paragraph(db_session, application)
+
+    assert_refused(db_session, application, REJECTION, "agreement.nothing_decided")
+    with pytest.raises(ValueError, match="needs a cause"):
+        revise_decision(db_session, None, application, REJECTION, paragraph, clauses=["avslå"], cause="")

@@ -14,6 +14,7 @@ from app.funding.agreements.domain import (
     build_default_payments,
     build_default_reports,
     check_terms,
+    follow_ruling,
 )
 from app.funding.applications.domain.budget import ApplicationBudget, Cost
 
@@ -70,3 +71,10 @@ def test_the_usual_days_and_payments_fit():
     assert payments == (PlannedPayment(STARTS, 300), PlannedPayment(date(2018, 2, 15), 100))
     usual = replace(WHOLE, reports=reports, payments=payments)
     assert check_terms(usual, granted=GRANTED, starts_on=STARTS) == []
+
+
+def test_a_budget_that_the_office_has_changed_does_not_follow_a_new_ruling():
+    draft = replace(WHOLE, budget=_budget(y2017=250, y2018=100))
+    after = replace(WHOLE, budget=_budget(y2017=200), payments=(PlannedPayment(STARTS, 200),))
+
+    assert follow_ruling(draft, WHOLE, after) == replace(draft, payments=after.payments)

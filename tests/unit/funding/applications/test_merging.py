@@ -170,3 +170,11 @@ def test_the_numbers_of_a_page_are_one_value(page, before, mine, theirs):
     merged = merge_answers(page, before | mine, before | theirs, compute_fingerprints(before))
     assert merged.answers == before | mine
     assert set(merged.disputed) >= set(before)
+
+
+def test_disputed_numbers_are_shown_as_two_whole_versions():
+    page = find_section(TailoredForm(1), "target_group")
+
+    [(_, _, mine, theirs)] = show_conflict(page, {"women": 12, "men": 0}, {"women": 15})
+
+    assert (mine, theirs) == ("Antal kvinnor: 12\nAntal män: 0", "Antal kvinnor: 15")

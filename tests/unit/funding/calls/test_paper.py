@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import zipfile
 from datetime import date
+from io import BytesIO
 
 import pytest
 
 from app.funding.applications.domain.form import FieldType
 from app.funding.applications.domain.tailoring import MORE, CustomQuestion, TailoredForm
 from app.funding.applying.domain.checks import check_application
-from app.funding.calls.domain.form_blocks import read_blocks
+from app.funding.calls.domain.form_blocks import Unread, read_blocks
 from app.funding.calls.domain.word_form import list_printed_pages, parse_filled_form
 from app.kernel.core.errors import DomainError
+from app.kernel.text.office_archive import MAX_UNPACKED_MB
 from tests.factories import office_xml as xml
 
 METHOD = CustomQuestion("Metod", FieldType.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
@@ -187,3 +190,34 @@ def test_a_form_with_the_former_wording_is_read_whole():
     assert left == []
     assert content["parties"]["owner"] == "Älvby kommun"
     assert [row["party_type"] for row in content["parties"]["parties"]] == ["municipality"]
+
+
+def test_an_empty_sum_is_passed_over_and_an_unreadable_one_is_named():
+    coach = ["Personal", "Coach", "Förbundet", "2017", "1 000"]
+    sums = [["", "Summa", "", "", amount] for amount in ("", "1 eller 2 tusen")]
+
+    content, omissions = import_blocks("Budget", [COSTS, coach, *sums])
+
+    assert [cost["amounts"] for cost in content["budget"]["costs"]] == [{"2017": 100_000}]
+    assert omissions
+    assert all("rad 3, ”Summa” (1 eller 2 tusen)" in omission for omission in omissions)
+
+
+def test_what_cannot_be_read_in_the_blank_form_is_no_omission_of_the_applicant():
+    logotype = Unread("En bild.")
+    filled = [logotype, "Budget", [COSTS, ["Personal", "Coach", "Förbundet", "2017", "1 000"]]]
+
+    assert parse_filled_form(PAGES, filled, blank=[logotype, *BLANK], before={}).left == []
+
+
+def pack(name, size):
+    file = BytesIO()
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        archive.writestr(name, bytes(size))
+    return file.getvalue()
+
+
+def test_another_kind_of_archive_has_no_blocks_and_a_huge_one_is_refused():
+    assert read_blocks(pack("xl/workbook.xml", 1)) == []
+    with pytest.raises(DomainError, match=r"paper\.too_long"):
+        read_blocks(pack("word/document.xml", MAX_UNPACKED_MB * 1024**2 + 1))

@@ -18,3 +18,11 @@ def test_calls_share_a_column_and_answers_keep_their_type():
         ["Hyra", "Start"],
         [(Ore(0), None), (None, None), (Ore(500_00), date(2027, 1, 4))],
     )
+
+
+def test_a_count_is_a_number_a_line_is_text_and_no_answer_is_an_empty_cell():
+    count, place = CustomQuestion("Antal", FieldType.WHOLE), CustomQuestion("Ort")
+    form = TailoredForm(custom_questions=((MORE, count), (MORE, place)))
+    submitted = {1: (form, {MORE: {count.name: 12, place.name: "Älvby"}}), 2: (form, {})}
+
+    assert build_columns([1, 2], submitted) == (["Antal", "Ort"], [(12, "Älvby"), (None, None)])

@@ -17,6 +17,7 @@ from app.funding.initiatives.domain import (
     InitiativeEvent,
     InitiativeFacts,
     InitiativeState,
+    get_own_status,
     get_status_label,
     is_on_owner_side,
 )
@@ -90,3 +91,11 @@ def test_nobody_signed_in_sees_none():
 )
 def test_what_is_past_its_last_day_is_not_said_to_run(state, day, word):
     assert get_status_label(state, date(2017, 10, 30), date(2017, 10, day)) == word
+
+
+def test_an_own_projects_status_follows_its_period():
+    days = [date(2017, 4, day) for day in (2, 3, 30)] + [date(2017, 5, 1)]
+
+    labels = [get_own_status(DAY, date(2017, 4, 30), today)[1] for today in days]
+
+    assert labels == ["Planerad", "Pågår", "Pågår", "Avslutad"]

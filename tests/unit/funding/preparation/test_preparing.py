@@ -219,3 +219,8 @@ def test_every_kind_has_its_word():
     assert set(UNITY_WORDS) == {Unity.AGREED, Unity.DIVIDED}
     assert set(OPINION_WORDS) == set(OpinionState)
     assert set(GROUND_WORDS) == set(Ground)
+
+
+def test_a_round_without_opinions_takes_no_last_day_for_them():
+    with pytest.raises(DomainError, match=r"preparation\.due_without_opinions"):
+        validate_due_date(date(2017, 2, 20), None, today=date(2017, 2, 15), meeting_only=True)

@@ -18,9 +18,10 @@ from app.funding.figures.domain.goals import (
     parse_result,
     recompute_goal,
 )
-from app.funding.reports.domain import SENTENCES, Period
+from app.funding.reports.domain import SENTENCES, Period, ReportState, validate_extension
 from app.funding.reports.domain.results import compute_participant_results
 from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
+from app.kernel.core.errors import DomainError
 
 SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final=False)
 USUAL = merge_with_default_choices(())
@@ -206,3 +207,11 @@ def test_rule_small_the_sentences_say_no_more_than_the_table():
     assert compute_participant_results({1: build_sheet(women(2)).counts}, USUAL, least=5).summary() == ""
     one_man = compute_participant_results({1: build_sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
     assert one_man.summary() == "Rapporterna omfattar 21 deltagare."
+
+
+def test_only_a_report_that_is_owed_gets_a_later_deadline():
+    day, today = date(2024, 9, 1), date(2024, 8, 1)
+
+    assert validate_extension(replace(SPRING, state=ReportState.RETURNED), day, today) == day
+    with pytest.raises(DomainError, match=r"report\.closed"):
+        validate_extension(replace(SPRING, state=ReportState.ACCEPTED), day, today)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
+from app.funding.rulings.domain.frame import FrameFacts, FrameImpact, compute_frame_years
 
 
 def test_rule_frame_room_is_frame_less_decided_and_reserved():
@@ -57,3 +57,8 @@ def test_rule_frame_shows_this_year_the_next_three_and_what_is_asked_for():
 def test_rule_frame_warns_in_a_word(facts, word):
     """Rule FRAME."""
     assert compute_frame_years(facts, first=2017)[0].warning == word
+
+
+@pytest.mark.parametrize(("before", "word"), [(None, "Ram saknas"), (-1, "Överskriden"), (0, "Räcker inte"), (5, "")])
+def test_a_brief_warns_of_what_is_left_before_the_application(before, word):
+    assert FrameImpact(2017, frame=100, before=before, applied=10, proposed=5).warning == word
