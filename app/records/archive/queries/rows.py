@@ -84,6 +84,9 @@ def _list_filled_columns(table: Table) -> list[ColumnElement[Any]]:
     """List what every archived row has a value for, and so can be dated by."""
     if table.name == "payment_request":  # approval gives it its final Word file, and its payment
         return [func.coalesce(table.c.approved_on, table.c.sent_on)]
+    if table.name == "attached_file":  # it goes with the first record that holds the e-mail
+        days = select(func.min(Record.dated)).join(RecordFile).where(Record.struck_at.is_(None))
+        return [days.where(RecordFile.file_version_id == table.c.message_id).label("dated")]
     return [column for column in table.c if not column.nullable]
 
 

@@ -170,3 +170,22 @@ def test_a_payment_request_is_in_one_years_package_and_an_unsent_one_in_none(db_
         ids = [[row[key] for row in rows.list_rows(db_session, table, year)] for year in (2017, 2018, 2019)]
         assert ids == [[approved.id], [late.id], []]
     assert len(rows.list_rows(db_session, db.Base.metadata.tables["request_line"], 2017)) == 2
+
+
+def test_a_saved_email_and_its_attachment_are_only_in_the_year_of_their_record(db_session):
+    names = {"kind": "handling", "title": "Fil", "filename": "fil.txt", "media_type": "text/plain"}
+    message, attachment, later_message, later_attachment = (
+        files.store(db_session, actor=None, content=str(number).encode(), **names) for number in range(4)
+    )
+    files.link_attachments(db_session, message, [attachment])
+    files.link_attachments(db_session, later_message, [later_attachment])
+    case = register.open_case(db_session, actor=None, heading="Fråga")
+    for file, day in ((message, date(2016, 12, 31)), (later_message, date(2017, 1, 1))):
+        facts = {"content": "Brev", "dated": day, "file_version_ids": [file.id]}
+        register.register_record(db_session, actor=None, case_id=case.id, **facts)
+    db_session.flush()
+
+    table = db.Base.metadata.tables["attached_file"]
+    file_ids = [rows.list_file_ids(table, rows.list_rows(db_session, table, year)) for year in (2015, 2016, 2017)]
+
+    assert file_ids == [set(), {message.id, attachment.id}, {later_message.id, later_attachment.id}]
