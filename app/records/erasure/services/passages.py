@@ -121,9 +121,9 @@ def blank_passage(session: Session, *, actor: Actor, findings: Findings, ground:
         raise DomainError("erasure.not_blankable", places=_describe(copies or findings.blankable)) from error
     erasure.request_compaction(session)
     owners = {hit.find_owner(table) for hit in findings.blankable for table in ("case_file", "meeting")}
-    for subject in [find_row(session, ref) for ref in sorted(filter(None, owners))] or [act]:
-        if subject is not None:
-            _record_audit(session, actor, subject, "erased", f"gallrade text {ground.words}", erasure_id=act.id)
+    subjects = [row for ref in sorted(filter(None, owners)) if (row := find_row(session, ref)) is not None]
+    for subject in subjects or [act]:  # e-mail and the log outlive a meeting that was removed
+        _record_audit(session, actor, subject, "erased", f"gallrade text {ground.words}", erasure_id=act.id)
     return act
 
 

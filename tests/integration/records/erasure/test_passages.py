@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import json
 import logging
-from datetime import date
+from datetime import date, timedelta
+from io import BytesIO
 
+import docx
 import pytest
 from sqlalchemy import select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.register import services as register
+from app.documents.files import services as files
+from app.documents.files.domain import MESSAGE_KIND
+from app.documents.files.models import PdfCopy
+from app.documents.sealing.models import PdfExport
 from app.funding.applications.domain import OpinionState, Stance
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applying.models import SectionComment
@@ -18,10 +24,13 @@ from app.funding.applying.services import collaborators, completions, questions,
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_chain, wordings
+from app.kernel.core.state_machine import JobState
+from app.kernel.database import audit_chain, audit_log, wordings
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.database.holds import Stays
+from app.kernel.database.storage import get_storage
+from app.kernel.mail.outbox import queue_mail
 from app.kernel.text.editor_tree import build_tree
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.models import AgendaItem
@@ -31,20 +40,24 @@ from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.services import freezing, rulings
+from app.meetings.packets import services as packets
 from app.meetings.reader.models import PrivateNote
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
-from app.records.erasure.domain import Fate
+from app.records.erasure.domain import Fate, Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.hits import find_passage
+from app.records.erasure.services import record_act
+from app.records.erasure.services.files import erase_file_everywhere
 from app.records.erasure.services.passages import blank_passage
+from app.reporting.goals.models import GoalYear
 from app.site.search import wiring as search
 from tests.factories import cycle, meetings
-from tests.factories.applications import create_application
+from tests.factories.applications import create_application, full_answers
 from tests.factories.people import PASSWORD, actor_for, create_login, create_person
 from tests.integration.records.erasure.conftest import DIAGNOSIS, GROUND, NAME
-from tests.support import traces
+from tests.support import tampering, traces
 from tests.support.people import actor_of
 from tests.support.second_factor import build_signing_credentials
 
@@ -342,3 +355,113 @@ def test_a_sent_opinion_changes_only_by_an_erasure(db_session, world, director, 
     blank_passage(db_session, actor=director, findings=find(db_session, director, SENTENCE), ground=GROUND)
 
     assert db_session.scalars(select(Opinion.text_words)).all() == [ERASED_TEXT]
+
+
+def store(session, filename, content=b"Innehall", kind="handling"):
+    names = {"kind": kind, "title": "Fil", "filename": filename, "media_type": "text/plain"}
+    return files.store(session, actor=None, content=content, **names)
+
+
+def add_pdf_exports(session, file):
+    """Add a finished PDF/A of the file and one that waits, as the worker leaves them. Return the PDF."""
+    pdf = store(session, file.filename.replace(".txt", ".pdf"), b"%PDF-1.4")
+    job = {"source_id": file.id, "asked_at": clock.now(), "claimed_until": clock.now()}
+    session.add(PdfExport(sealed=False, state=JobState.DONE, file_version=pdf, **job))
+    session.add(PdfExport(sealed=True, **job))
+    return pdf
+
+
+def queue_email(session, heading="Kallelse", **details):
+    removed_meeting = {"subject_type": "meeting", "subject_id": 999}
+    return queue_mail(session, recipient="ek@example.org", heading=heading, body="Hej", **removed_meeting, **details)
+
+
+def test_a_files_name_is_blanked_also_in_its_pdf_and_its_content_stays(db_session, director):
+    file = store(db_session, f"Intyg {NAME}.txt")
+    pdf = add_pdf_exports(db_session, file)
+    findings = find(db_session, director)
+
+    blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
+
+    assert (file.filename, pdf.filename) == (f"Intyg {ERASED_TEXT}.txt", f"Intyg {ERASED_TEXT}.pdf")
+    assert (files.read_content(file), files.read_content(pdf)) == (b"Innehall", b"%PDF-1.4")
+
+
+def test_a_blanked_message_loses_its_pdfs_and_one_that_was_erased_meanwhile_stays_erased(db_session, director):
+    message, erased = (store(db_session, "Fråga.txt", f"{word} {NAME}".encode(), MESSAGE_KIND) for word in ("Om", "Av"))
+    pdf = add_pdf_exports(db_session, message)
+    findings = find(db_session, director)
+    assert {hit.ref.key for hit in findings.blankable} == {message.id, erased.id}
+    erase_file_everywhere(db_session, record_act(db_session, director, "fil", GROUND), erased)
+
+    blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
+
+    assert files.read_content(message).decode() == f"Om {ERASED_TEXT}"
+    assert (pdf.is_erased, erased.is_erased, db_session.scalars(select(PdfExport)).all()) == (True, True, [])
+
+
+def test_an_invitation_to_a_removed_meeting_and_frozen_json_are_blanked_and_it_is_logged(db_session, director):
+    email = queue_email(db_session, calendar=f"SUMMARY:Om {NAME[:4]}\r\n {NAME[4:]}", calendar_method="REQUEST")
+    year = GoalYear(year=2016, final_at=clock.now(), frozen=json.dumps({"text": f"Om {NAME}", "antal": 3}))
+    db_session.add(year)
+
+    act = blank_passage(db_session, actor=director, findings=find(db_session, director), ground=GROUND)
+
+    assert (email.calendar, json.loads(year.frozen)) == (None, {"text": f"Om {ERASED_TEXT}", "antal": 3})
+    assert [entry.action for entry in audit_log.list_entries(db_session, act)] == ["erasure.erased"]
+
+
+def test_the_ground_may_not_repeat_the_passage_nor_be_the_plan_for_recent_bookkeeping(db_session, director):
+    file = store(db_session, f"Lön till {NAME} om hon kan.txt", kind="underlag")
+
+    for text, ground, code in (
+        ("om hon kan", Ground(GroundKind.DECISION, "Stryk om hon kan"), "reference_has_passage"),
+        (NAME, Ground(GroundKind.PLAN, "Rekvisitioner"), "bookkeeping_text_by_plan"),
+    ):
+        with pytest.raises(DomainError, match=code):
+            blank_passage(db_session, actor=director, findings=find(db_session, director, text), ground=ground)
+
+    assert (file.filename, db_session.scalars(select(Erasure)).all()) == (f"Lön till {NAME} om hon kan.txt", [])
+
+
+@pytest.mark.sqlite_only
+def test_a_copy_that_the_database_will_not_change_is_named(db_session, director):
+    queue_email(db_session, heading=f"Om {NAME}")
+    findings = find(db_session, director)
+    db_session.connection().exec_driver_sql(
+        "CREATE TRIGGER frozen BEFORE UPDATE ON outbox_message BEGIN SELECT RAISE(ABORT, 'frozen'); END"
+    )
+
+    with pytest.raises(DomainError, match="not_blankable") as refusal:
+        blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
+
+    db_session.rollback()
+    assert refusal.value.details == {"places": findings.blankable[0].description}
+
+
+def test_an_application_of_an_early_release_is_made_again_from_its_blanked_answers(db_session, director, world):
+    application = create_application(db_session, answers=full_answers(initiative={"name": f"Stöd till {NAME}"}))
+    file = submissions.submit_application(db_session, actor=director, application_id=application.id).file_version
+    tampering.execute(db_session, "UPDATE file_version SET data = NULL WHERE id = :id", id=file.id)
+    db_session.expire_all()
+
+    blank_passage(db_session, actor=director, findings=find(db_session, director), ground=GROUND)
+
+    words = "".join(docx.Document(BytesIO(files.read_content(file))).element.xpath("//w:t/text()"))
+    assert (f"Stöd till {ERASED_TEXT}" in words, NAME in words) == (True, False)
+
+
+@pytest.mark.parametrize("is_summoned", [False, True])
+def test_a_packet_that_is_being_made_of_blanked_text_starts_over(db_session, world, director, is_summoned):
+    meeting = meetings.create_meeting(db_session, world)
+    add_item(db_session, actor=director, meeting=meeting, heading=f"Brev från {NAME}")
+    if is_summoned:
+        meetings.send_summons(db_session, world, meeting)
+    packet = packets.request_packet(db_session, actor=director, meeting=meeting)
+    packet.state, packet.tries, packet.claimed_until = JobState.RUNNING, 1, clock.now() + timedelta(minutes=5)
+    db_session.add(PdfCopy(source_sha256="a" * 64, pdf_sha256=get_storage().put(b"%PDF-1.4 utkast")))
+
+    blank_passage(db_session, actor=director, findings=find(db_session, director), ground=GROUND)
+
+    assert (packet.tries, packet.claimed_until) == (2, clock.now())
+    assert db_session.scalars(select(PdfCopy)).all() == []

@@ -183,3 +183,18 @@ def test_a_record_is_erased_with_eid(db_session, office, world, letter, provider
 
     db_session.commit()
     traces.assert_erased(NAME, DIAGNOSIS)
+
+
+def test_a_record_or_its_file_is_not_erased_twice(db_session, world, director, letter):
+    target = {"actor": director, "record_id": letter.id, "ground": GROUND}
+    file = letter.files[0].file_version
+    plan = queries.plan_file_erasure(db_session, letter.case, file.id)  # by a second person, at the same time
+    services.erase_record(db_session, **target)
+    credentials = build_signing_credentials(db_session, world.director, PASSWORD)
+
+    with pytest.raises(DomainError, match="already_erased"):
+        services.erase_record(db_session, **target)
+    with pytest.raises(DomainError, match="already_erased"):
+        services.confirm_and_erase(db_session, actor=director, plan=plan, ground=GROUND, credentials=credentials)
+
+    assert len(db_session.scalars(select(Erasure)).all()) == 1

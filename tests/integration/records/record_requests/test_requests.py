@@ -17,16 +17,18 @@ from app.decisions.delegated import queries as delegated
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
-from app.kernel.core.errors import DomainError
+from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services.agenda import add_item
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind, Protection
-from app.records.record_requests import domain, queries, routes
-from app.records.record_requests.domain import Outcome, Step
+from app.records.record_requests import domain, queries, routes, services
+from app.records.record_requests.domain import Answer, AppealResult, Delivery, Outcome, Step
 from app.records.record_requests.models import RecordRequest
+from app.records.record_requests.services import deciding
+from app.records.record_requests.services.answering import answer_request
 from tests.factories import board, meetings
 from tests.factories.people import create_person, create_seat
 
@@ -273,3 +275,34 @@ def test_only_the_office_and_the_board_can_be_named_as_deciders(office, db_sessi
     for person_id, status in (*((person.id, 422) for person in outsiders), (world.chair.person_id, 303)):
         response = office.post(f"{page}/beslut", data=form | {"decided_by_id": person_id})
         assert response.status_code == status
+
+
+def test_a_decision_on_paper_is_asked_for_once_and_a_late_appeal_is_dismissed(db_session, director, outbox):
+    today = date(2017, 2, 15)
+    request = services.receive_request(db_session, actor=director, received_on=today, subject="Allt")
+    target = {"actor": director, "request_id": request.id}
+    with_unlisted_record = Answer(Outcome.GIVEN, Delivery.BY_HAND, record_ids=frozenset({request.record_id}))
+    with pytest.raises(NotFound):
+        answer_request(db_session, answer=with_unlisted_record, **target)
+    assert request.outcome is None
+    answer_request(db_session, answer=Answer(Outcome.REFUSED, Delivery.BY_HAND, provision=LAW), **target)
+    with pytest.raises(DomainError, match="nothing_waiting"):
+        services.withdraw_request(db_session, **target)
+    for _ in range(2):
+        deciding.ask_for_decision(db_session, **target)
+    delegation = {"decided_on": today, "decided_by_id": director.person_id, "ground": "Delegationsordningen 2.4"}
+    key = deciding.decide_by_delegation(db_session, **delegation, **target)
+    decision = {"provision": LAW, "reasons": "Hälsa", "court": DECISION["court"], "delivery": Delivery.BY_HAND}
+    with pytest.raises(DomainError, match="decision_unknown"):
+        deciding.send_decision(db_session, decision_key=f"{key}0", **decision, **target)
+    deciding.send_decision(db_session, decision_key=key, **decision, **target)
+    deciding.receive_appeal(db_session, received_on=today, **target)
+    with pytest.raises(DomainError, match="appeal_waiting"):
+        deciding.receive_appeal(db_session, received_on=today, **target)
+
+    deciding.dismiss_appeal(db_session, **target)
+
+    contents = [record.content for record in register_queries.list_records(db_session, request.case_id)]
+    assert contents.count("Begäran om skriftligt beslut") == contents.count("Överklagande") == 1
+    assert contents[-1] == "Överklagande avvisat som för sent inkommet"
+    assert (request.appeal_result, request.case.state, outbox()) == (AppealResult.DISMISSED, CaseState.CLOSED, [])

@@ -9,6 +9,7 @@ import docx
 import pytest
 from sqlalchemy import select
 
+from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.documents.files import services as files
@@ -241,6 +242,8 @@ def test_sent_emails_are_erased_after_their_term(db_session, world, dispose_all,
     for message in summonses:
         mail.mark_sent(message)
     mail.mark_refused(refused, f"550 {NAME} finns inte")
+    bounces.resend_email(db_session, actor=None, message_id=refused.id)  # the log quotes the address
+    mail.mark_refused(refused, f"550 {NAME} finns inte")
     sent_at = kernel_clock.now()
 
     assert dispose_all(Disposable.EMAILS) == [2017]
@@ -261,10 +264,13 @@ def test_idle_draft_is_deleted_with_its_files_and_a_submitted_one_is_kept(db_ses
     upload = {"filename": f"{NAME}.txt", "content": NAME.encode(), "title": NAME}
     drafts.add_file(db_session, actor=director, application_id=draft.id, **upload)
     draft_id = draft.id
+    about_draft = {"subject_type": "application", "subject_id": draft_id}
+    reminder = mail.queue_mail(db_session, recipient="asa@a.example", heading="Påminnelse", body="", **about_draft)
 
     assert dispose_all(Disposable.DRAFTS) == [draft_id]
 
     assert set(db_session.scalars(select(Application.id))) == {sent.id, on_paper.id}
+    assert (reminder.heading, reminder.subject_id) == ("Påminnelse", 0)
     db_session.commit()
     traces.assert_erased(NAME)
 
@@ -281,3 +287,17 @@ def test_a_disposal_is_confirmed_with_eid(db_session, world, director, as_user, 
 
     assert due.list_due_items(db_session, key, TERM) == []
     assert len(db_session.scalars(select(Erasure)).all()) == 1
+
+
+def test_a_terms_decision_is_checked_and_the_review_stays_while_any_term_does(db_session, director):
+    for decision, code in ((" ", "reference_missing"), ("Om 19121212-1212", "reference_has_number")):
+        with pytest.raises(DomainError, match=code):
+            services.set_term(db_session, actor=director, key=Disposable.EMAILS, term=TERM._replace(decision=decision))
+    assert queries.get_terms(db_session) == {}
+    for key in (Disposable.EMAILS, Disposable.DRAFTS):
+        services.set_term(db_session, actor=director, key=key, term=TERM)
+
+    for _ in range(2):
+        services.remove_term(db_session, actor=director, key=Disposable.EMAILS)
+
+    assert (queries.get_terms(db_session), queries.is_review_due(db_session, 2017)) == ({Disposable.DRAFTS: TERM}, True)

@@ -16,7 +16,7 @@ from app.funding.calls.services import sign_ups
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_chain
-from app.kernel.mail.outbox import mark_sent
+from app.kernel.mail.outbox import mark_sent, queue_mail
 from app.records.retention.services.unsent import delete_unused_logins
 from tests.factories.people import PASSWORD
 from tests.support import traces
@@ -57,6 +57,8 @@ def count(session, model):
 @pytest.mark.both_databases
 def test_p3_an_unused_login_and_an_unconfirmed_address_leave_no_trace(db_session, clock, nora):
     logins = count(db_session, User)
+    about_login = {"subject_type": User.__tablename__, "subject_id": nora.id}
+    mark_sent(queue_mail(db_session, recipient=NORA, heading="Lösenordet är ändrat", body="", **about_login))
     clock.move(days=31)
     run_cleanup(db_session)
     assert traces.find_traces_in_new_backup(NEVER, "Obekräftad") == set()

@@ -1,8 +1,11 @@
 """How a file's name is found in old log sentences and in documents' data."""
 
+import pytest
+
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256
+from app.kernel.core.errors import DomainError
 from app.records.erasure import domain
-from app.records.erasure.domain import redact_passages
+from app.records.erasure.domain import Ground, GroundKind, redact_passages
 
 FILE = domain.FileIdentity("a" * 64, "intyg.pdf", frozenset({"Intyg"}), frozenset({"Kopia"}))
 
@@ -49,3 +52,9 @@ def test_short_text_is_blanked_only_as_a_whole_line_or_after_a_colon():
     body = "Hej Jan\n\nJa\n\nSkäl: Ja\nSvara Ja\nJa, tack"
 
     assert redact_passages(body, ["Ja"], "-") == "Hej Jan\n\n-\n\nSkäl: -\nSvara Ja\nJa, tack"
+
+
+@pytest.mark.parametrize(("kind", "reference"), [(GroundKind.DECISION, " "), (GroundKind.NEVER_SENT, "§ 4")])
+def test_a_ground_needs_a_reference_and_a_kind_that_a_person_may_choose(kind, reference):
+    with pytest.raises(DomainError, match="reference_missing"):
+        domain.require_valid_ground(Ground(kind, reference))

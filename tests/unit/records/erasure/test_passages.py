@@ -63,6 +63,7 @@ def test_a_part_of_a_word_is_found_and_marked_but_a_whole_word_goes_first():
     passage = Passage("Lind")
 
     assert (passage.find("Om Lindhé.").longer_word, passage.blank("Om Lindhé.", "#")) == ("Lindhé", "Om Lindhé.")
+    assert passage.find("Om Berglind.").longer_word == "Berglind"
     whole = passage.find_in_json(["Om Lindhé", "Lindhé och Lind"])
     assert (whole.before, whole.longer_word) == ("Lindhé och ", "")
 
