@@ -183,8 +183,6 @@ def format_row_title(group: Group, row: ImportRow) -> str:
 
 
 def _format_title_part(field: Field, text: str) -> str:
-    if field.type is Type.YES:
-        return f" ({field.label.lower()})"
     return f"{':' if field.type is Type.MONEY else ''} {field.choices.get(text, text)}"
 
 

@@ -482,6 +482,9 @@ class _Reader:
     ) -> bool:
         if kinds & _CONTACT_KINDS:
             return False
+        starts_substitutes = kinds == {MentionKind.ROLE, MentionKind.FROM} and re.match(r"(?i)ersättare|supple", text)
+        if starts_substitutes and self.above.get(MentionKind.ROLE) == Role.REGULAR:
+            return True
         if kinds & _TERM:
             return "mandat" in text.lower() and terms == 1
         marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")

@@ -16,6 +16,7 @@ from app.finance.activities.queries import read_activities
 from app.finance.activities.services import store_activity
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries
+from app.funding.ledger.domain.activities import Activity, ActivityKind
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
@@ -206,3 +207,17 @@ def test_the_import_of_a_grant_that_budgets_or_books_point_at_is_not_undone(db_s
 
     db_session.expire_all()
     assert read_activities(db_session).get(activity_id).name == "Vägval Björkå"
+
+
+def test_an_own_project_is_no_duplicate_of_a_grant_whose_case_has_no_number_in_a_series(db_session, office):
+    store_activity(db_session, Activity("ny", ActivityKind.PROJECT, "Vägen"))
+    grant = "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2025;100 000;2025-02-14 § 3;A7"
+    cases = "Dnr;Ärende;Datum;I/U;Från\nA7;Ansökan om Vägen;2025-01-02;In;Af"
+
+    for kind, pasted in (("initiatives", grant), ("register", cases)):
+        submit_review(office, upload_for_import(office, kind=kind, text=pasted))
+
+    db_session.expire_all()
+    (imported,) = (initiative for initiative in queries.list_all_initiatives(db_session) if not initiative.is_own)
+    assert (imported.case.number, imported.case.heading) == ("A7", "Ansökan om Vägen")
+    assert counters.get_last(db_session, "case:2025") == 0

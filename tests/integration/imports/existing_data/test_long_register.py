@@ -16,7 +16,9 @@ from app.imports.existing_data.queries import load_import_context
 from app.imports.existing_data.services import KINDS, drafting, progress, saving, undo
 from app.imports.existing_data.services import register as register_import
 from app.imports.existing_data.services.reading import read_file
+from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, counters, outages
+from app.kernel.database.storage import get_storage
 from tests.factories.moving import upload_for_import
 
 FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
@@ -92,3 +94,22 @@ def test_a_request_that_times_out_names_the_import_while_it_is_saved(app, db_ses
     assert explain() == "En import sparas just nu och har kommit till rad 1 200 av 5 000."
     db_session.commit()
     assert explain() == outages.DATABASE_LOCKED.words
+
+
+def test_the_note_of_a_killed_import_is_passed_over(db_session):
+    get_storage().write_note(".move-1", b"25 5000 0")
+
+    assert (progress.count_done(1), progress.describe_running()) == (25, "")
+
+
+def test_an_import_goes_on_and_stops_writing_its_note_when_that_fails(db_session):
+    obstacle = settings().storage_dir / ".move-1"
+    obstacle.mkdir(parents=True)
+    counter = progress.Progress(db_session, 1, 5000)
+    for _ in range(25):
+        counter.advance()
+    obstacle.rmdir()
+    for _ in range(25):
+        counter.advance()
+
+    assert (counter.done, progress.count_done(1)) == (50, 0)

@@ -15,6 +15,7 @@ from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Case
+from app.imports.existing_data.services import pictures
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, counters
@@ -399,3 +400,9 @@ def test_minutes_with_the_same_paragraph_twice_are_refused(db_session, world):
 
     assert refusal.value.details["number"] == 4
     assert legacy_minutes.list_minutes(db_session) == []
+
+
+def test_word_minutes_have_no_picture_when_they_cannot_be_converted(monkeypatch, tmp_path):
+    monkeypatch.setenv("PATH", str(tmp_path))  # a server without LibreOffice
+
+    assert pictures.render_page(b"PK\x03\x04 protokoll", last=False) is None

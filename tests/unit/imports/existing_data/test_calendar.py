@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.imports.existing_data.domain.rows import Context
+from app.imports.existing_data.domain.times import lacks_year
 from app.imports.existing_data.services.calendar import KIND
 from app.kernel.core.errors import DomainError
 from tests.factories.moving import read_pasted_text
@@ -136,3 +137,35 @@ def test_a_house_number_is_no_hour_and_a_counted_series_ends():
     assert meetings == [("2026-02-13", "09:00", "12:00", "Storgatan 4-6")]
     _, others = parse_days(build_icalendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2"))
     assert [day for day, _ in others] == ["2026-01-25", "2026-02-25"]
+
+
+def test_a_calendar_of_more_than_twenty_thousand_days_is_refused():
+    events = ["SUMMARY:Lunch\nDTSTART:20260101\nRRULE:FREQ=DAILY;COUNT=200"] * 101
+    with pytest.raises(DomainError, match="too_long"):
+        parse_days(build_icalendar(*events))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Ämne;Datum;Tid;Plats\nStyrelsemöte;2026-02-13;9-12;Teams\nStyrelsemöte Finsam Norr;2026-03-13;9-12;Teams",
+        "Ämne;Datum;Tid;Plats;Status\nStyrelsemöte;2026-02-13;9-12;Teams;Bokat\nStyrelsemöte;2026-03-13;9-12;Teams;",
+    ],
+    ids=["the name of an association that is not set up yet", "confirmed"],
+)
+def test_words_that_cast_no_doubt_on_a_meeting(text):
+    rows = KIND.rows(read_pasted_text(text), Context())
+
+    assert [(row.group, row.doubts, row.left_out) for row in rows] == [("meeting", {}, False)] * 2
+
+
+def test_a_day_without_a_year_that_fits_nowhere_in_the_order_is_doubted():
+    text = "Datum;Tid;Plats\n2026-01-13;9-12;Kansliet\n2026-11-13;9-12;Kansliet\n29 februari;9-12;Kansliet"
+
+    rows = KIND.rows(read_pasted_text(text), Context())
+
+    assert ["inte i ordning" in " ".join(row.doubts.values()) for row in rows] == [False, False, True]
+
+
+def test_only_a_day_and_a_month_lack_a_year():
+    assert [lacks_year(text) for text in ("29 februari", "2026-02-13", "ej bestämt")] == [True, False, False]

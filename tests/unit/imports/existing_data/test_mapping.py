@@ -261,3 +261,50 @@ def test_a_stored_source_reads_the_same(path):
 
     again = read_source(source, CONTEXT, kind, {})
     assert (again.rows, again.choices, again.unread) == (first.rows, first.choices, first.unread)
+
+
+def test_a_tables_only_money_is_suggested_as_granted_and_marked():
+    reading = read("initiatives", "Insats;Ägare;Pott 2026;Pott 2027\nBron;Af;100 000;200 000")
+
+    assert granted(reading) == {"Bron": {"2026": 100_000, "2027": 200_000}}
+    assert warnings(reading)
+
+
+def test_an_unread_column_that_ends_with_its_sum_is_not_counted_twice():
+    text = "Insats;Ägare;Beviljat 2026;Sökt 2026\nA;Af;9000;10 000\nB;Af;8000;20 000\nC;Af;7000;30 000"
+
+    assert unread_kronor(read("initiatives", text)) == [30_000]
+
+
+def test_an_application_that_the_text_says_was_refused_is_left_out():
+    text = "Bron, Björkå kommun. 2026-01-01–2026-12-31. Ansökan om 90 000 kr avslogs."
+
+    assert [(row["name"], row.left_out) for row in read("initiatives", text).rows] == [("Bron", True)]
+
+
+def test_a_day_that_was_turned_into_a_meeting_stays_one_after_a_new_mapping():
+    groups = KINDS["calendar"].by_name
+    before, edited = (
+        [drafts.serialize_row(groups, row) for row in read("calendar", f"2026-02-13 {title} kl 9-12").rows]
+        for title in ("Presidiet", "Styrelsemöte")
+    )
+
+    assert (before[0]["group"], edited[0]["group"]) == ("other", "meeting")
+    assert drafts.carry_over_corrections(before, edited, before) == edited
+
+
+def test_an_answer_for_all_stays_within_its_own_list():
+    groups = KINDS["people"].by_name
+    text = "Namn;Organ\nEva Ek;Arbetsutskottet\nBo Alm;Arbetsutskottet\nIda Lind;Styrelsen"
+    rows = [drafts.serialize_row(groups, row) for row in read("people", text).rows]
+    answered = rows[0] | {"values": rows[0]["values"] | {"role": "regular"}}
+
+    filled = drafts.fill_shared_answers(groups, rows, answered)
+
+    assert [row["values"]["role"] for row in filled] == ["regular", "regular", ""]
+
+
+def test_a_status_that_says_that_somebody_is_seated_casts_no_doubt():
+    reading = read("people", "Namn;Uppdrag;Aktiv\nEva Ek;Ledamot;Ja\nBo Alm;Ledamot;Nej")
+
+    assert [(row.left_out, "" in row.doubts) for row in reading.rows] == [(False, False), (True, True)]

@@ -10,6 +10,7 @@ import pytest
 
 from app.imports.existing_data import documents
 from app.imports.existing_data.domain import minutes
+from app.imports.existing_data.domain.minutes.front import shorten_date_ranges
 from app.imports.existing_data.domain.rows import Context, validate_row
 from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.imports.existing_data.services.minutes import KIND
@@ -515,3 +516,27 @@ def test_plain_minutes_get_no_needless_warning(text):
     meeting = parse_row("Förbundet Björkå", FRONT, "Närvarande: Gun Ek, Per Nyhlén\n§ 1 Bidrag", text)
 
     assert [part.doubts for part in meeting.with_children()] == [{}, {}]
+
+
+def test_a_confirmed_decision_outside_the_range_is_refused():
+    meeting = parse_row(FRONT + "§ 1 Öppnande\nMötet öppnas.\n§ 2 Budget\nStyrelsen beslutar att anta budgeten.")
+    meeting.children[1].values["confirmed"] = True
+
+    with pytest.raises(DomainError, match="minutes_outside") as refusal:
+        facts_with_corrections(meeting, last_number=1)
+
+    assert refusal.value.details == {"number": 2, "first": 1, "last": 1}
+
+
+def test_no_minutes_give_empty_json():
+    assert minutes.as_json([]) == {}
+
+
+def test_a_date_after_a_heading_is_no_case_number():
+    (paragraph,) = parse_facts(FRONT + "§ 4 Budget\t2025-02-14\nStyrelsen beslutar att anta budgeten.").paragraphs
+
+    assert (paragraph.heading, paragraph.case_number) == ("Budget", "")
+
+
+def test_only_days_close_to_each_other_are_read_as_one_meeting():
+    assert [shorten_date_ranges(text) for text in ("13 - 14 maj", "Rum 2 - 14 maj")] == ["13 maj", "Rum 2 - 14 maj"]

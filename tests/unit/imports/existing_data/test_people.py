@@ -9,7 +9,7 @@ import pytest
 
 from app.imports.existing_data.domain.mentions import resolve_member_name, split_name
 from app.imports.existing_data.domain.rows import Context
-from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph
+from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.imports.existing_data.services.people import KIND
 from tests.factories.moving import read_pasted_text
 
@@ -221,3 +221,45 @@ def test_tabbed_row_with_a_missing_cell_is_read_by_content():
         ("070-174 06 11", "chair"),
         ("", "regular"),
     ]
+
+
+def read_seats(text, *names):
+    return [tuple(str(row[name]) for name in names) for row in KIND.rows(read_pasted_text(text), KNOWN)]
+
+
+def test_somebody_with_only_an_order_of_call_is_a_substitute():
+    text = "Namn;Uppdrag;Inkallelseordning\nEva Ek;Ledamot;\nBo Alm;;2"
+
+    assert read_seats(text, "role", "order_of_call")[1] == ("substitute", "2")
+
+
+def test_members_and_substitutes_side_by_side_may_have_two_columns_for_each_name():
+    text = "Medlem;Ledamot;;Ersättare;\n;Förnamn;Efternamn;Förnamn;Efternamn\nBjörkå kommun;Eva;Ek;Bo;Alm"
+
+    seats = read_seats(text, "given_name", "family_name", "role")
+
+    assert seats == [("Eva", "Ek", "regular"), ("Bo", "Alm", "substitute")]
+
+
+def test_the_years_of_a_seat_outside_the_board_are_calendar_years():
+    text = "Namn;Uppdrag;Mandatperiod\nEva Ek;Ledamot;2023-2026\nBo Alm;Revisor;2023-2026"
+
+    rows = KIND.rows(read_pasted_text(text), replace(KNOWN, term_starts="04-01"))
+
+    assert [str(row["valid_from"]) for row in rows] == ["2023-04-01", "2023-01-01"]
+
+
+def test_a_heading_with_the_substitutes_first_day_says_nothing_of_the_member_above_it():
+    text = "Ledamöter\nEva Ek, Björkå kommun\nErsättare från och med 2024-03-01\nBo Alm, Björkå kommun"
+
+    assert read_seats(text, "family_name", "role") == [("Ek", "regular"), ("Alm", "substitute")]
+    assert read_seats(text, "valid_from")[0] == ("None",)
+
+
+def test_a_note_under_the_table_about_somebodys_term_is_a_doubt_on_that_row():
+    table = build_table([["Namn", "Uppdrag"], ["Eva Ek", "Ledamot"], ["Bo Alm", "Ersättare"]])
+    note = SourceParagraph("Eva Ek till och med 2025-06-30")
+
+    rows = KIND.rows(Source("fil.docx", SourceFormat.WORD, (table, note)), KNOWN)
+
+    assert [row.doubts.get("") for row in rows] == [f"Det står också ”{note.text}”. Stämmer uppdraget?", None]

@@ -121,3 +121,10 @@ def test_a_number_that_excel_has_saved_as_a_month_is_the_number_again(excel_text
     parsed = parse_json(f"Dnr;Datum;I/U;Ärende\n{excel_text};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål")
 
     assert {case["number"] for case in parsed["cases"]} == {"2025-02", "KSF 25"}
+
+
+def test_an_outline_may_have_the_heading_on_its_own_line_and_a_record_without_a_direction():
+    (case,) = (row for row in parse_rows("Dnr 2025/7\nNya lokaler\n2025-01-15 Offert") if row.group != "numbering")
+
+    assert (case["number"], case["heading"]) == ("2025/7", "Nya lokaler")
+    assert [(str(record["dated"]), record["content"]) for record in case.children] == [("2025-01-15", "Offert")]
