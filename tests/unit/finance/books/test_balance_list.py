@@ -81,7 +81,7 @@ def test_the_same_balances_are_read_however_they_are_printed(text):
 
 def test_sheets_with_other_accounts_are_one_list_and_a_copy_is_left():
     head, *rows = PLAIN.splitlines()
-    sheets = {"Info": "Hej", "Tom": head, "Balans": "\n".join([head, *rows[:2]])}
+    sheets = {"Info": "Hej", "Blad2": "", "Tom": head, "Balans": "\n".join([head, *rows[:2]])}
     parsed = parse_books_file(workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN))
 
     assert parsed.years[0].amounts == AMOUNTS
@@ -227,3 +227,15 @@ def test_two_accounts_called_totals_are_read_although_they_cancel():
     rows = "6310;Totalförsäkring;350\n3990;Totalentreprenad, ersättning;-350"
 
     assert parse_books_file(f"{PLAIN}{rows}".encode()).years[0].amounts == AMOUNTS | {"6310": 350_00, "3990": -350_00}
+
+
+def test_a_sum_of_nothing_is_passed_over_and_an_empty_account_does_not_hide_a_subtotal():
+    rows = "4010;Insatser;400\n4015;Lokaler;0\n4020;Tolk;300\n4999;Kostnader för insatser;700\n8499;Summa räntor;0"
+
+    named = parse_books_file(f"{PLAIN}8499;Summa räntor;0".encode())
+    unnamed = parse_books_file(PLAIN.replace("4010;Insatser;700", rows).encode())
+
+    assert (named.years[0].amounts, named.passed_over) == (AMOUNTS, ["8499 Summa räntor (0\xa0kr)"])
+    assert {account: ore for account, ore in unnamed.years[0].results.items() if ore} == {
+        "3980": -1000_00, "4010": 400_00, "4020": 300_00,
+    }  # fmt: skip

@@ -5,6 +5,7 @@ import pytest
 from app.finance.books.domain import AccountChart, charts
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account
+from app.finance.books.domain.suggestions import suggest_placement
 
 LINES = all_lines([build_member_line(1, "Norrlandsregionen", is_region=True), build_member_line(2, "Norsjö kommun")])
 # The account in Kommun-Bas and in BAS, its name, the sign of its balance, and its line.
@@ -116,3 +117,26 @@ def test_other_money_from_the_state_is_no_members_contribution(chart):
     ]
     parsed = ledger_of(chart, rows)
     assert [charts.suggest_line(parsed, chart, row[COLUMNS[chart]], LINES) for row in rows] == [row[4] for row in rows]
+
+
+def test_a_tax_account_without_a_balance_is_offered_the_debts():
+    parsed = ledger_of(AccountChart.BAS, [("2710", "2710", "Personalens källskatt", 0, "")])
+    assert charts.suggest_line(parsed, AccountChart.BAS, "2710", LINES) == "taxes"
+
+
+@pytest.mark.parametrize(
+    ("key", "name", "account", "project"),
+    [
+        ("6:1", "Bron", "7210", "Bron"),
+        ("1:1", "Bron", "4020", "Bron"),
+        ("1:1", "Kontoret", "7210", None),
+        ("6:1", "Revision", "7210", None),
+    ],
+)
+def test_an_object_is_offered_as_a_project_unless_it_is_a_part_of_the_office(key, name, account, project):
+    parsed = ledger_of(AccountChart.BAS)
+    parsed.names[key], parsed.years[0].parts[key] = name, {account: 100}
+
+    activity = suggest_placement(parsed, AccountChart.BAS, key, LINES, []).activity
+
+    assert (activity and activity.name) == project

@@ -244,3 +244,21 @@ def test_a_file_that_says_it_ends_in_november_speaks_against_a_whole_year():
 
     assert [len(sentences) for sentences in doubts] == [0, 1]
     assert "2016-11-30" in doubts[1][0]
+
+
+def test_a_year_that_begins_in_april_has_to_be_explained():
+    parsed = parse_books_file(sie().replace(b"20160101", b"20160401"))
+
+    (warning,) = checks.list_period_warnings(parsed, 0, date(2016, 12, 31))
+
+    assert warning.startswith("Bokföringen gäller 2016-04-01–2016-12-31, men")
+    assert warning.endswith("Det behöver förklaras i årsredovisningen.")
+
+
+def test_a_further_dimension_with_too_many_objects_is_left_out_with_a_remark():
+    invoices = "".join(f"#OUB 0 4010 {{8 {number}}} 1\n" for number in range(checks.MAX_OBJECTS))
+
+    parsed = parse_books_file(sie(f"{OPEN}{PROJECT}#DIM 8 Faktura\n#PSALDO 0 201603 4010 {{6 1}} 500\n{invoices}"))
+
+    assert parsed.years[0].parts == {"6:1": {"4010": 500_00}}
+    assert "Indelningen Faktura har för många objekt och läses inte." in parsed.remarks
