@@ -216,7 +216,7 @@ class BudgetMatter(Matter):
         pass
 
     def on_left(self, actor: Actor | None) -> None:
-        pass
+        """Never called: the stage is derived from the agendas, so the budget is waiting already."""
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the version, or reopen it if not adopted."""

@@ -19,7 +19,7 @@ class Origin(NamedTuple):
 
 
 Margin = Gender | Origin  # Gender.ALL stands for everybody
-Grid = Mapping[tuple[Origin, Gender], int]
+Grid = Mapping[tuple[Origin, Gender], int]  # No cell has Gender.ALL: a gender that is not asked for is not stated.
 _TOGETHER = "hidden"  # The hidden margins' combined result can be derived from the total.
 
 
@@ -86,8 +86,7 @@ def _hide_small_margins(grid: Grid, min_group_size: int, already_hidden: Collect
     sizes: dict[Margin, int] = {Gender.ALL: sum(grid.values())}
     for (origin, gender), answers in grid.items():
         sizes[origin] = sizes.get(origin, 0) + answers
-        if gender != Gender.ALL:
-            sizes[gender] = sizes.get(gender, 0) + answers
+        sizes[gender] = sizes.get(gender, 0) + answers
     for margin in already_hidden:
         sizes.setdefault(margin, 0)
     origins: list[Margin] = [candidate for candidate in sizes if isinstance(candidate, Origin)]

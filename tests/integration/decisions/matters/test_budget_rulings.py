@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import io
 import re
+from dataclasses import replace
+from datetime import date
 from zlib import crc32
 
 import pytest
@@ -11,21 +13,28 @@ from docx import Document
 from sqlalchemy import select
 
 from app.association.organisation.domain import PartyType
-from app.decisions.matters.services import find_matter
+from app.association.register.domain.rulings import MatterStage, Verdict
+from app.decisions.matters.queries import list_applied
+from app.decisions.matters.services import find_matter, lifecycle
 from app.decisions.matters.services.invariants import list_violations
 from app.documents.files import services as files
+from app.finance.books import queries as book_queries
+from app.finance.books import services as books
+from app.finance.books.domain.lines import StatementSection
 from app.finance.budget import documents
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.amending import compute_digest
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.domain.sharing import Basis
-from app.finance.budget.services import adopting, contributing, effects
+from app.finance.budget.services import adopting, comparing, contributing, effects
+from app.funding.figures.services import store_as_word
 from app.funding.rulings.queries import frame as frames
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Annex
 from app.meetings.minutes.domain import questions
 from app.meetings.minutes.queries import find_current_version
-from tests.factories import cycle, immediately
+from tests.factories import board, cycle, decisions, earlier_release, immediately
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, hold
 from tests.support.snapshots import snapshot
@@ -62,6 +71,11 @@ def propose(session, world):
 def propose_and_hold(session, world):
     budget, meeting = propose(session, world)
     return budget, hold(session, world, meeting)
+
+
+def propose_matter(session, world):
+    propose(session, world)
+    return find_matter(session, budgets.find_budget_year(session, 2018).case_id)
 
 
 class BudgetSitting(Sitting):
@@ -383,3 +397,73 @@ def test_the_annex_is_made_once_and_goes_when_the_budget_is_rejected(sitting):
 
     sitting.save(do="annex", ruling_verdict="reject")
     assert sitting.read_annexes() == [3_000_000]
+
+
+def test_a_ruling_that_empties_the_budget_or_names_an_unknown_amount_is_refused(db_session, world):
+    matter = propose_matter(db_session, world)
+    emptying = matter.build_ruling(Verdict.ADOPT, {field.name: 0 for field in matter.fields})
+
+    with pytest.raises(DomainError, match=r"budget\.empty"):
+        matter.check_ruling(emptying)
+    with pytest.raises(DomainError, match=r"matter\.outdated"):
+        matter.check_ruling(replace(emptying, terms={"ore_2018_gone": KR}))
+
+
+def test_a_version_that_a_plan_holds_is_neither_amended_nor_unlocked_by_its_own_paragraph(db_session, world):
+    matter = propose_matter(db_session, world)
+    adopting.hold_open_version(db_session, actor=None, year=2018)
+    rejection = matter.build_ruling(Verdict.REJECT, {})
+
+    with pytest.raises(DomainError, match=r"budget\.held"):
+        matter.check_ruling(matter.build_ruling(Verdict.ADOPT, {matter.fields[0].name: KR}))
+    signed = decisions.record_paragraph(db_session, matter.case_id, ruling=rejection)
+
+    assert [row.record_id for row in list_applied(db_session, matter.case_id)] == [signed.record_id]
+    assert (matter.row.state, matter.row.held, matter.summarize(rejection)) == (BudgetState.PROPOSED, True, "")
+
+
+def test_an_adopted_budget_is_the_start_of_a_later_ruling_and_ignores_an_outdated_one(db_session, world):
+    matter = propose_matter(db_session, world)
+    unchanged = matter.build_ruling(Verdict.ADOPT, {})
+    amended = matter.build_ruling(Verdict.ADOPT, {field.name: 7 * KR for field in matter.fields if field.label == OPEN})
+    assert matter.find_latest_ruling() is None
+
+    decisions.record_paragraph(db_session, matter.case_id, ruling=amended)
+    decisions.record_paragraph(db_session, matter.case_id, ruling=replace(unchanged, version="0:0"), label="§ 8")
+
+    assert (matter.find_latest_ruling(), matter.find_awaiting()) == (amended, None)
+    assert [matter.needs_annex(ruling, unchanged) for ruling in (amended, unchanged)] == [False, True]
+    assert frames.find_frame(db_session, 2018).ore == 7 * KR
+
+
+def test_a_budget_that_a_paragraph_in_words_did_not_decide_waits_and_is_called_up_again(db_session, world):
+    budget, meeting = propose(db_session, world)
+    matter = find_matter(db_session, budgets.find_budget_year(db_session, 2018).case_id)
+    board.summon_and_open(db_session, world, meeting)
+    earlier_release.attest_as_text(db_session, world, meeting, matter.case_id, ["tacka för informationen"])
+
+    decisions.state_and_confirm(db_session, world, matter.case_id, None)
+
+    assert (matter.stage, matter.find_awaiting()) == (MatterStage.WAITING, None)
+    later = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    assert lifecycle.call_up_matter(db_session, cycle.office(world), matter.case_id, later.id)
+    assert [treatment.meeting for treatment in lifecycle.list_deciding(matter)] == [later]
+    assert budget.state is BudgetState.PROPOSED
+
+
+def test_a_line_that_is_renamed_after_the_decision_still_agrees_with_the_annex(db_session, world):
+    actor = cycle.office(world)
+    key = books.add_line(db_session, actor=actor, name="Tolkar", section=StatementSection.COST)
+    budget = drafting.create_draft(db_session, actor=actor, year=2018)
+    version, amounts = drafting.lock_budget_year(db_session, 2018).version_id, {BudgetItem(key): (900 * KR, 0, 0)}
+    drafting.save_draft(db_session, actor=actor, budget=budget, version=version, amounts=amounts)
+    annex = store_as_word(
+        db_session, documents.build_budget_document(db_session, budget), actor=actor, filename="a.docx"
+    )
+
+    books.rename_line(db_session, actor=actor, own_line=book_queries.list_own_lines(db_session)[0], name="Tolkning")
+    db_session.flush()
+
+    assert comparing.compare_with_annexes(db_session, budget, [annex.data]) == ""
+    budget.lines[0].ore += KR
+    assert comparing.compare_with_annexes(db_session, budget, [annex.data]).endswith("”Tolkning” och ”Tolkar”.")

@@ -15,6 +15,7 @@ from werkzeug.test import encode_multipart
 
 from app.finance.activities.queries import list_projects
 from app.finance.books import queries, services
+from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import LinePlacement
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
@@ -26,6 +27,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
 from app.reporting.year_end import queries as year_end
 from tests.factories.books import BUREAU, DATA, KOMMUN, OPEN, build_rows_from_outcomes, printed_rows, sie
 from tests.factories.economy import STAFF, create_financed_initiative
@@ -363,6 +365,27 @@ def test_own_lines_are_added_renamed_and_removed_only_when_unused(office):
     assert queries.list_own_lines(office.session) == []
 
 
+def test_an_own_line_that_a_budget_uses_is_not_removed(office):
+    session, actor = office.session, office.actor
+    key = services.add_line(session, actor=actor, name="Tolkar", section=StatementSection.COST)
+    budget, amounts = drafting.create_draft(session, actor=actor, year=2018), {BudgetItem(key): (100_00, 0, 0)}
+    version = drafting.lock_budget_year(session, 2018).version_id
+    drafting.save_draft(session, actor=actor, budget=budget, version=version, amounts=amounts)
+
+    assert "används i budgeten för 2018" in office.client.post("/bokforing/egna-rader/1/ta-bort").words
+    assert [line.name for line in queries.list_own_lines(session)] == ["Tolkar"]
+
+
+def test_a_year_before_that_the_file_lacks_cannot_be_confirmed(office):
+    session, actor = office.session, office.actor
+    book = services.add_book(session, actor=actor, upload=services.parse_upload("bok.se", sie()))
+
+    with pytest.raises(DomainError, match=r"transition\.not_allowed"):
+        services.confirm_previous_year(session, actor=actor, book=book, version=book.version_id, confirmed=True)
+
+    assert not book.previous_year_confirmed
+
+
 @pytest.mark.both_databases
 def test_pledges_are_asked_for_until_both_days_of_the_balance_sheet_have_them(office):
     def read_closing():
@@ -380,6 +403,9 @@ def test_pledges_are_asked_for_until_both_days_of_the_balance_sheet_have_them(of
     stale = office.client.get(this_year)
     office.fill(this_year, pension_obligations="4 000")  # last year's amount is filled in
     assert office.client.post(this_year, data=stale.form() | {"pledges": "7"}).status_code == 409
+    office.fill(this_year)  # unchanged, so it is not logged again
+    record = queries.find_latest_contingency_record(office.session, date(2016, 12, 31))
+    assert len(audit_log.list_entries(office.session, record)) == 1
     tables, asked = read_closing()
     assert (get_row_texts(tables, "balance_sheet.obligations"), asked) == (["29 000", "25 000"], [])
     for day in ("2016-02-30", "2020-12-31", "1999-12-31"):

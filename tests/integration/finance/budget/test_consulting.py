@@ -4,10 +4,13 @@ import io
 import re
 
 import docx
+import pytest
 from sqlalchemy import select
 
 from app.finance.budget import queries
 from app.finance.budget.domain import SENTENCES
+from app.finance.budget.services import consulting
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Annex
 from app.reporting.annual_report.domain import PaperKind
@@ -134,4 +137,7 @@ def test_a_link_takes_ten_answers_and_none_long_after_the_last_day(desk, new_cli
     clock.move(days=100)
     assert member.post(link, data=form).status_code == 422
     assert 'name="stance"' not in member.get(link).text
+    view = queries.find_consultation(desk.session, 2018).views[0]
+    with pytest.raises(DomainError, match="too_late_for_link"):
+        consulting.resend_link(desk.session, actor=desk.actor, view=view, version=view.version_id, email=email)
     assert len(outbox()) == 11

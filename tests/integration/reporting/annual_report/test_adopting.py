@@ -212,3 +212,21 @@ def test_file_replaced_after_summons_is_labelled_and_board_is_notified(db_sessio
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
     recipients = {email.recipient for email in outbox() if email.heading == "Ny version: Årsredovisning 2016"}
     assert world.chair.email in recipients
+
+
+def test_a_file_that_is_replaced_after_the_meeting_becomes_the_paragraphs_annex(
+    office, db_session, world, director, proposal
+):
+    (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
+    sitting, first = (
+        Sitting(db_session, world, office, hold(db_session, world, meeting), proposal.case_id),
+        proposal.frozen_id,
+    )
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    make.write_section(db_session, world, proposal, "events", "En faktura saknades.")
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+
+    sitting.save(do="annex")
+
+    assert sitting.paragraph.annexes[-1].title == "Årsredovisning 2016, enligt styrelsens beslut"
+    assert list_annex_file_ids(db_session, proposal) == [first, proposal.frozen_id]

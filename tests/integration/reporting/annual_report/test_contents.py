@@ -91,9 +91,14 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     assert services.load_paper(db_session, following).annexes[0].parts == ("Hundra kom.",)
 
     at["document_id"] = corrected.id
+    assert refusal(contents.add_annex, corrected, heading=" ") == "no_heading"
+    undescribed = {"file": services.Upload("a.png", build_png("red")), "alt_text": " ", "section_id": None}
+    assert refusal(contents.add_picture, corrected, **undescribed) == "no_alt_text"
     writing.remove_section(db_session, **at, section_id=corrected.sections[-1].id)
     db_session.flush()
     assert (corrected.annexes, len(corrected.pictures)) == (["initiatives"], 1)
+    contents.remove_picture(db_session, **at, picture_id=corrected.pictures[0].id)
+    assert (services.load_paper(db_session, corrected).cover, len(document.pictures)) == (None, 3)
 
 
 def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(

@@ -11,6 +11,7 @@ from sqlalchemy import select
 from app.association.accounts import queries as accounts
 from app.association.organisation.models import Seat
 from app.association.register import queries as register
+from app.decisions.matters.services import find_matter
 from app.documents.sealing import services as sealing
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
@@ -297,7 +298,10 @@ def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world)
 
 def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.create_adopted_report(db_session, world).id, "reason": "Fel i not 2"}
+    matter = find_matter(db_session, queries.get_document(db_session, at["document_id"]).case_id)
+    assert (len(matter.list_effects()), "skapa en rättad version" in matter.remedy) == (1, True)
     correction = writing.begin_correction(db_session, actor=director, **at)
+    assert matter.list_effects() == []
     assert queries.find_document(db_session, PaperKind.ANNUAL, 2016) is correction
     assert notifications.list_awaited(db_session, TODAY) == []
 
@@ -323,7 +327,7 @@ def test_replacing_audit_report_resets_sent_dates(db_session, world, director):
     assert {discharge.sent_on for discharge in queries.list_discharge_rows(db_session, document.year)} == {None}
 
 
-def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, director, clock):
+def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, director, clock, refusal):
     document = make.create_signed_report(db_session, world)
     at = {"actor": director, "document_id": document.id, "file": make.AUDIT, "auditor": "Bo Ek"}
     audits.register_audit_report(db_session, day=TODAY, **at)
@@ -332,6 +336,11 @@ def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, d
     audits.register_audit_report(db_session, day=later, **at)
 
     assert (document.audit_id, document.audited_on) == (first, later)
+    assert refusal(audits.register_audit_report, document, **BY_AUDITOR | {"auditor": " "}) == "no_auditor"
+    assert refusal(audits.register_audit_report, document, **BY_AUDITOR | {"auditor": "Siv Al"}) == "audit_twice"
+    assert refusal(audits.remove_audit, document, file_id=first) == "only_audit"
+    assert refusal(audits.publish_audit, document, file_id=first) == "not_published"
+    assert [(report.auditor, report.published_on) for report in document.audits] == [("Bo Ek", None)]
     member = {"actor": director, "document_id": document.id, "member_id": world.members[0].id}
     sending.record_discharge(db_session, answer=sending.DischargeAnswer(later, granted=True), **member)
     sending.remove_discharge(db_session, **member)

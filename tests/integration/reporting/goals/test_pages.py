@@ -23,6 +23,9 @@ from app.funding.reports import services as reporting
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
+from app.reporting.annual_report import services as year_documents
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.services import writing
 from app.reporting.goals import queries
 from app.reporting.goals.domain import GoalDocument
 from app.reporting.goals.domain.examples import ExampleState
@@ -78,6 +81,10 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(client, new_cli
     assert "är slutliga" in send(f"{plan}/resultat", comment="Annat").words
     assert "index är 100 (1 av 1 mått)" in client.get(f"{YEAR}/jamstalldhet").words
     assert "Kön var lång." in read_document_xml(client.get(f"{YEAR}/styrkort.docx"))
+    report = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    report.annexes = ["scorecard"]
+    (annex,) = year_documents.build_draft(db_session, report).annexed
+    assert annex.parts[-1] == "- **Alla har en plan:** Kön var lång."
     assert client.get(f"{YEAR}/socialt-bokslut.xlsx").data.startswith(b"PK")
     assert queries.build_goals_table(db_session, 2016, results=False).rows[1].cells[1].text.startswith("Minst")
 

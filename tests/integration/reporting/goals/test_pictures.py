@@ -3,9 +3,13 @@
 import io
 import zipfile
 
+import pytest
 from PIL import Image
 
+from app.kernel.core.errors import DomainError
 from app.reporting.goals import queries
+from app.reporting.goals.domain import MAX_PICTURES
+from app.reporting.goals.services import pictures
 from app.reporting.indicators import services as indicators
 from tests.integration.reporting.goals.test_pages import YEAR, add_goal
 
@@ -49,3 +53,20 @@ def test_a_picture_is_printed_and_is_public_only_with_its_document(client, new_c
     assert client.post(f"{PICTURES}/{picture.id}/ta-bort").status_code == 422
     send(f"{YEAR}/oppna", reason="Bilden ska bort")
     assert not list_pictures(client.post(f"{PICTURES}/{picture.id}/ta-bort", follow_redirects=True))
+
+
+def test_a_year_with_the_most_pictures_takes_no_new_one_but_one_of_them_again(db_session, director):
+    plan = queries.find_goal_year(db_session, 2016)
+
+    def add(red, alt_text="Röd"):
+        picture = {"filename": "a.png", "content": draw((red, 0, 0))[0].read(), "alt_text": alt_text}
+        pictures.add_picture(db_session, actor=director, plan=plan, area=None, **picture)
+        db_session.flush()
+
+    for number in range(MAX_PICTURES):
+        add(20 * number)
+    with pytest.raises(DomainError, match="many_pictures"):
+        add(255)
+    add(0, "Svart")
+
+    assert [picture.alt_text for picture in plan.pictures] == ["Röd"] * (MAX_PICTURES - 1) + ["Svart"]

@@ -5,6 +5,7 @@ import pytest
 from app.funding.figures.domain import Gender
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
 from app.reporting.indicators import queries as indicators
 from app.reporting.indicators.domain import Share
 from app.reporting.surveys import queries, services
@@ -67,8 +68,12 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
     few = client.post(f"{surveys.build_link_path(honest)}/uteslut", data={"left_out": "yes"})
     assert few.status_code == 422
     for expected in (Share(0, 4), Share(18, 22)):
-        client.post(f"{page}/uteslut", data=client.get(page).form(f"{page}/uteslut"))
+        form = client.get(page).form(f"{page}/uteslut")
+        client.post(f"{page}/uteslut", data=form)
         db_session.expire_all()
+        entries = audit_log.list_entries(db_session, link.survey)
+        answering.leave_out_link(db_session, actor=director, link=link, is_left_out=link.left_out_on is not None)
+        assert audit_log.list_entries(db_session, link.survey) == entries
         assert read_result(db_session) == expected
 
 

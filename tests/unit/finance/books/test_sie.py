@@ -256,9 +256,9 @@ def test_a_year_that_begins_in_april_has_to_be_explained():
 
 
 def test_a_further_dimension_with_too_many_objects_is_left_out_with_a_remark():
-    invoices = "".join(f"#OUB 0 4010 {{8 {number}}} 1\n" for number in range(checks.MAX_OBJECTS))
+    cost_centres = "".join(f"#OUB 0 4010 {{1 {number + 1}}} 1\n" for number in range(checks.MAX_OBJECTS))
 
-    parsed = parse_books_file(sie(f"{OPEN}{PROJECT}#DIM 8 Faktura\n#PSALDO 0 201603 4010 {{6 1}} 500\n{invoices}"))
+    parsed = parse_books_file(sie(f"{OPEN}{PROJECT}#DIM 1 Ansvar\n#PSALDO 0 201603 4010 {{6 1}} 500\n{cost_centres}"))
 
     assert parsed.years[0].parts == {"6:1": {"4010": 500_00}}
-    assert "Indelningen Faktura har för många objekt och läses inte." in parsed.remarks
+    assert "Indelningen Ansvar har för många objekt och läses inte." in parsed.remarks

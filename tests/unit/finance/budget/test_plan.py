@@ -116,8 +116,9 @@ def test_a_budget_is_read_as_offices_lay_it_out(text):
         ("Hyra\t1\t2\t3\t4", "budget.paste_columns"),
         ("Hyra\tcirka 12 st", "budget.paste_amount"),
         ("\n".join(f"Rad {n}\t100" for n in range(201)), "budget.many"),
+        ("Summa\t0\n" * 401, "budget.many"),
     ],
-    ids=range(5),
+    ids=range(6),
 )
 def test_what_cannot_be_read_is_named(text, code):
     with pytest.raises(DomainError, match=code):
@@ -247,3 +248,16 @@ def test_other_years_and_notes_are_listed_and_a_repeated_heading_is_no_amount():
     assert [row.label for row in table.rows] == ["Bidrag", "Hyra", "Löner"]
     assert table.passed_over == ["rad 6 (670 000)"]
     assert table.unread == ["Rad 7: ”Resor” och ”som i fjol”.", "Kolumnen ”Utfall 2025”: ”800 000”."]
+
+
+def test_a_sum_of_nothing_is_passed_over():
+    table = read("Hyra\t70 000\nSumma räntor\t0")
+
+    assert ([row.label for row in table.rows], table.passed_over) == (["Hyra"], ["”Summa räntor” (0)"])
+
+
+def test_a_row_that_equals_those_above_it_is_kept_and_asked_about():
+    table = read("Hyra\t70 000\nResor\t20 000\nÖvrigt\t90 000")
+
+    assert [row.label for row in table.rows] == ["Hyra", "Resor", "Övrigt"]
+    assert "”Övrigt” är lika med raderna ovanför. Töm raden om den är deras summa." in table.remarks

@@ -1,12 +1,15 @@
 """A year's cost in seeded stories, against what each story knows to be true. Amounts are öre."""
 
 import random
+from dataclasses import replace
 from datetime import date
 
 from app.finance.ledger.domain.year_cost import compute_year_cost
+from app.finance.ledger.domain.year_end import list_accruals, reconcile
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
+from tests.factories.statements import build_initiative_post, build_outcome, replace_nbsp
 
 ACTIVITY = build_funded_activity("Bron", initiative_id=1, application_id=1, direction=InitiativeDirection.INDIVIDUAL)
 GRANT, YEAR_END = 500, date(2027, 12, 31)
@@ -90,3 +93,27 @@ def test_a_correction_before_a_claim_does_not_count_as_leaving_its_cost_out():
     claims = [*claim(10, 10, [(NOVEMBER, 10)]), *claim(20, 20, day=MARCH, claim_id=2)]
 
     assert compute_cost(400, *claims, *history) == 440
+
+
+def test_the_comparison_with_the_books_says_why_the_cost_is_less_than_what_is_used():
+    def compare(used, *claims, booked=None):
+        entries = [entry(Stage.GRANTED, GRANT), entry(Stage.PAID, GRANT), *claims, *reports((FEBRUARY, used, YEAR_END))]
+        books = build_outcome(2027, build_initiative_post(1, booked)) if booked else build_outcome(2027, individual=5)
+        (comparison,) = reconcile(books, entries).comparisons
+        return comparison.verdict.text
+
+    assert compare(900, booked=5) == "Stämmer med förbrukat inom det beviljade"
+    assert compare(500, *claim(200, 200), booked=3) == "Stämmer med förbrukat efter återkrav"
+    assert compare(500) == "Kan inte jämföras"
+
+
+def test_an_accrual_remarks_on_overspending_and_on_payments_that_are_unknown():
+    entries = [entry(Stage.GRANTED, GRANT), *reports((FEBRUARY, 900, YEAR_END))]
+    moved_in = replace(ACTIVITY, payments_missing=True)
+
+    (overspent,) = list_accruals(2027, [*entries, entry(Stage.PAID, 300)])
+    (unknown,) = list_accruals(2027, [replace(each, activity=moved_in) for each in entries])
+
+    assert overspent.accrued == 200
+    assert replace_nbsp(overspent.remark) == "4 kr är förbrukat utöver det beviljade och ersätts inte."
+    assert (unknown.accrued, unknown.remark) == (None, "Tidigare utbetalningar är inte registrerade.")

@@ -440,3 +440,32 @@ def test_a_vat_receivable_is_pointed_out_also_when_other_taxes_outweigh_it():
             "Kontrollera att kontona är kopplade till rätt rad."
         )
     ]
+
+
+def test_fixed_assets_of_no_stated_kind_are_pointed_out():
+    (failed,) = checks.check_fixed_assets_split(build_outcome(2024, fixed_assets=700, acquisition=50))
+
+    assert replace_nbsp(failed.text).startswith("Anläggningstillgångar för 700 kr är inte uppdelade")
+    assert list(checks.check_fixed_assets_split(build_outcome(2024, acquisition=50))) == []
+
+
+def test_a_projects_salaries_are_not_compared_in_silence_with_a_year_that_was_not_split():
+    now = build_outcome(2024, AccountPost("7210", "Löner", LINES["staff"], 600 * KR, initiative(1)), state=1000)
+
+    def read_remark(before):
+        return operations.build_operating_table(accounts.Books(now, before, LINES), None, None).remark
+
+    assert "Bokföringen för 2023 är inte uppdelad på insatser" in read_remark(LAST)
+    assert "inte uppdelad" not in read_remark(build_outcome(2023, build_initiative_post(1, 500)))
+
+
+def test_only_a_project_with_income_of_its_own_is_shown_net():
+    grant = AccountPost("3985", "ESF", LINES["other_income"], 450 * KR, initiative(1))
+    now = build_outcome(2024, grant, build_initiative_post(1, 600), build_initiative_post(2, 70), state=1000)
+
+    table = operations.build_project_results_table(accounts.Books(now, None, LINES))
+
+    assert [(row.label, *(cell.value // KR for cell in row.cells)) for row in table.rows] == [
+        ("Växthuset", 450, -600, -150),
+        ("Summa", 450, -600, -150),
+    ]

@@ -293,3 +293,16 @@ def test_note_reference_is_described_with_its_current_title():
         "som nu är ”Leasing”",
         "som inte finns",
     ]
+
+
+def test_a_report_that_tells_of_no_events_gets_no_heading():
+    reports = [
+        AcceptedReport(date(2024, 1, 1), date(2024, 6, 30), {"happened": " "}),
+        AcceptedReport(date(2024, 7, 1), date(2024, 12, 31), {"happened": "Hösten."}),
+    ]
+    assert initiatives.collect_texts({}, reports, date(2024, 12, 31))["events"] == "Hösten."
+
+
+def test_a_page_tells_of_participants_who_are_only_counted():
+    chapter = replace(page(), participants={"volume": build_count_cell(40)}).chapter
+    assert "# Deltagare\n40 deltagare är redovisade bara som antal." in chapter.parts

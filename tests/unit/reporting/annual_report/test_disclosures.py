@@ -74,3 +74,12 @@ def test_no_text_answers_a_disclosure_and_an_answer_goes_with_its_reason():
     assert answered.flaws == []
     assert answered.parts(section)[-2:] == (Caption("Årets underskott"), "Det regleras 2027.")
     assert "Det regleras 2027." not in with_surplus.parts(section)
+
+
+def test_an_unknown_field_in_an_answer_stops_the_lock_and_a_typed_amount_does_not():
+    draft = Draft([], build_statements({"balance_requirement.total": (-100,)}), None, {}, {})
+
+    (flaw,) = replace(draft, explanations={"disclosure:deficit": "Vi reglerar 5 000 kr {{snart}}."}).flaws
+
+    assert (flaw.stops, flaw.check) == (True, True)
+    assert flaw.text.startswith("Årets underskott: Fältet {{snart}} finns inte.")

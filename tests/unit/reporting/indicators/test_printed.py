@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from app.funding.figures.domain import Gender
+from app.kernel.text.rich_text import RichText
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.pasting import parse_pasted_results
@@ -172,3 +173,17 @@ def test_women_and_men_are_printed_from_their_counts():
 def test_rikets_total_outside_both_women_and_men_is_named():
     indicator_report = build_report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
     assert [text[:12] for _, text in list_implausible_figures(indicator_report.now)] == ["Riket: Alla "]
+
+
+def test_a_formatted_comment_keeps_its_formats_after_the_label():
+    def read_blocks(*blocks):
+        report = build_report([FigureEntry("1.ended", 9, 11)], comments={"1": RichText.from_blocks(blocks)})
+        return report.chapter("1").parts[-1].blocks
+
+    bold, heading = {"fran": 0, "till": 10, "fet": True}, {"mellanrubrik": "Orsaker"}
+
+    assert read_blocks({"stycke": "Bra år.", "utseende": [{"fran": 0, "till": 3, "kursiv": True}]}, heading) == [
+        {"stycke": "Kommentar: Bra år.", "utseende": [bold, {"fran": 11, "till": 14, "kursiv": True}]},
+        heading,
+    ]
+    assert read_blocks(heading) == [{"stycke": "Kommentar:", "utseende": [bold]}, heading]

@@ -1,5 +1,7 @@
 """One rule for small groups: nothing shown, nor the whole less it, tells of individuals."""
 
+from dataclasses import replace
+
 from hypothesis import given, seed
 from hypothesis import strategies as st
 
@@ -9,6 +11,7 @@ from app.funding.figures.domain.goals import GoalResult
 from app.reporting.goals.domain.goals import build_persons_reading
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
+from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import aggregate_results
 from app.reporting.surveys.domain import AskedQuestion, SurveyState, catalogue
 from app.reporting.surveys.domain.counting import Answered, Counted, merge_counts
@@ -123,3 +126,27 @@ def test_goals_and_the_register_study_hide_the_same_shares_of_persons(pair):
     assert reveals_persons(part, whole, PERSONS) == is_hidden
     assert build_persons_reading(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden == is_hidden
     assert (study.share is None) == is_hidden
+
+
+UNSCALED = AskedQuestion("own.1", "ongoing", "Bor du ensam?", ("Nej", "Ja"), 0)
+
+
+def aggregate_unscaled(women, persons=PERSONS):
+    answers = replace(survey(link("Bron", count(women))), questions=(UNSCALED,))
+    return aggregate_results(2026, surveys=[answers], min_group_size=LEAST, fewest_persons=persons)
+
+
+def test_the_spread_of_ten_who_all_answer_alike_is_shown_only_to_the_office():
+    results = [aggregate_unscaled((10, 0)), aggregate_unscaled((10, 0), persons=0), aggregate_unscaled((6, 4))]
+
+    assert [result.answered[0].spread for result in results] == [(), (10, 0), (6, 4)]
+
+
+def test_an_annex_with_only_an_own_question_without_a_scale_has_its_spread_and_no_empty_chapters():
+    report = Report(aggregate_unscaled((6, 4)), aggregate_results(2025, min_group_size=LEAST))
+
+    annex = report.build_annex()
+
+    assert not {"Resultat per kön och insats", "Indikatorerna"} & {chapter.heading for chapter in annex}
+    (chart,) = annex[-1].parts
+    assert [(row.label, row.cells[0].value) for row in chart.table.rows] == [("Nej", 60), ("Ja", 40)]  # per cent

@@ -79,3 +79,9 @@ def test_answers_that_are_numbers_are_not_taken_for_counts():
 def test_what_could_be_misread_is_refused_by_its_cause(text, code):
     with pytest.raises(DomainError, match=f"paste.{code}"):
         read(text)
+
+
+def test_a_sum_in_words_is_listed_as_unread():
+    text = "Fråga 1;0;2;5\nFråga 2;1;3;0\nTotalt;1;5;fem"
+
+    assert parse_pasted_counts(text, QUESTIONS) == (BOTH, ["Rad 3: ”Totalt”, ”1”, ”5” och ”fem”."])
