@@ -117,3 +117,11 @@ def test_an_accrual_remarks_on_overspending_and_on_payments_that_are_unknown():
     assert overspent.accrued == 200
     assert replace_nbsp(overspent.remark) == "4 kr är förbrukat utöver det beviljade och ersätts inte."
     assert (unknown.accrued, unknown.remark) == (None, "Tidigare utbetalningar är inte registrerade.")
+
+
+def test_a_claim_that_does_not_state_what_is_disallowed_counts_by_what_was_open_at_the_years_end():
+    ways = [[], [(JANUARY, 100)], [(NOVEMBER, 30)]]
+
+    costs = [compute_cost(GRANT, *claim(100, None, way), *reports((FEBRUARY, GRANT, YEAR_END))) for way in ways]
+
+    assert costs == [400, 400, 430]
