@@ -17,10 +17,10 @@ _QUALITY = 85
 
 def main() -> int:
     sys.path += sys.argv[1:]
-    import pi_heif  # noqa: PLC0415 -- only now on the path
+    import pillow_heif  # noqa: PLC0415 -- only now on the path
     from PIL import Image  # noqa: PLC0415
 
-    pi_heif.register_heif_opener(thumbnails=False, depth_images=False, aux_images=False)
+    pillow_heif.register_heif_opener(thumbnails=False, depth_images=False, aux_images=False)
     try:
         picture = Image.open(BytesIO(sys.stdin.buffer.read()), formats=("TIFF", "HEIF"))
         return _write_pages(picture)

@@ -56,5 +56,5 @@ def picture_to_pdf(content: bytes, *, timeout: float = 120) -> bytes:
 
 def _list_library_folders() -> list[str]:
     """Return where the decoders are installed, without loading them into this process."""
-    specs = (find_spec(name) for name in ("PIL", "pi_heif"))
+    specs = (find_spec(name) for name in ("PIL", "pillow_heif"))
     return sorted({str(Path(spec.origin).resolve().parents[1]) for spec in specs if spec and spec.origin})
