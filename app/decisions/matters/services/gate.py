@@ -14,6 +14,7 @@ from app.decisions.matters.services import lifecycle, mending
 from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
@@ -141,9 +142,7 @@ class _Situation:
 
     @property
     def was_put(self) -> bool:
-        session, paragraph_id = self.matter.session, self.decision.paragraph_id
-        if paragraph_id is None:
-            return False
+        session, paragraph_id = self.matter.session, db.require(self.decision.paragraph_id)
         facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
         deliberation = facts.by_id(paragraph_id).deliberation
         questions = [(proposition.winner, proposition.loser) for proposition in deliberation.propositions]

@@ -126,8 +126,8 @@ class Matter(ABC):
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:  # noqa: B027
         """Approve suspect numbers in a ruling's text fields; by default there are none."""
 
-    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:  # noqa: ARG002
-        return None
+    @abstractmethod
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None: ...
 
     @abstractmethod
     def lock(self) -> None:

@@ -9,6 +9,7 @@ from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.queries import evidence, findings
 from app.decisions.matters.services.matter import Matter
 from app.decisions.matters.services.recount import has_same_substance, recount
+from app.kernel.database import db
 from app.meetings.minutes import queries as minutes
 
 _ABOUT_THE_RULING = frozenset({"I1", "I3", "I4"})
@@ -32,16 +33,15 @@ def is_within_paragraph(matter: Matter, signed: DecisionRecorded, ruling: Matter
     questions, the new one must follow them. If words or an annex say something else, it keeps the
     verdict. Otherwise it is the signed one.
     """
-    if signed.ruling is None or signed.paragraph_id is None:
-        return False
-    meeting_id = minutes.get_paragraph(matter.session, signed.paragraph_id).meeting_id
+    as_signed, paragraph_id = db.require(signed.ruling), db.require(signed.paragraph_id)
+    meeting_id = minutes.get_paragraph(matter.session, paragraph_id).meeting_id
     facts = minutes.load_minutes(matter.session, meeting_id)
-    counted = recount(facts, facts.by_id(signed.paragraph_id))
-    earlier = evidence.find_replaced_ruling(matter.session, matter.case_id, signed.paragraph_id)
+    counted = recount(facts, facts.by_id(paragraph_id))
+    earlier = evidence.find_replaced_ruling(matter.session, matter.case_id, paragraph_id)
     if earlier and counted.is_only_rejected:
         return has_same_substance(ruling, earlier)
-    if counted.describe_conflict(signed.ruling):
+    if counted.describe_conflict(as_signed):
         return not counted.describe_conflict(ruling)
     if list_open_kinds(matter, signed) & _ABOUT_WORDS:
-        return ruling.verdict is signed.ruling.verdict
-    return has_same_substance(ruling, signed.ruling)
+        return ruling.verdict is as_signed.verdict
+    return has_same_substance(ruling, as_signed)
