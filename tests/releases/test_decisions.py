@@ -365,13 +365,19 @@ def test_other_paragraphs_are_read_by_the_same_rules(upgrade):
             SELECT id, 'utreda', 'kansliet', '2026-01-01 12:00:00', 'Helena',
                 'Redovisat på sammanträdet den 18 november 2016, § 63.', '2016-11-18', 'Kansliet'
             FROM paragraph WHERE meeting_id = 1 AND number = 63""",
+            """INSERT INTO commission (paragraph_id, what, to_words, given_at, given_by, report, reported_by)
+            SELECT paragraph_id, 'räkna om', 'kansliet', '2026-01-01 12:00:00', 'Helena', '', '' FROM correction""",
         ):
             session.execute(text(statement))
     submit(site.office, FINDINGS, FINDINGS)
 
     keys = {finding["kind"]: finding["key"] for finding in site.audit()}
 
-    assert keys.keys() == {"other_wording", "other_outcome", "assignment", "violation"}
+    assert keys.keys() == {"other_wording", "other_outcome", "assignment", "violation", "correction"}
+    assert (
+        "Rättelse 1 ändrar paragrafen, men inte dess uppdrag."
+        in site.office.get(f"{FINDINGS}/{keys['correction']}").words
+    )
     annual_report = site.office.get(f"{FINDINGS}/{keys['other_wording']}")
     assert list_links(annual_report, "/sammantraden/beslut/arende/") == []
     assert list_links(annual_report, "/aret/2024/") == ["/aret/2024/arsredovisning"]

@@ -291,3 +291,77 @@ def test_the_board_settles_anew_what_it_had_rejected_per_capsulam(site):
 
     assert dict(site.query(GRANTED))["Kapsel"] == 0
     assert site.map_findings().keys() == WRONG.keys() - {"Kapsel"}
+
+
+def add_motion(motion_id, paragraph_id, kind, words, part_keys="NULL"):
+    return f"""INSERT INTO motion (id, paragraph_id, position, kind, text, withdrawn, part_keys, is_fallback)
+        VALUES ({motion_id}, {paragraph_id}, 9, '{kind}', '{words}', 0, {part_keys}, 0)"""
+
+
+def let_win(motion_id, paragraph_id, loser):
+    return f"""INSERT INTO proposition (paragraph_id, position, asked, found, winner_kind, winner_motion_id, loser_kind)
+        VALUES ({paragraph_id}, 9, '', '', 'motion', {motion_id}, '{loser}')"""
+
+
+FIRST_CLAUSE = "(SELECT json_array(json_extract(draft, '$.clauses[0].key')) FROM paragraph WHERE id = 14)"
+# The rows of further faults, and what the audit says that it did not say before.
+PLANTED = {
+    "Enkel": (
+        [
+            "DELETE FROM signed_ruling WHERE case_id = 14",
+            "UPDATE application_decision SET record_id = NULL WHERE record_id = 21",
+        ],
+        [
+            "Ansökan har beviljat belopp 600 000 kr, men de beslutade beloppen är sammanlagt 0 kr.",
+            "Paragrafens beslut är justerat men har inte fått verkan.",
+        ],
+    ),
+    "Delegerad": (
+        ["UPDATE application SET state = 'on_agenda' WHERE name = 'Delegerad'"],
+        ["Ärendet räknas som uppsatt men står inte på någon dagordning."],
+    ),
+    "Budget 2015": (
+        ["UPDATE paragraph SET case_id = NULL WHERE id = 22"],
+        [
+            (
+                "Beslutet är registrerat som fattat utanför Klubba den 24 februari 2017, men styrelsens "
+                "protokoll från den dagen finns här och fastställer inte budgeten för 2015."
+            )
+        ],
+    ),
+    "Motförslag": (
+        ["UPDATE ballot SET put_before = 1 WHERE paragraph_id = 18", let_win(14, 18, "proposal")],
+        ["Efter omröstningen finner ordföranden något annat än omröstningens resultat."],
+    ),
+    "Beloppen": (
+        [add_motion(101, 14, "amendment", "", FIRST_CLAUSE), let_win(101, 14, "proposal")],
+        ["Förslaget att bevilja högst 500 000 kr föll, men står i beslutet."],
+    ),
+    "Ändrad": (
+        ["UPDATE motion SET text = 'beloppet sänks till 300 000 kr' WHERE paragraph_id = 16"],
+        ["Yrkandet ”beloppet sänks till 300 000 kr” vann. Texten nämner 300 000 kr, men beslutet gäller 400 000 kr."],
+    ),
+    # Its first addition is a condition already.
+    "Villkorad": (
+        [add_motion(102, 20, "addition", "rapport lämnas i maj"), let_win(102, 20, "rejection")],
+        ["Tillägget ”rapport lämnas i maj” bifölls. Kontrollera om det är ett villkor eller ändrar ett belopp."],
+    ),
+    # What is in effect is still what the § was signed with.
+    "Återkomst": (["DELETE FROM signed_ruling WHERE case_id = 18"], []),
+    # Words for the side that lost change nothing.
+    "Avslagen": ([add_motion(103, 17, "approval", "beloppet dock sätts till högst 400 000 kr")], []),
+}
+
+
+def test_faults_that_are_planted_in_the_rows_are_found_too(site):
+    earlier_keys = {finding["key"] for finding in site.audit()}
+    site.execute("DROP TRIGGER signed_ruling_applied_at_stays")
+    for statements, _ in PLANTED.values():
+        for statement in statements:
+            site.execute(statement)
+
+    findings = site.map_findings()
+
+    assert {
+        name: [row["sentence"] for row in findings.get(name, ()) if row["key"] not in earlier_keys] for name in PLANTED
+    } == {name: sentences for name, (_, sentences) in PLANTED.items()}

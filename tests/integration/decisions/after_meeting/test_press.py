@@ -17,7 +17,9 @@ from app.association.organisation import services as organisation
 from app.association.organisation.queries import get_charter
 from app.association.organisation.services import SeatValues
 from app.association.register.models import Record, RecordFile
+from app.decisions.circulation.domain import Audience
 from app.decisions.circulation.models import Circulation
+from app.decisions.circulation.services import send_minutes
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import queries as published
 from app.documents.files.models import FileVersion
@@ -27,6 +29,7 @@ from app.funding.agreements.queries import drafts
 from app.funding.rulings.models import DecisionLetter
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
@@ -205,10 +208,14 @@ def test_others_read_the_page_and_cannot_press(db_session, world, granted, as_us
 def test_rule_o3_sensitive_minutes_are_linked_to_and_members_wait_for_the_masked_ones(
     db_session, world, as_user, outbox, marks
 ):
-    attest_with_background(db_session, world, held_on=date(2017, 2, 24), **marks)
+    meeting = attest_with_background(db_session, world, held_on=date(2017, 2, 24), **marks)
     office = as_user(world.director)
 
     assert "Publicera det maskat först" in map_rows(press(office, PAGE), WAITING)["minutes-members"]
+    for audience, code in ((Audience.BODY, "circulation.nobody"), (Audience.MEMBERS, "circulation.unpublished")):
+        with pytest.raises(DomainError, match=code):
+            send_minutes(db_session, actor=cycle.office(world), meeting_id=meeting.id, audience=audience)
+    assert count(db_session, Circulation) == 2
     mask_and_publish(office)
     press(office, PAGE)
 

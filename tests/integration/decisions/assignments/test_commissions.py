@@ -273,6 +273,9 @@ def test_report_replaces_the_due_item_in_the_queue(scenario, set_clock):
     services.queue_due_commissions(scenario.session)
     assert len(list_waiting_matters(scenario.session)) == 2
 
+    hold_meeting_on_waiting_matter(scenario, set_clock, date(2017, 2, 24))
+    assert (commission.reported_on, commission.report) == (DUE, "Planen är klar.")
+
 
 @pytest.mark.parametrize("tabled", [False, True])
 def test_due_commission_counts_as_reported_when_its_meeting_is_attested(scenario, set_clock, world, tabled):

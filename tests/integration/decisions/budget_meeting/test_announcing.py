@@ -13,7 +13,7 @@ from app.meetings.agenda.services import annexes, planning, summoning
 from app.meetings.agenda.services.outside import record_outside_summons
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
-from tests.factories.people import create_member_boards
+from tests.factories.people import create_member_boards, create_notice_board
 from tests.integration.finance.budget.conftest import desk
 
 __all__ = ["desk"]
@@ -131,3 +131,20 @@ def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(desk,
     summoning.cancel_meeting(desk.session, reason="Snöstorm", **arguments)
     assert new_client().get(PROPOSAL).status_code == 404
     assert not outbox()
+
+
+def test_a_new_summons_keeps_the_announcements_and_a_new_board_gets_one(desk, meeting, boards, outbox):
+    arguments = {"actor": desk.actor, "meeting": meeting}
+    summon(desk, meeting)
+    services.register_posting(desk.session, board_id=boards[0].id, posted_on=date(2017, 2, 15), **arguments)
+    annexes.edit_annex(desk.session, number=1, title="Förslag till budget", secrecy="", **arguments)
+
+    summon(desk, meeting, after_version=1)
+    added = create_notice_board(desk.session, "Kansliets anslagstavla", digital=False)
+    added.registrar_email = "kansli@alvbygden.example"
+    services.send_to_registrar(desk.session, board_id=added.id, **arguments)
+
+    rows = queries.map_announcements_by_board(desk.session, meeting.id)
+    assert [rows[board.id].posted_on for board in (*boards, added)] == [date(2017, 2, 15), None, None, None]
+    recipients = [mail.recipient for mail in list_registrar_emails(outbox)]
+    assert recipients == [board.registrar_email for board in (*boards, added)]

@@ -10,6 +10,7 @@ from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.documents.screening.models import FindingApproval
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.outbox import OutboxMessage, mark_refused, undelivered_filters
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.facts import StatementFacts
@@ -117,10 +118,16 @@ def test_an_extract_that_is_sent_after_a_correction_has_it(db_session, world, de
     ]
 
 
-def test_sending_again_after_a_correction_sends_a_corrected_extract(db_session, world, decided, as_user, outbox):
+@pytest.mark.parametrize("was_refused", [False, True])
+def test_sending_again_after_a_correction_sends_a_corrected_extract(
+    db_session, world, decided, as_user, outbox, was_refused
+):
     send(db_session, world, decided, TO_ASA)
     first = outbox()[0]
-    first.sent_at = first.created_at
+    if was_refused:
+        mark_refused(first, "550 okänd mottagare")
+    else:
+        first.sent_at = first.created_at
     dispatch_id = map_recipients(db_session, decided)[5, TO_ASA[1]].dispatch_id
     sign_correction(db_session, world, decided)
     office, again = as_user(world.director), f"/sammantraden/2016-11-18/expediering/{dispatch_id}/igen"
@@ -131,3 +138,4 @@ def test_sending_again_after_a_correction_sends_a_corrected_extract(db_session, 
     assert len(dispatch.extract.file_version.data["rattelser"]) == 1
     assert (dispatch.message.recipient, dispatch.message.subject_id) == (first.recipient, dispatch.extract_id)
     assert ["har rättats" in mail.body for mail in (first, dispatch.message)] == [False, True]
+    assert db_session.scalars(select(OutboxMessage).where(*undelivered_filters())).all() == []

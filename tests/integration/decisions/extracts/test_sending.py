@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
+from app.association.accounts.models import Person
 from app.association.register.domain import RecordDirection
 from app.association.register.models import Record
 from app.decisions.extracts import queries, services
@@ -23,6 +24,7 @@ from app.kernel.mail.smtp import SmtpMailer
 from app.meetings.minutes.models import Extract
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
+from tests.integration.decisions.after_meeting.page import press
 from tests.integration.decisions.extracts.conftest import freeze_with_recipients
 from tests.support import smtp
 
@@ -382,3 +384,13 @@ def test_recipient_marked_not_needed_can_be_reopened(db_session, world, decided)
     services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
 
     assert map_states(db_session, decided)["Akten"] is DeliveryState.OPEN
+
+
+def test_an_unusable_address_in_the_register_stops_the_whole_press_and_says_why(db_session, world, decided, as_user):
+    db_session.scalars(select(Person).filter_by(email=ASA)).one().email = "asa.oberg@norrsele"
+
+    refused = press(as_user(world.director), "/sammantraden/2016-11-18/efter", only="extract")
+
+    assert refused.status_code == 422
+    assert "e-postadress" in refused.tree.xpath("string(//*[contains(@class, 'error-summary')])").lower()
+    assert set(map_states(db_session, decided).values()) == {DeliveryState.OPEN}

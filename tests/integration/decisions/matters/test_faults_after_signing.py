@@ -9,24 +9,28 @@ import pytest
 
 from app.association.organisation.domain import BodyKind
 from app.decisions.matters import queries as matters
+from app.decisions.matters.services import stating
+from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
-from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda
 from tests.factories import board, cycle, earlier_release
-from tests.factories.decisions import countersign_correction
+from tests.factories.decisions import countersign_correction, propose_correction, state_and_confirm
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_body, create_seat
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, grant, hold
+from tests.integration.decisions.matters.test_between_meetings import DELEGATION, choose_case, says
+from tests.support import tampering
 from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
 
@@ -300,3 +304,42 @@ def test_a_grant_stands_when_a_later_paragraph_of_the_same_meeting_falls(db_sess
 
     assert later.paragraph.draft.upholding == f"Det tidigare beslutet om ansökan {application.name} står fast."
     assert (later.paragraph.ruling, later.list_problems()) == (None, [])
+
+
+def test_a_paragraph_that_decides_nothing_gets_no_ruling_after_a_delegated_decision(
+    db_session, world, waiting, statement, office, as_user
+):
+    statement.confirm(as_user(world.chair), statement.state(office, ruling_verdict="none"))
+    assert (waiting.state, waiting.outcome) == (ApplicationState.READY_FOR_BOARD, None)
+    form = choose_case(office, DELEGATION, waiting.case_id, world.director.person_id)
+    assert office.post(DELEGATION, data=form | grant(22_500)).status_code == 303
+
+    assert says(office.post(statement.address, data=REJECT), "matter.later_ruling")
+
+    assert (waiting.granted_ore, matters.list_unconfirmed(db_session)) == (90_000 * KR, [])
+
+
+@pytest.mark.parametrize("is_from_release_2", [False, True])
+def test_a_rattelse_of_a_paragraph_in_text_overtakes_a_statement_and_is_no_finding(
+    db_session, world, waiting, is_from_release_2
+):
+    in_full = board.build_ruling(db_session, waiting, kind=DecisionKind.GRANT)
+    in_part = board.build_ruling(db_session, waiting, kind=DecisionKind.GRANT_IN_PART, amounts={(2017, 0): 1000 * KR})
+    state_and_confirm(db_session, world, waiting.case_id, in_full)
+    if is_from_release_2:
+        tampering.execute(db_session, "DELETE FROM signed_ruling")
+    where = {"actor": cycle.office(world), "case_id": waiting.case_id, "record_id": waiting.decision_record_id}
+    for ruling, code in ((None, "matter.in_effect"), (in_full, "matter.same_ruling")):
+        with pytest.raises(DomainError, match=code):
+            stating.state_ruling(db_session, ruling=ruling, **where)
+    with pytest.raises(NotFound):
+        stating.state_ruling(db_session, ruling=in_part, **where | {"record_id": 4711})
+    assert matters.list_unconfirmed(db_session) == []
+    stating.state_ruling(db_session, ruling=in_part, **where)
+    meeting, number = agenda_queries.get_meeting_on(db_session, HELD_ON), int(waiting.paragraph_label.split()[-1])
+
+    sha256 = propose_correction(db_session, world, meeting, number, in_part)
+    countersign_correction(db_session, world, meeting, number, sha256)
+
+    assert (waiting.granted_ore, matters.list_unconfirmed(db_session)) == (1000 * KR, [])
+    assert list_findings(db_session) == []

@@ -6,20 +6,28 @@ from datetime import date
 
 import pytest
 
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import OutsideDecision
+from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.assignments import services as assigning
+from app.decisions.matters.services import find_matter, gate
+from app.decisions.matters.services.signed import check_correction
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.services import adopting as budget_adopting
 from app.funding.rulings.queries import frame as frames
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import waiting
+from app.meetings.minutes.models import Paragraph
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.services import adopting as document_adopting
 from tests.factories import cycle, immediately, year_documents
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
+from tests.integration.decisions.matters.test_correcting import review
 from tests.support.snapshots import snapshot
 
 BUDGET = "/budget/2018/1"
@@ -136,3 +144,51 @@ def test_more_time_for_an_assignment_is_not_its_report(db_session, world, as_use
     sitting.attest()
 
     assert assignment.reported_on is None
+
+
+def lock_and_sign_as_text(sitting):
+    sitting.lock()
+    row = sitting.session.get_one(Paragraph, sitting.paragraph.id)
+    row.draft = row.ruling = row.agenda_item.ruling = None  # as release 2 locked it
+    sitting.sign()
+
+
+def test_a_budget_in_the_proposals_words_is_adopted_and_its_words_cannot_be_corrected(db_session, on_budget):
+    budget, sitting = on_budget
+    matter, paragraph = find_matter(db_session, sitting.case_id), sitting.paragraph
+    assert matter.find_worded_ruling(paragraph.clauses) == paragraph.ruling
+
+    lock_and_sign_as_text(sitting)
+
+    assert budget.state is BudgetState.ADOPTED
+    refused = review(sitting, sitting.office, was="budgeten för 2018", should_be="budgeten för 2019", leaves_ruling="y")
+    assert "Texten hör till beslutet om" in refused.words
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        check_correction(db_session, sitting.facts.at(1).id, paragraph.ruling)
+
+
+def test_a_budget_in_the_proposals_words_waits_for_two_people_if_somebody_moved(db_session, on_budget):
+    budget, sitting = on_budget
+    sitting.move("approval")
+
+    lock_and_sign_as_text(sitting)
+
+    awaiting = find_matter(db_session, sitting.case_id).find_awaiting()
+    assert (budget.state, awaiting.paragraph_label) == (BudgetState.PROPOSED, sitting.paragraph.label)
+
+
+def test_a_prepared_annual_report_takes_no_ruling_but_that_of_its_meeting(db_session, world):
+    report, meeting = hold_on_report(db_session, world)
+    matter = find_matter(db_session, report.case_id)
+    ruling = matter.build_ruling(Verdict.ADOPT, {})
+    decision = DecisionRecorded(report.case_id, 0, meeting.held_on, meeting.body_id, "Styrelsen", "§ 5", ruling.clauses)
+    assert (matter.is_prepared, matter.submitted_on) == (True, None)
+
+    with pytest.raises(DomainError, match=r"authority\.needs_meeting"):
+        matter.on_decided_between_meetings(None, ruling, decision)
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        matter.on_revised(None, ruling, decision, clauses=ruling.clauses, cause="Rättelse 1")
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        gate.put_into_effect(matter, None, OutsideDecision(), decision, actor=None)
+
+    assert (report.state, report.adopted_on) == (DocumentState.PROPOSED, None)

@@ -15,6 +15,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
+from tests.support import tampering
 
 ATTESTED = date(2016, 11, 21)
 
@@ -299,3 +300,16 @@ def test_a_posting_of_another_meeting_is_not_found(db_session, world):
 
     with pytest.raises(NotFound):
         services.mark_broken(db_session, actor=None, meeting_id=other.id, posting_id=posting.id)
+
+
+def test_a_notice_without_a_proof_is_verified_by_the_log(db_session, world):
+    cycle.create_attested_minutes(db_session, world)
+    tampering.execute(db_session, "UPDATE posting SET proof_id = NULL")
+    db_session.expire_all()
+    assert services.verify_postings(db_session)[0].findings == ()
+
+    days = "posted_on = '2016-11-22', last_day = '2016-12-13', take_down_on = '2016-12-14'"
+    tampering.execute(db_session, f"UPDATE posting SET {days}")
+    db_session.expire_all()
+
+    assert "loggen anger en annan sista dag" in str(services.verify_postings(db_session)[0].findings[-1])

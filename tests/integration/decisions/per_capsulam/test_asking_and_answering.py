@@ -12,6 +12,7 @@ from app.association.accounts.domain import Purpose
 from app.association.accounts.services import factors, passkeys
 from app.association.organisation.models import Setting
 from app.association.register import queries as register
+from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.reminders.services import send_urgent_reminders
 from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, hash_question
@@ -240,6 +241,7 @@ def test_non_responders_are_reminded_once_and_then_the_question_lapses(
     services.watch_deadlines(db_session)
     assert sent_question.state is PcState.ASKED
     clock.stop("2017-02-23T00:30")
+    assert [len(services.list_awaited(db_session, date(2017, 2, day))) for day in (22, 23)] == [1, 0]
     services.watch_deadlines(db_session)
     assert sent_question.state is PcState.LAPSED
     silent = " och ".join(user.person.name for user in world.board_users[3:5])
@@ -363,3 +365,9 @@ class TestVerifying:
             "Handlingen A hörde inte till den låsta frågan.",
             "Beslutet Per capsulam 1/2017 är ändrat eller borta.",
         ]
+
+
+def test_a_question_has_no_ruling_unless_its_case_has_a_matter(draft):
+    ruling = MatterRuling(Verdict.ADOPT, {}, ("bevilja 180 000 kr",))
+
+    assert_refused("authority.not_pending", lambda: draft(clauses=[], ruling=ruling))

@@ -19,7 +19,9 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
 )
-from app.meetings.minutes.domain.terms import Choice, MotionKind, OptionKind
+from app.meetings.minutes.domain.presence import Attendee, Change
+from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Majority, MotionKind, OptionKind
+from tests.unit.meetings.minutes.people import minutes
 
 # P is the proposal and R avslag. A and B amend everything, F only the free att-sats, and T tables.
 RULINGS = {
@@ -126,3 +128,39 @@ def test_amounts_are_read_from_text_only_with_their_unit():
 )
 def test_a_winner_that_gave_way_without_losing_is_noticed(findings, has_vanished):
     assert count(findings).has_vanished_winner() is has_vanished
+
+
+def test_an_election_an_empty_ballot_and_an_undecided_tie_leave_the_chairs_finding():
+    ballot = BallotFacts(1, secret=True, yes=PROPOSAL, no=OPTIONS["A"])
+    ballots = (BallotFacts(2, BallotKind.ELECTION), ballot, replace(ballot, yes_count=2, no_count=2))
+
+    counted = count("AP", ballots)
+
+    assert (list_allowed(counted), counted.has_unknown_option) == ("A", False)
+
+
+def test_without_a_proposed_ruling_no_ruling_goes_against_the_proposal():
+    paragraph = replace(count("PR").paragraph, proposed_ruling=None, stored_draft=Draft((DraftClause(1, FREE),)))
+
+    assert list_allowed(recount(None, paragraph)) == "PABRT"
+
+
+@pytest.mark.parametrize(
+    ("majority", "yes_count", "not_taking_part", "changes", "allowed"),
+    [
+        (Majority.TWO_THIRDS, 4, (), (), "A"),
+        (Majority.TWO_THIRDS, 3, (), (), "P"),
+        (Majority.THREE_QUARTERS, 3, (5,), (), "A"),
+        (Majority.UNANIMOUS, 4, (), (), "P"),
+        (Majority.UNANIMOUS, 4, (), (Change(ChangeKind.ASIDE, 1, 1),), "A"),
+    ],
+)
+def test_a_qualified_majority_is_of_all_who_take_part(majority, yes_count, not_taking_part, changes, allowed):
+    ballot = BallotFacts(1, secret=True, majority=majority, yes=OPTIONS["A"], no=PROPOSAL, yes_count=yes_count)
+    paragraph = count().paragraph
+    deliberation = replace(paragraph.deliberation, ballots=(ballot,), not_taking_part=not_taking_part)
+    paragraph = replace(paragraph, deliberation=deliberation)
+    *others, last = (Attendee(number, number, f"Ledamot {number}", Capacity.REGULAR) for number in range(1, 6))
+    facts = minutes([*others, replace(last, changes=changes)], paragraphs=[paragraph])
+
+    assert list_allowed(recount(facts, paragraph)) == allowed
