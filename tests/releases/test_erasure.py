@@ -31,7 +31,7 @@ PHRASES = ("i Norsjö, så som den kom in", f"bilagan ”{ANNEX}", f"Bilaga 2, {
 def assert_a_passage_leaves_the_log(session: Session) -> None:
     """Two passages go from the sentences that the release sealed, and the rest of each stays."""
     act = services.record_act(session, None, "en text", GROUND)
-    entries = session.scalars(select(AuditEntry).where(AuditEntry.text_sha256.is_(None))).all()
+    entries = session.scalars(select(AuditEntry)).all()
     expected = [entry.sentence for entry in entries]
     for passage in ("ärendet", "till"):
         assert erasure.blank_passage_in_log(session, act, entries, passage) > 5

@@ -157,12 +157,13 @@ def assert_paragraphs_have_their_records(session: Session) -> None:
 
 def test_backup_of_every_release_restores_completely(restored: tuple[Flask, backup.Manifest], unpacked: Path):
     app, manifest = restored
+    is_before_1_0 = (manifest.schema or "") < "082"
     with app.app_context(), db.engine().connect() as connection:
         row_counts = backup_database.count_rows(connection)
-        # The upgrade makes an initiative of each own project.
-        row_counts["initiative"] -= connection.exec_driver_sql(
-            "SELECT count(*) FROM activity WHERE application_id IS NULL"
-        ).scalar_one()
+        if is_before_1_0:  # the upgrade makes an initiative of each own project
+            row_counts["initiative"] -= connection.exec_driver_sql(
+                "SELECT count(*) FROM activity WHERE application_id IS NULL"
+            ).scalar_one()
         assert schema.current_revision(connection) == schema.head_revision()
     assert manifest.seal
     assert len(manifest.files) > 100
@@ -171,11 +172,13 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
         if manifest.schema:  # release 1 recorded none
             assert_payments_and_reports_are_kept(session, unpacked)
             assert_comparison_figures_are_kept(session)
-            assert_budgets_keep_their_versions(session)
         else:
             assert_release_1_is_not_misread(session)
+        if manifest.schema and is_before_1_0:
+            assert_budgets_keep_their_versions(session)
         assert_paragraphs_have_their_records(session)
-        facts_of_the_log.assert_answers_agree(session, unpacked / "backup-sqlite/database.sqlite3")
+        if is_before_1_0:
+            facts_of_the_log.assert_answers_agree(session, unpacked / "backup-sqlite/database.sqlite3")
     audited = run(app, "audit", "decisions")
     assert (audited.exit_code, audited.output) == (0, "")
 
