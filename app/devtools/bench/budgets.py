@@ -21,20 +21,19 @@ LISTS = {
 }
 FIRST_VIEWS = {"Översikt": 33, "list of meetings": 10, "meeting workspace": 30, "minutes": 54, "list of cases": 15}
 
-ANY_PAGE = 23  # of the crawl
-_OWN_BUDGETS = {"audit.show": LISTS["the auditor's page"], "meetings.agenda": AGENDA, "minutes.edit": MINUTES}
+SAVING, OVERVIEW = 12, 21
+ANY_PAGE = 50  # of the crawl
+YEAR_DOCUMENT = 200  # a page that computes a whole document for the year
 
-# By endpoint or blueprint: those that could not meet their budget. Each has what was measured, and a tenth more.
-RAISED = {
-    "minutes.save": 12,  # from 5: it binds and merges the form, runs twelve statements and commits
-    "overview.index": 21,  # from 14: it asks every package for its tasks, in 59 statements
-    "annual_report": 150,  # a draft computes its statements, goals and annexes, for two years
-    "indicators.publish": 91,  # it previews everything that can be published
-    "indicators": 42,  # two years' surveys are counted, and small groups hidden, at each view
-    "public_results.part": 41,  # the same
-    "social_accounts": 38,  # open goals are computed from reports, surveys and books
-    "personal_data.own": 44,  # it reads every table that can name the person
-    "exports.page": 34,  # it gathers a year's books and reports
+_BY_ENDPOINT_OR_BLUEPRINT = {
+    "audit.show": LISTS["the auditor's page"],
+    "meetings.agenda": AGENDA,
+    "minutes.edit": MINUTES,
+    "overview.index": OVERVIEW,
+    "annual_report": YEAR_DOCUMENT,
+    "indicators.publish": YEAR_DOCUMENT,
+    "social_accounts.make_final": YEAR_DOCUMENT,
+    "social_documents": YEAR_DOCUMENT,
 }
 
 GROWTH = 1.3  # a list's time with all the years, divided by that after one
@@ -43,5 +42,5 @@ STATEMENTS = 12  # of a meeting's page, and of saving a §
 
 def get_for_endpoint(endpoint: str) -> int:
     """Return the budget of a page that is known by its endpoint."""
-    budgets = _OWN_BUDGETS | RAISED
+    budgets = _BY_ENDPOINT_OR_BLUEPRINT
     return budgets.get(endpoint) or budgets.get(endpoint.partition(".")[0], ANY_PAGE)

@@ -45,7 +45,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         statements = len(list_statements(app, save))
         note = f"floor: the list of meetings; {statements} statements, budget {budgets.STATEMENTS}"
         label = f"saving one § of {ITEMS}: {name}"
-        yield BenchRow(label, floor_ms, save_ms, budgets.RAISED["minutes.save"], note, statements <= budgets.STATEMENTS)
+        yield BenchRow(label, floor_ms, save_ms, budgets.SAVING, note, statements <= budgets.STATEMENTS)
 
 
 def make_autosave(client: FlaskClient, field: str) -> Callable[[], None]:
