@@ -470,7 +470,7 @@ class _Reader:
             is_new_email = MentionKind.EMAIL in kinds and (last is None or MentionKind.EMAIL in last.own_facts)
             if MentionKind.NAME in kinds or is_new_email:
                 last = self._split_line_into_people(text, line_mentions, where)
-            elif last is None or (titled and self._is_heading(text, paragraph, kinds, last, terms)):
+            elif last is None or (titled and self._is_heading(text, paragraph, line_mentions, last, terms)):
                 self._read_heading(text)
                 last = None
             else:
@@ -478,11 +478,16 @@ class _Reader:
                 last.read += [text] if line_mentions else []
 
     def _is_heading(
-        self, text: str, paragraph: SourceParagraph, kinds: set[MentionKind], last: PersonEntry, terms: int
+        self, text: str, paragraph: SourceParagraph, line_mentions: Sequence[Mention], last: PersonEntry, terms: int
     ) -> bool:
+        kinds = {mention.about for mention in line_mentions}
         if kinds & _CONTACT_KINDS:
             return False
-        starts_substitutes = kinds == {MentionKind.ROLE, MentionKind.FROM} and re.match(r"(?i)ersättare|supple", text)
+        opens_with_substitute = any(
+            (mention.start, mention.about, mention.value) == (0, MentionKind.ROLE, Role.SUBSTITUTE)
+            for mention in line_mentions
+        )
+        starts_substitutes = opens_with_substitute and kinds == {MentionKind.ROLE, MentionKind.FROM}
         if starts_substitutes and self.above.get(MentionKind.ROLE) == Role.REGULAR:
             return True
         if kinds & _TERM:
