@@ -17,7 +17,7 @@ class Activities:
     joins: Mapping[int, Mapping[int, int | None]]
 
     def get(self, activity_id: int | None) -> Activity | None:
-        return self.by_id.get(activity_id or 0)
+        return self.by_id.get(activity_id) if activity_id else None
 
     def find_target(self, activity_id: int, year: int) -> int | None:
         """Return the id of the activity that a project is directly joined to in a year."""

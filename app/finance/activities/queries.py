@@ -1,7 +1,8 @@
 """The stored activities, and those that costs can be placed on."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
 from sqlalchemy import extract, select
 from sqlalchemy.orm import Session, aliased, joinedload
@@ -31,20 +32,40 @@ def _select_stored_activities() -> db.Statement:
     return add_activity_columns(statement).order_by(stored.id)
 
 
+class _ActivitiesById(Mapping[int, Activity]):
+    """Builds each activity when it is first asked for, since a year uses few of all that there have been."""
+
+    def __init__(self, rows: Iterable[Any]) -> None:
+        self._rows = {row.id: row for row in rows}
+        self._built: dict[int, Activity] = {}
+
+    def __getitem__(self, activity_id: int) -> Activity:
+        if activity_id not in self._built:
+            row = self._rows[activity_id]
+            self._built[activity_id] = (
+                to_activity(row)
+                if row.first_application_id
+                else build_project_activity(row.name, row.id, row.direction, row.former_names)
+            )
+        return self._built[activity_id]
+
+    def __iter__(self) -> Iterator[int]:
+        return iter(self._rows)
+
+    def __len__(self) -> int:
+        return len(self._rows)
+
+
 def read_activities(session: Session) -> Activities:
     """Load all stored activities and their joins, memoized on the session."""
 
     def load() -> Activities:
-        by_id: dict[int, Activity] = {}
+        rows = db.fetch_tuples(session, _select_stored_activities())
         joins: dict[int, dict[int, int | None]] = {}
-        for row in db.fetch_rows(session, _select_stored_activities()):
-            if row.first_application_id is None:
-                by_id[row.id] = build_project_activity(row.name, row.id, row.direction, row.former_names)
-            else:
-                by_id[row.id] = to_activity(row)
+        for row in rows:
             if row.year:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
-        return Activities(by_id, joins)
+        return Activities(_ActivitiesById(rows), joins)
 
     return db.memoize(session, "activities", load)
 

@@ -49,10 +49,14 @@ def load_lines(session: Session) -> dict[str, BookLine]:
     return db.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
 
 
-def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
-    """Build a condition: a placement, budget, forecast or consultation uses the line."""
+def _is_member_line_used(member_id: ColumnElement[str]) -> ColumnElement[bool]:
+    """Build a condition: a placement, budget, forecast or consultation uses a member's line."""
+    key = MEMBER_PREFIX + member_id
     return or_(
-        *(exists().where(model.line == key) for model in (Placement, BudgetLine, OwnForecast)),
+        *(  # one pass over each table for all the members
+            key.in_(select(model.line).where(model.line.like(f"{MEMBER_PREFIX}%")))
+            for model in (Placement, BudgetLine, OwnForecast)
+        ),
         exists().where(cast(Consultation.amounts, Text).contains('"' + key + '"')),
     )
 
@@ -75,8 +79,7 @@ def _select_added_lines() -> db.Statement:
     )
     is_region = member.party_type == PartyType.REGION
     members = select(member.id, member.name, null(), null(), literal(0), member.position, is_region).where(
-        member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
-        | _is_line_used(MEMBER_PREFIX + cast(member.id, Text))
+        member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY]) | _is_member_line_used(cast(member.id, Text))
     )
     return union_all(custom_lines, members).order_by("kind", "place")
 
@@ -127,8 +130,10 @@ def _load_books_in_use(session: Session, first_year: int, last_year: int) -> lis
         placements_by_book: dict[int, dict[str, LinePlacement]] = {book.id: {} for book in books_in_use}
         activities = read_activities(session) if books_in_use else Activities({}, {})
         make_placement = cache(LinePlacement)  # most accounts share the same few lines
-        for row in db.fetch_rows(session, _select_placements(book_ids=[*placements_by_book])):
-            placements_by_book[row.book_id][row.key] = make_placement(row.line, activities.get(row.activity_id))
+        for book_id, key, line, activity_id in db.fetch_rows(
+            session, _select_placements(book_ids=[*placements_by_book])
+        ):
+            placements_by_book[book_id][key] = make_placement(line, activities.get(activity_id))
         for year in uncached_years:
             year_books = (book for book in books_in_use if book.ends_on.year == year)
             books_by_year[year] = [_PlacedBook(book, placements_by_book[book.id], activities) for book in year_books]

@@ -15,14 +15,7 @@ from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
 from app.finance.budget.domain.sharing import EntryKind
-from app.finance.ledger.domain import (
-    LedgerRow,
-    book_entries,
-    budget_entries,
-    find_possible_duplicates,
-    group_rows,
-    year_end,
-)
+from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
@@ -108,7 +101,7 @@ class Sources:
         entries = [
             *(budget_entries(plan, year) if plan else ()),
             *self.entries,
-            *(book_entries(book_outcome) if book_outcome else ()),
+            *(book_outcome.entries if book_outcome else ()),
         ]
         booked_to = book_outcome.ends_on if book_outcome else None
         return build_outlook(year, Ledger.on(entries, as_of), self.lines, booked_to, plan)
@@ -162,11 +155,7 @@ def list_possible_duplicates(
 ) -> list[tuple[LedgerRow, Activity]]:
     """Pair budgeted own projects with similarly named activities that lack a budget."""
     grants = Ledger.on(funding.read_entries(session, [plan.year]), None)
-    entries = [
-        *budget_entries(plan, plan.year),
-        *grants.list_entries(Measure.GRANTED, plan.year),
-        *book_entries(booked),
-    ]
+    entries = [*budget_entries(plan, plan.year), *grants.list_entries(Measure.GRANTED, plan.year), *booked.entries]
     return find_possible_duplicates(group_rows(entries, plan.lines))
 
 

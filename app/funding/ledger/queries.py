@@ -349,11 +349,21 @@ def _select_money(
     return add_activity_columns(statement).where(rows.c.ore != 0).order_by(rows.c.day, rows.c.source_id)
 
 
+def _pair_with_activities(rows: Iterable[Any]) -> Iterator[tuple[Any, Activity]]:
+    """Yield each row with its activity. Until it is an initiative, each application gives it its own name."""
+    activities: dict[int, Activity] = {}
+    for row in rows:
+        activity = activities.get(row.initiative_id) or to_activity(row)
+        if activity.initiative_id:
+            activities[activity.initiative_id] = activity
+        yield row, activity
+
+
 def _to_entries(rows: Iterable[Any]) -> list[Entry]:
     """Build one entry of the rows that differ only in how it ended."""
     entries: dict[tuple[Any, ...], Entry] = {}
-    for row in rows:
-        key, entry = (row.stage, row.source_id, row.undone_id, row.application_id, row.year), _to_entry(row)
+    for row, activity in _pair_with_activities(rows):
+        key, entry = (row.stage, row.source_id, row.undone_id, row.application_id, row.year), _to_entry(row, activity)
         entries[key] = replace(entry, endings=entries[key].endings + entry.endings) if key in entries else entry
     return list(entries.values())
 
@@ -367,7 +377,7 @@ def _iter_endings(row: Any) -> Iterator[Ending]:
         yield Ending.voided(row.voided_on)
 
 
-def _to_entry(row: Any) -> Entry:
+def _to_entry(row: Any, activity: Activity) -> Entry:
     stage, href = Stage(row.stage), f"/insatser/{row.initiative_id}/pengar"
     if stage is Stage.GRANTED:
         text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
@@ -381,7 +391,7 @@ def _to_entry(row: Any) -> Entry:
         text = KIND_WORDS[PaymentKind(row.payment_kind)]
     return Entry(
         stage,
-        to_activity(row),
+        activity,
         row.year,
         row.ore,
         text,
@@ -438,25 +448,27 @@ def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
     A report states what is used so far in each year, so each later report or version ends its entry.
     """
     used: dict[tuple[int, int], list[Entry]] = defaultdict(list)
-    for row in rows:
+    for row, activity in _pair_with_activities(rows):
         closes_year = row.is_last or row.ends_on >= row.year_end
         if (row.measure is ReportedMeasure.USED) == bool(closes_year):
-            yield _to_reported_entry(row, Stage.OWNER_ESTIMATE, row.given_at)
+            yield _to_reported_entry(row, activity, Stage.OWNER_ESTIMATE, row.given_at)
         if row.measure is ReportedMeasure.USED and row.accepted_at:
-            used[row.initiative_id, row.year_end.year].append(_to_reported_entry(row, Stage.USED, row.accepted_at))
+            used[row.initiative_id, row.year_end.year].append(
+                _to_reported_entry(row, activity, Stage.USED, row.accepted_at)
+            )
     for entries in used.values():
         endings = tuple(Ending(db.require(entry.day), db.require(entry.known_on)) for entry in entries)
         yield from (replace(entry, endings=endings[place:]) for place, entry in enumerate(entries, 1))
 
 
-def _to_reported_entry(row: Any, stage: Stage, known_at: datetime) -> Entry:
+def _to_reported_entry(row: Any, activity: Activity, stage: Stage, known_at: datetime) -> Entry:
     sent_on, known_on = clock.local_date(row.given_at), clock.local_date(known_at)
     day = min(row.ends_on, row.year_end, sent_on)
     if row.starts_on > row.year_end:  # it restates an earlier year, whose amounts at the time stay as they were
         day = known_on
     return Entry(
         stage,
-        to_activity(row),
+        activity,
         row.year_end.year,
         row.ore,
         f"{row.source}, inskickad {sent_on}",
@@ -471,10 +483,10 @@ def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, repor
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
     statement = _select_money(scope, _DEBTS if reports else (), keys=keys, **days)
-    entries = _to_entries(db.fetch_rows(session, statement))
+    entries = _to_entries(db.fetch_tuples(session, statement))
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
-        rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
+        rows = db.fetch_tuples(session, _select_reported(scope, keys=figure_keys))
         entries += _iter_reported_entries(rows)
     return entries
 

@@ -21,6 +21,7 @@ from app.finance.books.domain.lines import (
     StatementSection,
 )
 from app.finance.books.domain.parsed import Balances, dimension_of
+from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day
@@ -71,6 +72,13 @@ def find_purpose(line: BookLine, activity: Activity | None) -> Activity | None:
     return ADMINISTRATION if line.section is StatementSection.DEPRECIATION else None
 
 
+def accounts_path(year: int, activity: Activity | None) -> str:
+    """Return the URL path of an initiative's or project's accounts page, or ""."""
+    if activity and activity.initiative_id:
+        return f"/bokforing/{year}/insatser/{activity.initiative_id}"
+    return f"/bokforing/{year}/projekt/{activity.project_id}" if activity and activity.project_id else ""
+
+
 class AccountPost(NamedTuple):
     """An account's amount on one object, or the part without an object."""
 
@@ -96,6 +104,12 @@ class AccountPost(NamedTuple):
         """The account label followed by the object's name, if any."""
         return ", ".join(filter(None, (self.account_label, self.object_name)))
 
+    def to_entry(self, year: int) -> Entry:
+        """Return the post as an entry of the ledger."""
+        purpose, line = self.purpose, self.line.key
+        href = accounts_path(year, purpose) or f"/bokforing/{year}/rader/{line}"
+        return Entry(Stage.BOOKED, purpose, year, self.ore, f"Konto {self.full_label}", href=href, line=line)
+
 
 @dataclass(frozen=True)
 class BookOutcome:
@@ -119,6 +133,11 @@ class BookOutcome:
         """Öre by line key. The equity lines exclude the year's result."""
         line_amounts = ((post.line.key, post.ore) for post in self.posts)
         return dict(sum_by_key([*line_amounts, (EQUITY_BROUGHT, self.unmoved)]))
+
+    @cached_property
+    def entries(self) -> tuple[Entry, ...]:
+        """A ledger entry for each post of the income statement."""
+        return tuple(post.to_entry(self.year) for post in self.posts if post.line.section in RESULTS)
 
     @property
     def unmoved(self) -> int:

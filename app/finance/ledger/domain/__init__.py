@@ -1,10 +1,10 @@
-"""Entries from the budget and the books, and the rows that a year's entries are sorted into."""
+"""Entries from the budget, and the rows that a year's entries are sorted into."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from app.finance.books.domain.lines import RESULTS, BookLine
-from app.finance.books.domain.outcome import BookOutcome, find_purpose
+from app.finance.books.domain.lines import BookLine
+from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, BudgetItem, BudgetPlan, are_alike, is_contribution, sort_items
 from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity, label_activities
@@ -18,23 +18,6 @@ def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
             is_own_row = item.counts_as and item.counts_as.name == item.name
             text = f"{'Budget' if is_own_row else item.name or 'Budget'}, {plan.words}"
             yield Entry(stage, plan.purpose_of(item), year, ore, text, href=href, line=item.line)
-
-
-def accounts_path(year: int, activity: Activity | None) -> str:
-    """Return the URL path of an initiative's or project's accounts page, or ""."""
-    if activity and activity.initiative_id:
-        return f"/bokforing/{year}/insatser/{activity.initiative_id}"
-    return f"/bokforing/{year}/projekt/{activity.project_id}" if activity and activity.project_id else ""
-
-
-def book_entries(books: BookOutcome) -> Iterator[Entry]:
-    """Yield a ledger entry for each post of the income statement."""
-    for post in books.posts:
-        if post.line.section in RESULTS:
-            purpose, line = post.purpose, post.line.key
-            href = accounts_path(books.year, purpose) or f"/bokforing/{books.year}/rader/{line}"
-            text = f"Konto {post.full_label}"
-            yield Entry(Stage.BOOKED, purpose, books.year, post.ore, text, href=href, line=line)
 
 
 @dataclass(slots=True)

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.finance.books.domain.book_tables import kronor_cell
-from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
-from app.finance.ledger.domain import accounts_path, book_entries, is_booked_per_initiative
+from app.finance.books.domain.outcome import BookOutcome, accounts_path, format_whole_kronor
+from app.finance.ledger.domain import is_booked_per_initiative
 from app.finance.ledger.domain.year_cost import YearCost, compute_year_cost
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
@@ -126,7 +126,7 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
     A payment for a year counts towards that whole year's books even if it is made later.
     """
     year = books.year
-    ledger = Ledger.on([*entries, *book_entries(books)], None if books.whole_year else books.ends_on)
+    ledger = Ledger.on([*entries, *books.entries], None if books.whole_year else books.ends_on)
     is_split = is_booked_per_initiative(ledger.entries)
     comparisons = [
         Comparison(

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 
 from app.finance.books.domain.lines import FRAME_LINES
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
-from app.finance.ledger.domain import book_entries
 from app.finance.statements.domain import Column, Item, MissingInput, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, format_period_heading
 from app.funding.applications.domain import InitiativeDirection
@@ -26,7 +25,7 @@ _ALL_COSTS, _WITH_PARTICIPANTS = "kostnader.insatser", "kostnader.insatser_med_d
 
 def _list_costs(booked: BookOutcome) -> list[tuple[Activity, str, int]]:
     """List what is booked on initiatives as (activity, line, öre)."""
-    entries = book_entries(booked)
+    entries = booked.entries
     return [
         (entry.activity, entry.line, entry.ore) for entry in entries if entry.activity and entry.activity.is_initiative
     ]

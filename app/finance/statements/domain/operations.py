@@ -18,7 +18,7 @@ from app.finance.books.domain.lines import (
 )
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
-from app.finance.ledger.domain import LedgerRow, book_entries
+from app.finance.ledger.domain import LedgerRow
 from app.finance.ledger.domain.year_cost import YearCost
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
@@ -158,7 +158,7 @@ def build_operating_table(books: Books, budget: Expected | None, forecast: Expec
     """Build the driftredovisning table: outcome against budget, forecast and last year."""
 
     def booked_amounts(outcome: BookOutcome) -> dict[str, int]:
-        ore = _compute_operating_rows(books.lines, list(book_entries(outcome)))
+        ore = _compute_operating_rows(books.lines, outcome.entries)
         return ore | {"equity": outcome.equity, "cash": outcome.total(StatementSection.CASH)}
 
     def build_expected_column(source: Expected | None) -> Column | None:
@@ -217,7 +217,7 @@ def _map_ore_by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) 
 
 def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
     """Build the chart and table of each initiative's cost against its budget."""
-    spent = {booked.ends_on: _sum_by_initiative(book_entries(booked)) for booked in (books.now, books.before) if booked}
+    spent = {booked.ends_on: _sum_by_initiative(booked.entries) for booked in (books.now, books.before) if booked}
     expected = [_sum_by_initiative(source.entries) if source else None for source in (budget, forecast)]
     items = _build_initiative_items([*spent.values(), *filter(None, expected)])
 
@@ -246,7 +246,7 @@ def build_project_results_table(books: Books) -> Table | None:
     )
     if not any(income.values()):
         return None
-    spent = _sum_by_initiative(book_entries(books.now))
+    spent = _sum_by_initiative(books.now.entries)
     cost = Counter({activity: -spent[activity] for activity in income})
     items = _build_initiative_items([income])
     income_column, cost_column = _map_ore_by_row(income, items), _map_ore_by_row(cost, items)

@@ -170,9 +170,9 @@ _CASE_PANEL_STATES = {
 
 def map_citation_urls(session: Session, actor: Actor, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Return the URL of each cited § whose minutes the user may read (rule O5)."""
-    versions_by_record = {
-        row.record_id: row for row in list_versions_of_records(session, {citation.record_id for citation in cited})
-    }
+    record_ids = {citation.record_id for citation in cited if citation.record_id}
+    versions = list_versions_of_records(session, record_ids) if record_ids else []
+    versions_by_record = {row.record_id: row for row in versions}
     return {
         citation: url
         for citation in cited

@@ -6,7 +6,7 @@ from app.association.organisation.domain import PartyType
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.finance.ledger.domain import book_entries, budget_entries
+from app.finance.ledger.domain import budget_entries
 from app.finance.ledger.domain.outlook import build_outlook
 from app.funding.ledger.domain import Ledger
 from app.reporting.year_end.domain.exports import build_association_facts, build_scb_facts
@@ -21,7 +21,7 @@ def books(*posts):
 
 
 def outlook(outcome, plan=None):
-    entries = [*book_entries(outcome), *(budget_entries(plan, 2024) if plan else ())]
+    entries = [*outcome.entries, *(budget_entries(plan, 2024) if plan else ())]
     return build_outlook(2024, Ledger(entries), LINES, outcome.ends_on, plan)
 
 
