@@ -5,6 +5,7 @@ Everything public starts from published versions, so a draft can never appear (r
 
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, text
@@ -88,18 +89,22 @@ class Waiting(NamedTuple):
     published: bool
 
 
+@cache  # an alias takes longer to build than the notice board takes to query
+def _is_newest_version() -> ColumnElement[bool]:
+    newer = aliased(PublishedVersion)
+    same_minutes = newer.minutes_version_id == PublishedVersion.minutes_version_id
+    return ~select(newer.id).where(same_minutes, newer.number > PublishedVersion.number).exists()
+
+
 def is_currently_published(today: date) -> ColumnElement[bool]:
     """Build the SQL condition for the newest version of minutes, while it is published.
 
     One whose day has come is gone at midnight, before the worker has noted it.
     """
-    newer = aliased(PublishedVersion)
     return and_(
         PublishedVersion.unpublished_at.is_(None),
         or_(PublishedVersion.unpublish_on.is_(None), PublishedVersion.unpublish_on > today),
-        ~select(newer.id)
-        .where(newer.minutes_version_id == PublishedVersion.minutes_version_id, newer.number > PublishedVersion.number)
-        .exists(),
+        _is_newest_version(),
     )
 
 

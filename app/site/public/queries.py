@@ -92,9 +92,15 @@ class AwardRow(NamedTuple):
 
 def _has_published_minutes(*conditions: ColumnElement[bool]) -> Label[bool]:
     """Build an EXISTS column that is true for a meeting with published minutes."""
-    frozen = aliased(MinutesVersion)
-    statement = select(PublishedVersion.id).join(frozen, frozen.id == PublishedVersion.minutes_version_id)
-    return statement.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
+    statement = select(PublishedVersion.id).join(
+        MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id
+    )
+    return (
+        statement.where(MinutesVersion.meeting_id == Meeting.id, *conditions)
+        .correlate(Meeting)
+        .exists()
+        .label("published")
+    )
 
 
 def list_awards(
