@@ -48,6 +48,7 @@ class SectionForm(forms.EditForm):
 
     heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
     text = forms.RichTextField("Text")
+    shown_figures = HiddenField()
 
 
 class NewSectionForm(Form):
@@ -117,6 +118,7 @@ class ExplainForm(forms.InlineConflictForm):
 
     text_owner = "year_document"
     key = HiddenField()
+    shown_figures = HiddenField()
     text = PrintedTextField(
         "Förklaring",
         plain="clause",

@@ -52,7 +52,7 @@ class YearDocument(Base):
     explanations: Mapped[dict[str, str]] = mapped_column(
         JSON, info=holds.typed("Förklaring i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id")
     )
-    # By the key of a section or a disclosure: the figures that its text was last written or confirmed for.
+    # By ``WrittenText.key``: the figures that the text was last written or confirmed for.
     confirmed_figures: Mapped[dict[str, Any] | None] = mapped_column(info=holds.NO_TEXT)
     # By initiative id: the checksum of the owner's words that the office read, and its edits.
     initiative_reviews: Mapped[dict[str, Any]] = mapped_column(

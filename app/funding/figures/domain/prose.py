@@ -54,6 +54,12 @@ def _normalise_field_name(raw_name: str) -> str:
     return " ".join(raw_name.casefold().split()).translate(_PLAIN)
 
 
+def list_used_fields(text: str, fields: Mapping[str, ProseField]) -> list[ProseField]:
+    """List the known fields that a text holds, each once."""
+    names = dict.fromkeys(map(_normalise_field_name, _FIELD.findall(text)))
+    return [fields[name] for name in names if name in fields]
+
+
 def fill_fields(text: str, fields: Mapping[str, ProseField]) -> str:
     """Replace each ``{{field}}`` with its value; one without a value stays as written."""
 

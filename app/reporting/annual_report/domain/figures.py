@@ -11,21 +11,51 @@ from zlib import crc32
 
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
 from app.funding.figures.domain.exhibits import Table, Unit
+from app.funding.figures.domain.prose import ProseField
 
 _MOST_NAMED = 3
 _ALL_COLUMNS = slice(None)
 _ORE_PER_KRONA = 100
+# By table and row: the amounts whose sign any text may speak of, as "överskott" or "god ekonomi".
+_HEADLINES = {
+    ("income_statement", "result"): "Resultatet",
+    ("balance_sheet", "equity"): "Det egna kapitalet",
+    ("budget", "resultat"): "Det budgeterade resultatet",
+}
+UNSEEN = "unseen"  # stored for a text that was saved on a page with other figures
 
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """One cell of a table. Money is in öre, rounded to whole kronor, and words have a checksum."""
+    """A cell, a field or a sign. Money is in öre, rounded to whole kronor, and words have a checksum."""
 
     key: str
     label: str
     value: int
     text: str
     is_money: bool
+
+
+def make_key(text: str) -> str:
+    return sha256(text.encode()).hexdigest()[:16]
+
+
+def iter_signs(tables: Iterable[Table]) -> Iterator[Figure]:
+    """Yield whether the year's result and its equity are negative."""
+    for table in tables:
+        for row in table.rows:
+            if label := _HEADLINES.get((table.key, row.key)):
+                is_negative = whole_kronor(row.cells[0].value or 0) < 0
+                text = "negativt" if is_negative else "noll eller positivt"
+                yield Figure(f"sign/{table.key}", label, int(is_negative), text, is_money=False)
+
+
+def iter_field_figures(fields: Iterable[ProseField]) -> Iterator[Figure]:
+    for field in fields:
+        value = field.value or ""
+        yield Figure(
+            f"field/{field.name}", f"Fältet {{{{{field.name}}}}}", crc32(value.encode()), value, is_money=False
+        )
 
 
 def iter_figures(
@@ -39,7 +69,7 @@ def iter_figures(
     for table in tables:
         for row in (row for row in table.rows if row_keys is None or row.key in row_keys):
             for heading, cell in [*zip(table.columns[1:], row.cells, strict=False)][columns]:
-                key = sha256(f"{table.key}/{row.key}/{heading}".encode()).hexdigest()[:16]
+                key = make_key(f"{table.key}/{row.key}/{heading}")
                 label = f"{table.caption}, {row.label} ({heading})"
                 if cell.value is not None and cell.unit in {Unit.ORE, Unit.ORE_AS_TKR}:
                     ore = whole_kronor(cell.value) * _ORE_PER_KRONA
@@ -66,6 +96,8 @@ def describe_changes(confirmed: Mapping[str, int], figures: Iterable[Figure]) ->
     ]
     if sentences[_MOST_NAMED:]:
         return [*sentences[:_MOST_NAMED], "Fler tal har ändrats."]
-    if confirmed.keys() - by_key.keys():
+    if UNSEEN in confirmed:
+        sentences.append("Texten sparades på en sida som visade äldre siffror.")
+    elif confirmed.keys() - by_key.keys():
         sentences.append("En rad eller kolumn som fanns när texten skrevs har utgått.")
     return sentences

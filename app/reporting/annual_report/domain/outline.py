@@ -13,9 +13,9 @@ from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
-from app.reporting.annual_report.domain import commitments, initiatives, notes
+from app.reporting.annual_report.domain import commitments, figures, initiatives, notes
 from app.reporting.annual_report.domain.disclosures import Disclosure, list_disclosures
-from app.reporting.annual_report.domain.figures import Figure, describe_changes, iter_figures
+from app.reporting.annual_report.domain.figures import Figure, iter_figures
 
 T = TypeVar("T")
 
@@ -37,10 +37,6 @@ class SectionTemplate:
     level: int = 1
     exhibits: tuple[str, ...] = ()
     required: bool = False
-
-    @property
-    def has_figures(self) -> bool:
-        return self.key == _PLEDGES or any(key != BOARD for key in self.exhibits)
 
 
 def _computed_section(key: str, hint: str = "", level: int = 1) -> SectionTemplate:
@@ -213,6 +209,16 @@ def move_in_order(order: Sequence[T], element: T, steps: int) -> list[T]:
 EXPLANATIONS_HEADING = "Upplysningar om avvikelser"
 
 
+def make_section_text_key(key: str, section_id: int) -> str:
+    """Return the key under which the figures of a section's text are stored. An own section has only its id."""
+    return key or f"section:{section_id}"
+
+
+def make_explanation_text_key(check_key: str) -> str:
+    """Return the same for the explanation of a failed check, whose key may hold a typed name."""
+    return f"check:{figures.make_key(check_key)}"
+
+
 @dataclass(frozen=True, slots=True)
 class DraftSection:
     """A section as it is written."""
@@ -227,6 +233,10 @@ class DraftSection:
     @property
     def is_annex(self) -> bool:
         return is_own_annex(self.key)
+
+    @property
+    def text_key(self) -> str:
+        return make_section_text_key(self.key, self.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -243,14 +253,14 @@ class Flaw:
 
 
 @dataclass(frozen=True, slots=True)
-class OutdatedText:
-    """A section's text or a disclosure's answer, whose figures have changed since it was written or confirmed."""
+class WrittenText:
+    """A section's text, a disclosure's answer or a check's explanation."""
 
     key: str
     heading: str
-    text: str  # as it is printed
-    changes: Sequence[str]
-    section_id: int | None = None  # an answer has none
+    text: str
+    section_id: int | None = None  # an answer or explanation has none
+    changes: Sequence[str] = ()  # of its figures, since it was written or confirmed
 
 
 @dataclass(frozen=True)
@@ -267,7 +277,7 @@ class Draft:
     board: Table | None = None
     pages: Sequence[initiatives.InitiativePage] = ()
     secret_names: Sequence[str] = ()
-    confirmed_figures: Mapping[str, Mapping[str, int]] = field(default_factory=dict)  # by section or disclosure
+    confirmed_figures: Mapping[str, Mapping[str, int]] = field(default_factory=dict)  # by ``WrittenText.key``
 
     @property
     def cover(self) -> Picture | None:
@@ -317,8 +327,21 @@ class Draft:
         confirmable_ids = {flaw.section_id for flaw in self._iter_carried_over() if flaw.is_confirmable}
         return [section for section in self.sections if section.id in confirmable_ids]
 
-    def list_figures(self, key: str) -> list[Figure]:
-        """List the figures that the text of a section, or the answer to a disclosure, is about."""
+    def list_figures(self, key: str, text: str) -> list[Figure]:
+        """List the figures that a text is about: the year's signs, its own tables and the fields that it holds."""
+        used_fields = prose.list_used_fields(text, self.computed.fields)
+        return [*self._signs, *self._list_table_figures(key), *figures.iter_field_figures(used_fields)]
+
+    def hash_shown_figures(self, key: str) -> str:
+        """Return a checksum of all that a text may be about, for the page where it is written."""
+        all_fields = figures.iter_field_figures(self.computed.fields.values())
+        return figures.make_key(repr(figures.map_values([*self.list_figures(key, ""), *all_fields])))
+
+    @cached_property
+    def _signs(self) -> list[Figure]:
+        return [*figures.iter_signs(self.computed.tables)]
+
+    def _list_table_figures(self, key: str) -> list[Figure]:
         if key == _PLEDGES:
             tables = (table for table in self.computed.tables if table.key == balance_sheet.KEY)
             return [*iter_figures(tables, balance_sheet.CONTINGENCY_ROWS)]
@@ -330,21 +353,33 @@ class Draft:
             *(figure for disclosure in self.disclosures if disclosure.key == key for figure in disclosure.figures),
         ]
 
-    @cached_property
-    def outdated_texts(self) -> dict[str, OutdatedText]:
-        """The printed texts that were written for other figures, by the key of their section or disclosure."""
-        texts: list[tuple[str, str, str, int | None]] = [
-            (section.key, section.heading, section.text, section.id) for section in self.sections
-        ]
-        texts += [
-            (disclosure.key, disclosure.heading, self.explanations.get(disclosure.key, ""), None)
+    @property
+    def written_texts(self) -> list[WrittenText]:
+        """All printed texts that the office has written, with their fields unfilled."""
+        sections = (
+            WrittenText(section.text_key, section.heading, section.text, section.id)
+            for section in self._chosen_sections
+        )
+        answers = (
+            WrittenText(disclosure.key, disclosure.heading, self.explanations.get(disclosure.key, ""))
             for disclosure in self.disclosures
-        ]
+        )
+        explanations = (
+            WrittenText(
+                make_explanation_text_key(check.key), EXPLANATIONS_HEADING, self.explanations.get(check.key, "")
+            )
+            for check in self.checks
+        )
+        return [written for written in (*sections, *answers, *explanations) if written.text]
+
+    @cached_property
+    def outdated_texts(self) -> dict[str, WrittenText]:
+        """The texts that were written for other figures, by key and as they are printed."""
         return {
-            key: OutdatedText(key, heading, prose.fill_fields(text, self.computed.fields), changes, section_id)
-            for key, heading, text, section_id in texts
-            if text and key in self.confirmed_figures
-            if (changes := describe_changes(self.confirmed_figures[key], self.list_figures(key)))
+            written.key: replace(written, text=prose.fill_fields(written.text, self.computed.fields), changes=changes)
+            for written in self.written_texts
+            if (confirmed := self.confirmed_figures.get(written.key)) is not None
+            if (changes := figures.describe_changes(confirmed, self.list_figures(written.key, written.text)))
         }
 
     def parts(self, section: DraftSection) -> tuple[Part, ...]:

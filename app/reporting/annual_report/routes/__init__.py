@@ -193,7 +193,7 @@ def section_state(draft: outline.Draft, section: outline.DraftSection) -> tuple[
         return ("missing", f"Från {section.from_year}, se fälten" if section.from_year else "Rätta ett fält")
     if section.from_year:
         return "warning", f"Från {section.from_year}"
-    if section.key in draft.outdated_texts:
+    if section.text_key in draft.outdated_texts:
         return "warning", "Nya siffror"
     if section.text or section.id in draft.pictures:
         return "done", "Skrivet"

@@ -60,12 +60,13 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
     draft, draft_section = _load_draft_section(document, section_id)
     template = outline.get_section_template(document.kind, draft_section.key)
     form.text.flags.optional = not template.required
+    form.shown_figures.data = draft.hash_shown_figures(draft_section.text_key)
     return form.render(
         "reporting/annual_report/section.html",
         document=document,
         written=draft_section,
         usual=template,
-        outdated=draft.outdated_texts.get(draft_section.key),
+        outdated=draft.outdated_texts.get(draft_section.text_key),
         chapter=draft.chapter(draft_section),
         section_remarks=_format_remarks(draft, draft_section),
         disclosures=[
@@ -196,22 +197,25 @@ def checks(year: int, name: str) -> ViewResponse:
             message = "Upplysningen är sparad." if form.text.data else "Upplysningen är inte lämnad."
         return redirect_with_message(message, document, "checks")
 
-    def build_row(number: int, key: str) -> tuple[forms.ExplainForm, bool]:
+    def build_row(number: int, key: str, text_key: str) -> tuple[forms.ExplainForm, bool, outline.WrittenText | None]:
         row_form = form if form.key.data == key else build_form(key, formdata=None)
         row_form.key.id, row_form.text.id = f"key-{number}", f"text-{number}"
         row_form.text.label.field_id = row_form.text.id
-        return row_form, bool(document.explanations.get(key))
+        row_form.shown_figures.id, row_form.shown_figures.data = f"figures-{number}", draft.hash_shown_figures(text_key)
+        return row_form, bool(document.explanations.get(key)), draft.outdated_texts.get(text_key)
 
     return form.render(
         "reporting/annual_report/checks.html",
         document=document,
-        rows=[(check, *build_row(number, check.key)) for number, check in enumerate(draft.checks)],
+        rows=[
+            (check, *build_row(number, check.key, outline.make_explanation_text_key(check.key)))
+            for number, check in enumerate(draft.checks)
+        ],
         disclosures=[
-            (disclosure, *build_row(number, disclosure.key))
+            (disclosure, *build_row(number, disclosure.key, disclosure.key))
             for number, disclosure in enumerate(draft.disclosures, len(draft.checks))
         ],
         offered=offered,
-        outdated_texts=draft.outdated_texts,
     )
 
 

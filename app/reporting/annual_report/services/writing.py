@@ -134,8 +134,11 @@ def save_section(
     heading: str,
     text: str,
     read_through: bool = False,
+    shown_figures: str | None = None,
 ) -> YearSection:
     """Save a section; its text holds for this year and today's figures once edited or ``read_through``.
+
+    ``shown_figures`` is the checksum of the figures on the writer's page; with older ones the text is asked for again.
 
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
@@ -147,14 +150,18 @@ def save_section(
     session.refresh(section)
     values = {"heading": _clean_heading(heading), "text": text.strip()}
     changes = editing.save(session, section, values, version=version, labels=_LABELS)
+    key = outline.make_section_text_key(section.key, section.id)
     if changes is None:
         if read_through:
-            _confirm_section(session, actor, document, section)
+            _confirm_year(session, actor, section)
+            draft = build_draft(session, document, annexes=False)
+            if _store_figures(document, draft, key, section.text, shown_figures):
+                _log_new_figures_confirmed(session, actor, document, draft.outdated_texts.get(key))
+            session.flush()
         return section
     if read_through or "text" in changes["before"]:
         section.from_year = None
-        if outline.get_section_template(document.kind, section.key).has_figures:
-            _store_figures(document, build_draft(session, document, annexes=False), section.key)
+        _store_figures(document, build_draft(session, document, annexes=False), key, section.text, shown_figures)
     if not _is_same_edit_session(session, actor, section) or _removes_over_half(changes["before"], section.text):
         message = f"skrev i avsnittet ”{section.heading}”"
         record_audit(session, actor, section, "written", message, replaced=changes["replaced"])
@@ -163,36 +170,38 @@ def save_section(
 
 
 def confirm_texts(session: Session, actor: Actor, document: YearDocument, draft: outline.Draft) -> None:
-    """Record that the texts which the page that locks asks about still hold."""
+    """Record that the texts of a document that is being locked hold for this year and for today's figures."""
     for section in draft.confirmable_sections:
-        _confirm_section(session, actor, document, queries.get_section(document, section.id), draft)
-    for outdated in draft.outdated_texts.values():
-        _confirm_figures(session, actor, document, draft, outdated.key)
-
-
-def _confirm_section(
-    session: Session, actor: Actor, document: YearDocument, section: YearSection, draft: outline.Draft | None = None
-) -> None:
-    """Record that a section's text holds for this year and for today's figures."""
-    if section.from_year:
-        section.from_year = None
-        record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
-    if outline.get_section_template(document.kind, section.key).has_figures:
-        _confirm_figures(session, actor, document, draft or build_draft(session, document, annexes=False), section.key)
+        _confirm_year(session, actor, queries.get_section(document, section.id))
+    for written in draft.written_texts:
+        _log_new_figures_confirmed(session, actor, document, draft.outdated_texts.get(written.key))
+        _store_figures(document, draft, written.key, written.text)
     session.flush()
 
 
-def _confirm_figures(session: Session, actor: Actor, document: YearDocument, draft: outline.Draft, key: str) -> None:
-    if outdated := draft.outdated_texts.get(key):
+def _confirm_year(session: Session, actor: Actor, section: YearSection) -> None:
+    if section.from_year:
+        section.from_year = None
+        record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
+
+
+def _log_new_figures_confirmed(
+    session: Session, actor: Actor, document: YearDocument, outdated: outline.WrittenText | None
+) -> None:
+    if outdated:
         subject = queries.get_section(document, outdated.section_id) if outdated.section_id else document
         message = f"angav att texten ”{outdated.heading}” stämmer med de nya siffrorna"
         record_audit(session, actor, subject, "confirmed", message)
-    _store_figures(document, draft, key)
 
 
-def _store_figures(document: YearDocument, draft: outline.Draft, key: str) -> None:
-    values = figures.map_values(draft.list_figures(key))
-    document.confirmed_figures = {**(document.confirmed_figures or {}), key: values}
+def _store_figures(
+    document: YearDocument, draft: outline.Draft, key: str, text: str, shown_figures: str | None = None
+) -> bool:
+    """Store the figures that a text is written for; return False if its page showed others."""
+    stored, values = document.confirmed_figures or {}, figures.map_values(draft.list_figures(key, text))
+    is_seen = not shown_figures or shown_figures == draft.hash_shown_figures(key)
+    document.confirmed_figures = {**stored, key: values if is_seen else {**stored.get(key, values), figures.UNSEEN: 1}}
+    return is_seen
 
 
 def _is_same_edit_session(session: Session, actor: Actor, section: YearSection) -> bool:
@@ -277,7 +286,9 @@ def _record_section_removal(session: Session, actor: Actor, section: YearSection
     return message
 
 
-def explain_check(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
+def explain_check(
+    session: Session, *, actor: Actor, document_id: int, key: str, text: str, shown_figures: str | None = None
+) -> None:
     """Save the printed answer to a failed check or a disclosure; empty text removes it (rule ADD).
 
     Raises:
@@ -294,8 +305,9 @@ def explain_check(session: Session, *, actor: Actor, document_id: int, key: str,
     explanations = {**document.explanations, key: text.strip()}
     document.explanations = {check_key: explanation for check_key, explanation in explanations.items() if explanation}
     replaced = [("Förklaring", previous)] if previous else []
+    text_key = key if key in disclosures else outline.make_explanation_text_key(key)
+    _store_figures(document, draft, text_key, text, shown_figures)
     if key in disclosures:
-        _store_figures(document, draft, key)
         message = f"{'lämnade' if text.strip() else 'tog bort'} upplysningen ”{disclosures[key].heading}”"
     else:
         verb = "förklarade" if text.strip() else "tog bort förklaringen till"
@@ -326,7 +338,6 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
         in_thousands=original.in_thousands,
         annexes=list(original.annexes),
         explanations=dict(original.explanations),
-        confirmed_figures=original.confirmed_figures,
         initiative_reviews=dict(original.initiative_reviews),
         clauses=[],
         replaces=domain.format_decision_reference(original.paragraph_label, original.adopted_on),
@@ -334,6 +345,8 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
     )
     correction.pictures = _copy_pictures(original, correction)
     session.add(correction)
+    session.flush()
+    correction.confirmed_figures = _copy_confirmed_figures(original, correction)
     message = f"började på en rättad version av den från {correction.replaces}: {reason.strip()}"
     record_audit(session, actor, correction, "begun", message, reason=reason.strip())
     queue_reminder_email(
@@ -344,6 +357,15 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
     if original.kind is PaperKind.ANNUAL and original.signed_on:
         unmark_duty(session, actor=actor, year=original.year + 1, kind=DutyKind.ANNUAL_REPORT)
     return correction
+
+
+def _copy_confirmed_figures(original: YearDocument, correction: YearDocument) -> dict[str, object]:
+    """Copy what the texts were written for, following own sections to their new ids."""
+    new_keys = {
+        outline.make_section_text_key(old.key, old.id): outline.make_section_text_key(new.key, new.id)
+        for old, new in zip(original.sections, correction.sections, strict=True)
+    }
+    return {new_keys.get(key, key): values for key, values in (original.confirmed_figures or {}).items()}
 
 
 def _copy_pictures(original: YearDocument, correction: YearDocument) -> list[YearPicture]:

@@ -37,6 +37,16 @@ def unlock(session, director, document):
         adopting.reopen_document(session, actor=director, document_id=document.id)
 
 
+def save_or_confirm(session, director, document, key, text):
+    document_args = {"actor": director, "document_id": document.id}
+    if key == DEFICIT:
+        writing.explain_check(session, **document_args, key=key, text=text or document.explanations[key])
+    else:
+        section = get_section(document, key)
+        values = {"section_id": section.id, "version": section.version_id, "heading": section.heading}
+        writing.save_section(session, **document_args, **values, text=text or section.text, read_through=not text)
+
+
 def list_outdated(session, document):
     session.expire_all()
     return [*services.build_draft(session, document, annexes=False).outdated_texts]
@@ -95,33 +105,87 @@ def test_a_correction_asks_about_the_texts_of_the_adopted_version(db_session, wo
 
     correction = writing.begin_correction(db_session, actor=director, document_id=original.id, reason="En faktura.")
 
-    assert list_outdated(db_session, correction) == ["balance"]
+    assert list_outdated(db_session, correction) == ["events", "balance"]
+
+
+def test_every_text_is_asked_for_when_a_surplus_becomes_a_deficit(office, db_session, world, director):
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
+    document_args = {"actor": director, "document_id": document.id}
+    own = writing.add_section(db_session, **document_args, heading="Tack", level=1, after_id=document.sections[0].id)
+    make.write_section(db_session, world, document, "", "Årets överskott är {{resultat}}.")
+    check = services.build_draft(db_session, document).checks[0]
+    writing.explain_check(db_session, **document_args, key=check.key, text="Det gör inget, för året gav överskott.")
+
+    make.import_books(db_session, world, costs=950_000)
+    assert list_outdated(db_session, document) == [f"section:{own.id}", "balance"]
+    assert "Fältet {{resultat}} är nu 50 000 kr. Årets överskott är 50 000 kr." in office.get(LOCK).words
+
+    make.import_books(db_session, world, costs=1_001_000)
+    written = sum(bool(section.text) for section in document.sections) + 1
+    assert len(list_outdated(db_session, document)) == written
+    assert "Resultatet är nu negativt. Ändra förklaringen" in office.get(ANSWERS).words
+    writing.explain_check(db_session, **document_args, key=check.key, text="Det gör inget.")
+    assert len(list_outdated(db_session, document)) == written - 1
+
+
+def test_a_page_with_older_figures_confirms_nothing(office, db_session, world):
+    make.import_books(db_session, world, costs=1_100_000)
+    document = make.create_written_document(db_session, world)
+    addresses = [f"{REPORT}/avsnitt/{get_section(document, key).id}" for key in ("foreword", "balance")]
+    foreword, balance, answer = (office.get(address).form() for address in (*addresses, ANSWERS))
+    make.import_books(db_session, world, costs=1_200_000)
+
+    office.post(addresses[0], data=foreword | {"text": "Underskottet var litet.", "do": "save"})
+    office.post(addresses[1], data=balance | {"do": "next"})
+    office.post(ANSWERS, data=answer | {"text": "Det återställs nästa år."})
+
+    assert list_outdated(db_session, document) == ["foreword", "balance", DEFICIT]
+    assert get_section(document, "foreword").text == "Underskottet var litet."
+    page = office.get(addresses[0])
+    assert "Texten sparades på en sida som visade äldre siffror." in page.words
+    office.post(addresses[0], data=page.form() | {"do": "next"})
+    assert list_outdated(db_session, document) == ["balance", DEFICIT]
+
+
+def test_a_correction_remembers_the_figures_of_an_own_section(db_session, world, director):
+    make.import_books(db_session, world)
+    original = make.create_written_document(db_session, world)
+    document_args = {"actor": director, "document_id": original.id}
+    writing.add_section(db_session, **document_args, heading="Tack", level=1, after_id=original.sections[0].id)
+    make.write_section(db_session, world, original, "", "Kostnaderna var låga, {{kostnader}}.")
+    adopting.freeze_document(db_session, **document_args)
+    make.place_on_agenda(db_session, world, original)
+    make.decide(db_session, original)
+    make.import_books(db_session, world, costs=950_000)
+
+    correction = writing.begin_correction(db_session, **document_args, reason="En faktura.")
+
+    assert list_outdated(db_session, correction) == [f"section:{get_section(correction, '').id}", "balance"]
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("KLUBBA_TEXT_SEEDS", "1"))))
 def test_no_text_is_locked_with_other_figures_than_it_was_confirmed_for(db_session, world, director, refusal, seed):
     """The model knows only what was entered. A lock without the tick must succeed exactly when it has no doubt."""
     chance, entered = random.Random(seed), {"costs": 1_100_000, "liability": 0}
-    concerns = {"balance": "costs", "income_statement": "costs", DEFICIT: "costs", "pledges": "liability"}
+    concerns = dict.fromkeys(["balance", "income_statement", DEFICIT, "events"], "costs") | {"pledges": "liability"}
     make.import_books(db_session, world, costs=entered["costs"])
     document = make.create_written_document(db_session, world)
     document_args, confirmed_for, outcomes = {"actor": director, "document_id": document.id}, {}, set()
 
+    keys = sorted({*concerns, *(section.key for section in document.sections if section.text)})
+
     def list_printed():
-        return [key for key in concerns if key != DEFICIT or entered["costs"] > 1_000_000]
+        return [key for key in keys if key != DEFICIT or entered["costs"] > 1_000_000]
+
+    def get_facts(key):
+        return entered.get(concerns.get(key)), entered["costs"] > 1_000_000
 
     def write(key, text=None):
-        if key == DEFICIT:
-            writing.explain_check(db_session, **document_args, key=key, text=text or document.explanations[key])
-        else:
-            section = get_section(document, key)
-            values = {"section_id": section.id, "version": section.version_id, "heading": section.heading}
-            writing.save_section(
-                db_session, **document_args, **values, text=text or section.text, read_through=not text
-            )
-        confirmed_for[key] = entered[concerns[key]]
+        save_or_confirm(db_session, director, document, key, text and text + " {{resultat}}" * (key == "events"))
+        confirmed_for[key] = get_facts(key)
 
-    for key in concerns:
+    for key in keys:
         write(key, "Först.")
     for number, step in enumerate(chance.sample(["import", "liability", "edit", "confirm", "lock"] * 5, 25)):
         if step == "import":
@@ -135,11 +199,11 @@ def test_no_text_is_locked_with_other_figures_than_it_was_confirmed_for(db_sessi
             if step != "lock":
                 write(chance.choice(list_printed()), f"Text {number}." if step == "edit" else None)
                 continue
-            doubted = {key for key in list_printed() if confirmed_for[key] != entered[concerns[key]]}
+            doubted = {key for key in list_printed() if confirmed_for[key] != get_facts(key)}
             assert set(list_outdated(db_session, document)) == doubted
             if doubted:
                 assert refusal(adopting.freeze_document, document) == "flawed"
             adopting.freeze_document(db_session, **document_args, confirms_texts=bool(doubted))
-            confirmed_for |= {key: entered[concerns[key]] for key in doubted}
+            confirmed_for |= {key: get_facts(key) for key in doubted}
             outcomes.add(bool(doubted))
     assert seed or outcomes == {False, True}
