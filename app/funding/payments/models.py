@@ -329,6 +329,11 @@ class RepaymentClaim(Base):
         return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
 
     @property
+    def disallowed_ore(self) -> int:
+        """The öre that it states to be for costs that are not accepted."""
+        return sum(part.disallowed_ore or 0 for part in self.years)
+
+    @property
     def unpaid_disallowed(self) -> dict[int, int] | None:
         """The öre for disallowed costs that repayments have not covered, by year; None if the claim does not say."""
         stated = {part.year: part.disallowed_ore for part in self.years if part.disallowed_ore is not None}

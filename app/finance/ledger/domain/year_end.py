@@ -274,7 +274,8 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     )
     explanation = (
         "Belopp i kronor. Upplupen kostnad är det som har förbrukats enligt godkända rapporter, "
-        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Obetalda rekvisitioner "
+        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Vid återkrav dras "
+        "kostnader som inte godtas av, och det återkrävda räknas inte som utbetalt. Obetalda rekvisitioner "
         "gäller året och var inte betalda den 31 december. De är ett underlag tills rapporten är godkänd "
         "och läggs inte till den upplupna kostnaden. Fordran är det som har återkrävts och inte var "
         "återbetalt den 31 december. Den ingår inte i det som är utbetalt men inte förbrukat."

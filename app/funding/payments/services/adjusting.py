@@ -258,6 +258,8 @@ def send_claim(
     """Save a new claim, register it in the case and mail it to the owner. The ``changes`` have the same reason."""
     session.add(claim)
     log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
+    if claim.disallowed_ore:
+        log_text += f", varav {format_kronor(claim.disallowed_ore)} för kostnader som inte godtas"
     services.record_account_change(
         session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
     )

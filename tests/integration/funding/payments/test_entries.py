@@ -83,7 +83,9 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     assert "inte godtas, eller 0" in desk.enter("aterkrav", amount="5", giro=GIRO)
     assert "från 0 kr till det belopp" in desk.enter("aterkrav", disallowed="6", amount="5", giro=GIRO)
     assert "efter i dag" in desk.enter("aterkrav", disallowed="0", amount="5", giro=GIRO, day=TODAY)
-    desk.enter("aterkrav", disallowed="0", amount="9 000", giro=GIRO)
+    shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO)
+    assert "Av kravet gäller 2 000 kr kostnader som inte godtas." in shown
+    assert "varav 2 000 kr för kostnader som inte godtas" in shown
     assert "redan ett återkrav" in desk.enter("aterkrav", disallowed="0", amount="5")
     assert "som har betalats ut" in desk.enter("aterbetalning", rent="10 001", day=TODAY)
     assert "var 0 kr utbetalt" in desk.enter("aterbetalning", rent="1", day="2017-04-02")
