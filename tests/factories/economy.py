@@ -68,4 +68,4 @@ def create_financed_initiative(session: Session, world: World) -> tuple[Initiati
             content=PDF,
             **service_args,
         )
-    return session.scalars(select(Initiative)).one(), user
+    return session.scalars(select(Initiative).where(Initiative.application_id.is_not(None))).one(), user

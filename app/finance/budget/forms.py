@@ -11,6 +11,7 @@ from app.finance.books.domain.lines import BookLine
 from app.finance.budget.domain import SENTENCES, pasting, plan, sharing
 from app.finance.budget.domain.consulting import STANCE_LABELS, Answer, Stance
 from app.finance.budget.domain.sharing import BASIS_LABELS, Basis, Member, MemberShare, Request
+from app.funding.ledger.domain.activities import label_activities
 from app.funding.payments.domain import GIROS
 from app.kernel.core import clock, money
 from app.kernel.http.forms import (
@@ -93,7 +94,7 @@ class BudgetForm(EditForm):
     def merge_pasted(self, formdata: MultiDict[str, str], pasted: pasting.PastedTable) -> Any:
         """Merge pasted rows into the form data, first clearing it if ``whole`` is set.
 
-        Unknown names become new rows.
+        Unknown names become new rows, and so does each row with a name that several have.
         """
         merged, items_by_name = (MultiDict(formdata), pasting.map_items_by_name(self.items, self.lines))
         merged["pasted"], year_offsets = (
@@ -108,19 +109,23 @@ class BudgetForm(EditForm):
             (year_offset + 1 for year_offset in self.extra if merged.get(f"new-{year_offset}-name")), default=0
         )
         ore_by_field: dict[str, int] = {}
-        new_row_prefixes: dict[tuple[str, bool], str] = {}
-        for row in pasted.rows:
+        new_row_prefixes: dict[object, str] = {}
+        shared_names = pasting.find_shared_names(self.items, self.lines)
+        for position, row in enumerate(pasted.rows):
             item = None if row.odd else items_by_name.get(plan.fold_name(row.label))
             guessed_item = pasting.guess_budget_item(row, self.items, self.lines)
+            row_key: object = (row.label, row.odd)
+            if plan.fold_name(row.label) in shared_names:
+                item, guessed_item, row_key = None, None, position
             if item is None and guessed_item and plan.is_contribution(guessed_item.line):
                 item = guessed_item  # a member has one row, whatever it is called
-            if item is None and (row.label, row.odd) not in new_row_prefixes:
-                prefix = new_row_prefixes[row.label, row.odd] = f"new-{next_row_number}"
+            if item is None and row_key not in new_row_prefixes:
+                prefix = new_row_prefixes[row_key] = f"new-{next_row_number}"
                 next_row_number += 1
                 merged[f"{prefix}-name"] = row.label
                 merged[f"{prefix}-line"] = _choice_value(guessed_item) if guessed_item else ""
             for year_offset, ore in row.amounts.items():
-                name = item.field(year_offset) if item else f"{new_row_prefixes[row.label, row.odd]}-{year_offset}"
+                name = item.field(year_offset) if item else f"{new_row_prefixes[row_key]}-{year_offset}"
                 ore_by_field[name] = ore_by_field.get(name, 0) + abs(ore)
                 merged[name] = money.format_kronor(ore_by_field[name], unit=False) if ore_by_field[name] else ""
         return merged
@@ -135,6 +140,13 @@ def _have_same_label(item: plan.BudgetItem, other: plan.BudgetItem) -> bool:
 def _choice_value(item: plan.BudgetItem) -> str:
     """Return the select value for a line, or for an initiative on it."""
     return f"{item.line}:{item.key}" if item.name else item.line
+
+
+def _label_initiative(item: plan.BudgetItem, initiatives: Iterable[plan.BudgetItem]) -> str:
+    """Name an initiative in the list of rows, telling it from any other with its name."""
+    namesakes = (other.activity for other in initiatives if other.activity and other.name == item.name)
+    labels = label_activities(namesakes)
+    return f"Insatsen {labels[item.activity] if item.activity and len(labels) > 1 else item.name}"
 
 
 def _validate_whole_kronor(_form: Form, field: Field) -> None:
@@ -173,7 +185,7 @@ def build_budget_form(
     }
     choices = {"": "Välj rad"} | {key: line.name for key, line in lines.items()}
     initiatives = [item for item in amounts if item.is_initiative]
-    choices |= {_choice_value(item): f"Insatsen {item.name}" for item in initiatives}
+    choices |= {_choice_value(item): _label_initiative(item, initiatives) for item in initiatives}
     planned = [item for item in initiatives if item.is_planned]
     for item in planned:
         fields[f"own-{item.key}"] = BooleanField(item.name, default=item.name in reserved)

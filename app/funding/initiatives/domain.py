@@ -174,7 +174,7 @@ SENTENCES = {
     "initiative.described": (
         "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en ändring har påbörjats."
     ),
-    "initiative.name_taken": "Det egna projektet {name} har eller har haft det namnet. Välj ett annat.",
+    "initiative.name_taken": "Insatsen {name} har eller har haft det namnet. Välj ett annat.",
     "initiative.period": "Slutdatum kan inte vara före startdatum.",
     "initiative.reported": "Uppgiften går inte att ändra, eftersom en rapport är påbörjad.",
     "initiative.reported_to": "Projektet är rapporterat till och med {day}. Välj den dagen eller en senare.",

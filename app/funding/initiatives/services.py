@@ -283,11 +283,9 @@ def describe_own_project(
 
 
 def _rename_own_project(session: Session, actor: Actor, project: Initiative, name: str) -> None:
-    """Rename a project and, unless the office has reworded it, its case. A name never means two projects."""
+    """Rename a project and, unless the office has reworded it, its case. Budgets tell rows apart by name."""
     counters.lock(session, "activities")
-    for other in queries.list_with_extensions(
-        session, Initiative.application_id.is_(None), Initiative.id != project.id
-    ):
+    for other in queries.list_with_extensions(session, Initiative.id != project.id):
         if build_initiative_activity(other).is_called(name):
             raise DomainError("initiative.name_taken", field="name", name=other.name)
     if (case := project.case) and case.heading == _CASE_HEADING.format(project.name):

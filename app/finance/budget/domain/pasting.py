@@ -1,6 +1,7 @@
 """Parse a budget pasted from a spreadsheet: names first, then a column per year. Pure."""
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -397,6 +398,12 @@ def describe_result_mismatch(stated_result: str, budget: BudgetPlan) -> str:
         f"budgeten ger {format_kronor(budget.result())}. Kontrollera att varje rad är rätt "
         "angiven som intäkt eller kostnad."
     )
+
+
+def find_shared_names(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> set[str]:
+    """Return the normalized names that several rows have. Only the user knows which of them a pasted row means."""
+    counts = Counter(fold_name(item.label(lines)) for item in items)
+    return {name for name, count in counts.items() if count > 1}
 
 
 def map_items_by_name(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:

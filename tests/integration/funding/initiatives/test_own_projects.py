@@ -34,6 +34,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.reporting.annual_report import services as annual_report
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.year_end.queries.exports import build_export
+from tests.factories.economy import create_financed_initiative
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import send_report
 from tests.factories.year_documents import create_written_document
@@ -254,8 +255,31 @@ def test_a_new_name_shows_everywhere_and_changes_no_figure_or_key(office):
     assert {row.label for table in new_tables for row in table.rows if row.key == "named-teamet"} == {"Bron"}
     assert snapshots.list_changed_tables(tables, new_tables) == []
     for taken in ("BRON", "teamet"):
-        assert "projektet Bron har eller har haft det namnet" in office.describe(office.dialogue, name=taken).words
+        assert "Insatsen Bron har eller har haft det namnet" in office.describe(office.dialogue, name=taken).words
     assert "Skriv vad projektet heter" in office.describe(office.dialogue, name=" ").words
+
+
+def test_a_project_cannot_take_a_granted_initiatives_name(office):
+    granted, _ = create_financed_initiative(office.session, office.world)
+
+    page = office.describe(office.team, name=granted.name.upper())
+
+    assert (page.status_code, office.team.name) == (422, "Teamet")
+
+
+def test_a_pasted_name_that_two_rows_have_is_asked_about(office):
+    draft = office.write_budget(2017, {"Teamet": 320_000})
+    office.describe(office.team, name="Lokalhyra")
+    path, pasted = "/budget/2017/1/andra", "Lokalhyra\t330 000\nLokalhyra\t75 000"
+
+    form = office.client.post(path, data=office.client.get(path).form() | {"do": "paste", "pasted": pasted}).form()
+
+    assert [(form[f"new-{row}-name"], form[f"new-{row}-line"]) for row in (0, 1)] == [("Lokalhyra", "")] * 2
+    assert office.client.post(path, data=form | {"do": "save"}).status_code == 422
+    project = f"individual:{BudgetItem('individual', 'Lokalhyra').key}"
+    office.client.post(path, data=form | {"do": "save", "new-0-line": project, "new-1-line": "rent"})
+    office.session.expire_all()
+    assert budgets.load_plan(office.session, draft).by_line() == {"individual": 330_000_00, "rent": 75_000_00}
 
 
 def test_a_locked_budget_keeps_the_former_name_and_every_draft_gets_the_new_one(office):
