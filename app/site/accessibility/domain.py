@@ -5,6 +5,7 @@ from datetime import date
 from enum import StrEnum
 
 from app.kernel.core.errors import DomainError
+from app.kernel.text.cleaning import BULLET
 
 
 class Conformance(StrEnum):
@@ -72,7 +73,12 @@ KLUBBAS_OWN = Statement(
 def list_shortcomings(statement: Statement) -> dict[str, list[str]]:
     """Return the shortcomings under the heading of their reason; a reason without any is left out."""
     texts = {heading: getattr(statement, name) for name, heading in REASON_HEADINGS.items()}
-    return {heading: list(filter(str.strip, text.splitlines())) for heading, text in texts.items() if text.strip()}
+    return {heading: _split_list(text) for heading, text in texts.items() if text.strip()}
+
+
+def _split_list(text: str) -> list[str]:
+    lines = filter(None, map(str.strip, text.splitlines()))
+    return [line[bullet.end() :] if (bullet := BULLET.match(line)) else line for line in lines]
 
 
 def check_statement(statement: Statement, today: date) -> None:
@@ -84,7 +90,7 @@ def check_statement(statement: Statement, today: date) -> None:
         raise DomainError("accessibility.no_faults", field="faults")
     if statement.assessed_on > today:
         raise DomainError("accessibility.future", field="assessed_on")
-    if statement.method is Method.INDEPENDENT and not statement.method_note.strip():
+    if statement.method is Method.INDEPENDENT and statement.method_note.strip() in {"", KLUBBAS_OWN.method_note}:
         raise DomainError("accessibility.no_reviewer", field="method_note")
 
 

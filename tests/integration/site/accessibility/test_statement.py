@@ -31,7 +31,7 @@ def test_rule_dos_the_statement_is_complete_before_the_office_has_touched_it(wor
 def test_the_office_publishes_its_own_and_only_a_change_moves_the_date(office, client, clock, world, as_user):
     own = {
         "conformance": "none",
-        "faults": "Kartan <b>saknar</b> text.\n\nFilmen saknar textning.",
+        "faults": "Kartan <b>saknar</b> text.\n\n•\tFilmen saknar textning.",
         "burdens": "Äldre protokoll är skannade.",
         "method": "independent",
         "method_note": "Granskarna i Älvby AB",
@@ -55,6 +55,12 @@ def test_the_office_publishes_its_own_and_only_a_change_moves_the_date(office, c
     assert (list_shortcomings(page), list_dates(page)) == ({}, ["2017-01-20", "2017-02-16"])
 
 
+def test_exempt_content_is_no_shortcoming_of_a_site_that_conforms(office, client):
+    office.post(EDIT, data=office.get(EDIT).form() | {"conformance": "full", "faults": "", "exemptions": "Kartor."})
+
+    assert "(2018:1937). Innehåll som inte omfattas av lagen beskrivs nedan." in client.get(PAGE).words
+
+
 @pytest.mark.parametrize(
     "values",
     [
@@ -62,6 +68,7 @@ def test_the_office_publishes_its_own_and_only_a_change_moves_the_date(office, c
         {"faults": " "},
         {"assessed_on": "2017-02-16"},
         {"method": "independent", "method_note": ""},
+        {"method": "independent"},  # with Klubba's own note
     ],
 )
 def test_a_statement_that_contradicts_itself_is_refused(office, db_session, values):
