@@ -19,7 +19,7 @@ _MID_SENTENCE_END = re.compile(r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|frå
 _CONTROL = re.compile("[\x00-\x1f\x7f]")
 _XML_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
 _ILLEGAL_IN_XML = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-_WHITESPACE_RUN = re.compile(r" *[\t\n]+ *| {2,}")
+_WHITESPACE_RUN = re.compile(r"\s{2,}|[\t\n\u2000-\u2006\u3000]")  # a single no-break or thin space stays
 BULLET = re.compile("(?:[-–—*•·‣▪▫■□●○◦\uf000-\uf0ff][ \t\u00a0]+|o(?:\t|[ \u00a0]{2})[ \t\u00a0]*|[§Øüqv]\t+(?!\\d))")
 """A list bullet from any program. The letters are what Word's symbol fonts paste as."""
 _LIST_NUMBER = re.compile(r"(?:\(?(?:\d{1,2}|[a-zåäö])\)|\d{1,2}\.)\s+|[a-z]\.\t\s*")

@@ -28,6 +28,7 @@ def test_invisible_characters_are_removed_and_letters_composed(typed, expected):
 def test_a_field_of_one_line_has_one_line():
     assert clean_line("Eva\tÅberg") == "Eva Åberg"
     assert clean_line("Rad\vrad") == "Rad rad"
+    assert clean_line("Bygde\u00a0 \u00a0i\u2003norr, 480\u00a0000 kr") == "Bygde i norr, 480\u00a0000 kr"
 
 
 def test_searching_takes_every_space_and_hyphen_for_one():
