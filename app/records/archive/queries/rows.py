@@ -19,10 +19,11 @@ from app.records.retention.queries.holdings import find_kind
 
 REFERENCES = "Uppgifter som de andra hänvisar till"
 _REFERENCE_TABLES = {
-    *("body", "member_organisation", "notice_board", "budget_year", "typed_year"),
+    *("body", "member_organisation", "notice_board", "budget_year", "typed_year", "contingency_record"),
     *("indicator_year", "earlier_decision"),
 }
 _IN_EVERY_YEAR = {"seat", "initiative"}  # they last for several, and an own project may have no period
+_DEADLINES = {"due_on", "deadline"}  # they say nothing of when a row was made
 
 LEFT_OUT_TABLES: Mapping[str, str] = {
     "document": "the package's list of files has its title; the others are drafts and copies",
@@ -87,7 +88,7 @@ def _list_filled_columns(table: Table) -> list[ColumnElement[Any]]:
     if table.name == "attached_file":  # it goes with the first record that holds the e-mail
         days = select(func.min(Record.dated)).join(RecordFile).where(Record.struck_at.is_(None))
         return [days.where(RecordFile.file_version_id == table.c.message_id).label("dated")]
-    return [column for column in table.c if not column.nullable]
+    return [column for column in table.c if not column.nullable and column.name not in _DEADLINES]
 
 
 def _build_year_condition(table: Table, year: int) -> ColumnElement[bool] | None:

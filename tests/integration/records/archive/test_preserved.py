@@ -19,6 +19,8 @@ from app.association.accounts.models import OutsideAttempt
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
 from app.documents.files import services as files
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import CompletionRequest
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -170,6 +172,23 @@ def test_a_payment_request_is_in_one_years_package_and_an_unsent_one_in_none(db_
         ids = [[row[key] for row in rows.list_rows(db_session, table, year)] for year in (2017, 2018, 2019)]
         assert ids == [[approved.id], [late.id], []]
     assert len(rows.list_rows(db_session, db.Base.metadata.tables["request_line"], 2017)) == 2
+
+
+def test_a_request_for_completion_is_in_the_year_when_it_was_sent_and_not_that_of_its_deadline(db_session):
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
+    facts = {
+        "number": 1,
+        "due_on": date(2018, 1, 15),
+        "sent_at": clock.start_of_year(2017),
+        "sent_by": "Kansliet",
+        "before_number": 1,
+    }
+    db_session.add(CompletionRequest(application_id=application.id, **facts))
+    db_session.flush()
+
+    table = db.Base.metadata.tables["completion_request"]
+
+    assert [len(rows.list_rows(db_session, table, year)) for year in (2017, 2018)] == [1, 0]
 
 
 def test_a_saved_email_and_its_attachment_are_only_in_the_year_of_their_record(db_session):
