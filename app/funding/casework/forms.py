@@ -11,6 +11,7 @@ from app.funding.applications.domain import ApplicationKind, InitiativeDirection
 from app.funding.applications.forms import NumbersForm
 from app.funding.casework.domain.lists import STATE_GROUP_LABELS, ApplicationFilter, StateGroup
 from app.kernel.http.forms import Form, LongTextField, TextField
+from app.kernel.http.widgets import LongSelect
 from app.kernel.text.cleaning import clean_query
 
 _MAX_REASON_LENGTH = 2_000
@@ -49,19 +50,20 @@ def _parse_enum(enum_class: type[E], text: str | None) -> E | None:
     return enum_class(text) if text in set(enum_class) else None
 
 
-def _build_choices(blank_label: str, labels: dict[Any, str]) -> dict[str, str]:
-    return {"": blank_label} | {str(value): label for value, label in labels.items()}
+def _create_filter_field(label: str, labels: dict[Any, str]) -> SelectField:
+    choices = {"": "Alla"} | {str(value): text for value, text in labels.items()}
+    return SelectField(label, choices=choices, validate_choice=False, widget=LongSelect())
 
 
 class ListForm(Form):
     """The filters; sent by GET, so it never fails."""
 
     text = SearchField("Sök", filters=[clean_query], description="Namn, sökande eller diarienummer.")
-    year = SelectField("Inkommen år", validate_choice=False)
-    standing = SelectField("Status", choices=_build_choices("Alla", STATE_GROUP_LABELS), validate_choice=False)
-    kind = SelectField("Typ", choices=_build_choices("Alla", domain.KIND_WORDS), validate_choice=False)
-    direction = SelectField("Inriktning", choices=_build_choices("Alla", domain.DIRECTION_WORDS), validate_choice=False)
-    municipality = SelectField("Kommun", validate_choice=False)
+    year = _create_filter_field("Inkommen år", {})
+    standing = _create_filter_field("Status", STATE_GROUP_LABELS)
+    kind = _create_filter_field("Typ", domain.KIND_WORDS)
+    direction = _create_filter_field("Inriktning", domain.DIRECTION_WORDS)
+    municipality = _create_filter_field("Kommun", {})
 
     @classmethod
     def from_query(cls, query: Any, years: Sequence[int], municipalities: Sequence[str]) -> Self:

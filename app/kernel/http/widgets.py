@@ -1,4 +1,4 @@
-"""Fields with thousands of choices, which WTForms and template loops are slow to render."""
+"""Fields with many choices, which WTForms and template loops are slow to render."""
 
 from collections.abc import Mapping
 from typing import Any
