@@ -5,7 +5,6 @@ docxtpl gets a template of the same layout, with its loops already between the e
 """
 
 import re
-import time
 import zipfile
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
@@ -14,13 +13,14 @@ from typing import Any
 
 from lxml import etree
 
-from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, median_ms
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
+from app.devtools.bench.pages import measure_medians
 from app.documents.files.services import TEMPLATES, load_sample
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
 from app.documents.word import Properties, compiler, ooxml, render, renderer
 from app.documents.word.vocabulary import ValuePath
 
-_ROUNDS = 15
+_ROUNDS = 4  # in each turn
 _PROPERTIES = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
 
 
@@ -59,21 +59,19 @@ def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> Be
     """Time one document with Klubba's engine, with docxtpl, and as the floor."""
     template = (TEMPLATES / kind.template).read_bytes()
     content = _render_with_klubba(kind, template, data)
-    floor_ms = _measure_warm_median(_build_floor_work(content))
-    klubba_ms = _measure_warm_median(lambda: _render_with_klubba(kind, template, data))
     jinja_template = convert_template_to_docxtpl(kind, template)
     dicts = wrap_list_strings(data)
-    docxtpl_ms = _measure_warm_median(lambda: render_with_docxtpl(jinja_template, dicts))
+    calls = (
+        _build_floor_work(content),
+        lambda: _render_with_klubba(kind, template, data),
+        lambda: render_with_docxtpl(jinja_template, dicts),
+    )
+    floor_ms, klubba_ms, docxtpl_ms = measure_medians(calls, _ROUNDS)
     return BenchRow.relative(name, floor_ms, klubba_ms, DOCUMENT_BUDGET, f"docxtpl {docxtpl_ms:.1f} ms")
 
 
 def _render_with_klubba(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
     return render(template, data, properties=_PROPERTIES, vocabulary=kind.vocabulary).content
-
-
-def _measure_warm_median(work: Callable[[], object]) -> float:
-    work()
-    return median_ms(work, _ROUNDS, time.process_time)
 
 
 def _build_floor_work(content: bytes) -> Callable[[], object]:
