@@ -107,7 +107,7 @@ def _write_if_any(paths: ValuePaths, steps: list[Step], state: RenderState) -> N
 
     Used for ``{{?path}}``, ``{{#path}}`` on a non-list, and a row with only optional fields.
     """
-    if not all(vocabulary.is_empty(state.get(field_path)) for field_path in paths):
+    if not all(map(vocabulary.is_empty, map(state.get, paths))):
         run_steps(steps, state)
 
 

@@ -74,15 +74,15 @@ def _let_high_rows_split(table: Element) -> bool:
 
 def _keep_amounts_whole(table: Element, look: TemplateStyles) -> bool:
     """Make room for the table's amounts, and tell whether anything was changed."""
+    grid = [find_text(column, "@w:w") for column in find(table, "./w:tblGrid/w:gridCol")]
+    if not grid or not all(map(str.isdecimal, grid)) or find(table, "./w:tr/w:tc/w:tbl"):
+        return False
     with_amounts = {
         next(text.iterancestors(ooxml.PARAGRAPH))
         for text in table.iter(ooxml.TEXT)
         if text_width.AMOUNT.search(text.text or "")
     }
     if not with_amounts:
-        return False
-    grid = [find_text(column, "@w:w") for column in find(table, "./w:tblGrid/w:gridCol")]
-    if not grid or not all(map(str.isdecimal, grid)) or find(table, "./w:tr/w:tc/w:tbl"):
         return False
     widths = [int(width) for width in grid]
     wrapping = [

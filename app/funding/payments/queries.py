@@ -198,7 +198,7 @@ def _select_payments_missing() -> db.Statement:
 
 def list_payments_to_void(session: Session) -> Sequence[Payment]:
     """List the entered payments that somebody has asked to have voided."""
-    return db.execute(session, _select_doubted()).scalars().all()
+    return db.execute(session, _select_doubted()).scalars().unique().all()
 
 
 @db.prepared
@@ -509,7 +509,7 @@ def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Pay
 
 
 def _list_payments_where(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
-    return session.scalars(_select_payments(*where)).all()
+    return session.scalars(_select_payments(*where)).unique().all()
 
 
 def _select_payments(*where: ColumnElement[bool]) -> Select[Payment]:
@@ -521,7 +521,7 @@ def _select_payments(*where: ColumnElement[bool]) -> Select[Payment]:
             joinedload(Payment.initiative),
             joinedload(Payment.request).joinedload(PaymentRequest.checked_by),
             joinedload(Payment.request).joinedload(PaymentRequest.approved_by),
-            selectinload(Payment.parts).joinedload(PaymentPart.application),
+            joinedload(Payment.parts).joinedload(PaymentPart.application),
         )
     )
 

@@ -3,7 +3,7 @@
 import json
 from base64 import urlsafe_b64decode
 from collections import defaultdict, deque
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import Any
@@ -167,22 +167,26 @@ def _fetch_facts(
         return
     columns = _list_export_columns(source)
     subjects = _map_subject_names(session, {row[len(columns) :] for row in rows} - {()})
+    formats = [(label, _get_formatter(column)) for label, column in columns]
+    own_columns = slice(len(source.about), len(columns))
     for row in rows:
         facts = [
-            (label, _format_value(column, value))
-            for (label, column), value in zip(columns, row, strict=False)
+            (label, format_value(value) if format_value else value)
+            for (label, format_value), value in zip(formats, row, strict=False)
             if value not in (None, "")
         ]
-        own_values = row[len(source.about) : len(columns)]
-        if facts and source.alone and all(value in (None, "") for value in own_values):
+        if facts and source.alone and all(value in (None, "") for value in row[own_columns]):
             facts[0] = (source.alone, facts[0][1])
         if facts:
             yield (*facts, *subjects.get(row[len(columns) :], ()))
 
 
-def _format_value(column: Column[Any] | Label[Any], value: Any) -> Any:
-    labels = domain.WORDS.get((column.table.name, column.name), {}) if isinstance(column, Column) else {}
-    return format_kronor(value) if column.name == "ore" else labels.get(value, value)
+def _get_formatter(column: Column[Any] | Label[Any]) -> Callable[[Any], Any] | None:
+    """Return what puts a column's values into words, unless they are shown as stored."""
+    if column.name == "ore":
+        return format_kronor
+    labels = domain.WORDS.get((column.table.name, column.name)) if isinstance(column, Column) else None
+    return (lambda value: labels.get(value, value)) if labels else None
 
 
 def _join_tables(table: Table, *targets: Table) -> FromClause:
