@@ -18,7 +18,7 @@ SHARED = {
         kernel/jobs/worker:punctual_jobs
         association/organisation/services/features:unless_hidden kernel/jobs/worker:throttle
         decisions/notice_board/queries:_select_appeal_facts
-        decisions/notice_board/queries:_select_active_postings
+        decisions/notice_board/queries:_select_active_postings decisions/public_minutes/queries:_is_newest_version
         documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath
         funding/agreements/forms:granted site/search/queries/sources:parts
         kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
@@ -43,7 +43,7 @@ SHARED = {
         kernel/text/swedish:format_day kernel/text/word_styles:_qualify
         reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states
-        site/search/services/__init__:_tokenize_line
+        site/search/services/__init__:_tokenize_line kernel/database/db:_make_tuple_type
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
         meetings/agenda/routes/annex_pages:_load_page_sizes meetings/agenda/routes/annex_pages:_render_page_image
