@@ -69,6 +69,7 @@ def test_batched_cases_get_records_log_and_counters_and_can_be_undone(db_session
     assert counters.get_last(db_session, build_counter_name(2015)) == 0
 
 
+@pytest.mark.sqlite_only
 def test_a_long_import_blocks_others_on_sqlite(db_session, office, monkeypatch):
     upload_for_import(office, ("diarium.csv", FILE.encode()), kind="register")
     move = db_session.scalars(select(Move)).one()
