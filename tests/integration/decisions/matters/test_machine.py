@@ -157,13 +157,13 @@ def apply_another_amount(session, actor, application, ruling, *rest, apply=decis
     apply(session, actor, application, replace(ruling, amounts=halved), *rest)
 
 
-def forget_what_has_ended(row, to_entry=ledger._to_entry):
-    entry = to_entry(row)
+def forget_what_has_ended(row, activity, to_entry=ledger._to_entry):
+    entry = to_entry(row, activity)
     return replace(entry, ore=0) if entry.endings else entry
 
 
-def know_at_once(row, to_entry=ledger._to_entry):
-    return replace(to_entry(row), known_on=row.day)
+def know_at_once(row, activity, to_entry=ledger._to_entry):
+    return replace(to_entry(row, activity), known_on=row.day)
 
 
 HELD = ["propose", "place", "send", "hold"]
