@@ -1,4 +1,4 @@
-"""The index that the latest release stored is searchable after an upgrade, and the worker builds it again."""
+"""The index that 0.3.0 stored is searchable after an upgrade, and the worker builds it again."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ AFTER_THE_WORKER = """
 
 
 def test_the_index_of_a_release_is_built_again(tmp_path: Path):
-    backup = releases.unpack(releases.ALL[-1], tmp_path / "release") / "backup-sqlite"
+    backup = releases.unpack(releases.ALL[2], tmp_path / "release") / "backup-sqlite"
     database = shutil.copyfile(backup / "database.sqlite3", tmp_path / "klubba.sqlite3")
     with closing(sqlite3.connect(database)) as connection:
         connection.executescript(AFTER_THE_WORKER)
