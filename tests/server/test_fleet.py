@@ -1,6 +1,7 @@
 """The commands of docs/operations/fleet.md, in order, with its unit files and real PostgreSQL."""
 
 import ctypes
+import fcntl
 import http.client
 import os
 import re
@@ -152,7 +153,15 @@ def drop_association(name):
 
 
 @pytest.fixture
-def machines(tmp_path):
+def _sole_use_of_the_names():
+    """Make tests in other processes wait, since they use the same roles and databases on the one cluster."""
+    with Path(os.environ[postgres.RUN_DIRECTORY], "fleet.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+@pytest.fixture
+def machines(tmp_path, _sole_use_of_the_names):
     """Two operators. The test cluster trusts everybody except the associations' roles."""
     postgres.url("postgres")
     rules = Path(os.environ[postgres.RUN_DIRECTORY], "cluster", "pg_hba.conf")
