@@ -14,6 +14,7 @@ import sys
 import time
 from collections.abc import Callable
 from io import BytesIO
+from operator import itemgetter
 from pathlib import Path
 
 import docx
@@ -38,6 +39,7 @@ from app.meetings.packets.services.making import build_next_packet
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
 _ROUNDS = 3
+_TURNS = 2  # the faster counts, for the floor too
 _MB = 1024  # kB
 
 
@@ -47,8 +49,8 @@ def measure(folder: Path) -> BenchRow:
         annexes = ((number % ITEMS, *_build_annex(number)) for number in range(ANNEXES))
         create_large_meeting(session, ITEMS, ["godkänna förslaget"], annexes)
     first_run = _measure_in_subprocess("first", folder)
-    repeat_run = _measure_in_subprocess("again", folder)
-    floor_run = _measure_in_subprocess("floor", folder)
+    turns = [[_measure_in_subprocess(mode, folder) for mode in ("again", "floor")] for _ in range(_TURNS)]
+    repeat_run, floor_run = (min(runs, key=itemgetter("cpu_ms")) for runs in zip(*turns, strict=True))
     peak = max(first_run["peak"], repeat_run["peak"])
     note = (
         f"{repeat_run['pages']} pages, {repeat_run['size'] / 1e6:.1f} MB; peak memory "

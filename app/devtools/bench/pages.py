@@ -29,7 +29,7 @@ from app.site.search import services as search
 Call = Callable[[], object]
 Installation = tuple[Flask, FlaskClient]
 
-TURNS, WARM, ROUNDS = 6, 3, 10
+ROUNDS, _TURNS_PER_ROUND, _PER_TURN = 8, 2, 3
 YEARS = 20
 _YEARS_READ = 3  # by pages that compare with earlier years, in fewer statements if there are none
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
@@ -221,13 +221,20 @@ def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[
 def measure_medians(calls: Sequence[Call], rounds: int = ROUNDS) -> list[float]:
     """Return each call's median milliseconds of CPU, scaled to the reference machine.
 
-    They take turns with the reference workload, a few at a time, each warm from itself rather than
-    cold from the others.
+    A shared machine changes speed from one second to the next. So the calls take short turns, each warm from itself
+    rather than cold from the others, and each turn is scaled by the reference workload just before and after it.
     """
-    calls, warm = [reference.build_workload(), *calls], min(WARM, rounds // 2)
+    workload = reference.build_workload()
+
+    def measure_turn(call: Call) -> float:
+        call()
+        return statistics.median(reference.measure_ms(call) for _ in range(_PER_TURN))
+
     times: list[list[float]] = [[] for _ in calls]
-    for _ in range(TURNS):
+    before = measure_turn(workload)
+    for _ in range(rounds * _TURNS_PER_ROUND):
         for durations, call in zip(times, calls, strict=True):
-            durations.extend([reference.measure_ms(call) for _ in range(warm + rounds)][warm:])
-    reference_ms, *medians = map(statistics.median, times)
-    return [median * reference.REFERENCE_MS / reference_ms for median in medians]
+            duration, after = measure_turn(call), measure_turn(workload)
+            durations.append(duration * reference.REFERENCE_MS / statistics.mean((before, after)))
+            before = after
+    return [statistics.median(durations) for durations in times]
