@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy import ColumnElement, Select, exists, func, select
-from sqlalchemy.orm import Session, aliased, joinedload, selectinload
+from sqlalchemy.orm import Session, aliased, defaultload, joinedload, selectinload
 
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
@@ -538,10 +538,15 @@ def list_paid_in_year(session: Session, year: int) -> Sequence[Payment]:
 
 
 def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
-    """List the payments made during a year, or at another time from that year's grants."""
+    """List the payments made during a year, or at another time from that year's grants, with what a list shows."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
-    return _list_payments_where(session, during | of_grants)
+    citation = Application.decision_record_id, Application.paragraph_label, Application.decided_on, Application.moved_in
+    statement = _select_payments(during | of_grants).options(
+        defaultload(Payment.initiative).load_only(Initiative.name, Initiative.owner),
+        defaultload(Payment.parts).defaultload(PaymentPart.application).load_only(*citation),
+    )
+    return session.scalars(statement).unique().all()
 
 
 def list_payments_for_case(session: Session, case_id: int) -> Sequence[Payment]:

@@ -6,15 +6,29 @@ would shadow the component, and a component would stand in for a variable that t
 """
 
 import re
+from collections.abc import Callable
 from functools import cached_property
+from typing import Any
 
 from jinja2.ext import Extension
+from jinja2.runtime import Context, Macro
 
 _COMMENT = re.compile(r"\{#.*?#\}", re.DOTALL)
 _MACRO = re.compile(r"\{%-? macro (\w+)\(")
 _PUBLIC_MACRO = re.compile(r"^\{% macro ([a-z]\w*)\(", re.MULTILINE)
 _IMPORTED = re.compile(r"\{%-? from \S+ import (.*?)%\}")
 _CALLED = re.compile(r"(?<![\w.|])(\w+)\(")
+
+
+class ComponentContext(Context):
+    """Calls a macro directly. Jinja first asks every callable what it takes, and a page has hundreds of calls."""
+
+    def call(self, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+        if type(function) is not Macro:
+            return super().call(function, *args, **kwargs)
+        kwargs.pop("_block_vars", None)
+        kwargs.pop("_loop_vars", None)
+        return function(self.eval_ctx, *args, **kwargs)
 
 
 class ComponentsExtension(Extension):

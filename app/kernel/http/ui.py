@@ -18,7 +18,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.wordings import KEPT_DAYS
 from app.kernel.http import editor_library, moved_scripts
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
-from app.kernel.http.components import ComponentsExtension
+from app.kernel.http.components import ComponentContext, ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text.swedish import capfirst, format_day
 from app.kernel.text.word_diff import diff_words
@@ -146,6 +146,7 @@ def init_app(app: Flask) -> None:
     """Register filters, extensions, globals, the page context and the static file view."""
     app.jinja_env.filters.update(FILTERS)
     app.jinja_env.add_extension(ComponentsExtension)
+    app.jinja_env.context_class = ComponentContext
     app.jinja_env.add_extension("jinja2.ext.do")
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
