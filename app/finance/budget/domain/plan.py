@@ -151,6 +151,11 @@ class BudgetItem(NamedTuple):
         return self.line in FRAME_LINES and bool(self.name)
 
     @property
+    def is_granted(self) -> bool:
+        """Say whether it is a grant's own row, which is in the frame whatever its name."""
+        return self.activity is not None and self.activity.is_funded
+
+    @property
     def is_planned(self) -> bool:
         """Say whether it is an initiative that has a name, but no grant in Klubba."""
         return self.is_initiative and not (self.counts_as and self.counts_as.is_funded)
@@ -272,7 +277,7 @@ class BudgetPlan:
     def frame(self, year: int | None = None) -> int:
         """Return the initiative budget that can be granted to applications (rule FRAME)."""
         rows = ((item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES)
-        return sum(ore for item, ore in rows if item.name not in self.reserved)
+        return sum(ore for item, ore in rows if item.is_granted or item.name not in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
         """Return the total of the members' budgeted contributions."""

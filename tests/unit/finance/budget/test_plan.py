@@ -261,3 +261,9 @@ def test_a_row_that_equals_those_above_it_is_kept_and_asked_about():
 
     assert [row.label for row in table.rows] == ["Hyra", "Resor", "Övrigt"]
     assert "”Övrigt” är lika med raderna ovanför. Töm raden om den är deras summa." in table.remarks
+
+
+def test_rule_frame_a_grant_is_in_the_frame_although_a_project_outside_it_has_its_name():
+    amounts = {BudgetItem(STRUCTURAL, STEPS.name): (900_00, 0, 0), STEPS: (400_00, 0, 0), FREE: (300_00, 0, 0)}
+
+    assert replace(plan(amounts), reserved=[STEPS.name]).frame() == 700_00
