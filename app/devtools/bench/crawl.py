@@ -16,7 +16,7 @@ from werkzeug.test import TestResponse
 from app.devtools.bench import BenchRow, budgets, pages
 from app.kernel.core import clock
 
-_REMEASURED, _ROUNDS = 40, 2
+_REMEASURED, _ROUNDS = 40, 4
 _LISTED_SHARE = 0.6  # of its budget
 # Links lead to many years, and only the last has all of these.
 _OF_LAST_YEAR = ("/aret/{}/arsredovisning", "/aret/{}", "/mal/{}", "/indikatorer/{}")

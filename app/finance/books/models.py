@@ -130,7 +130,7 @@ class Placement(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     book_id: Mapped[int] = mapped_column(ForeignKey("book.id"))
     key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
-    line: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    line: Mapped[str | None] = mapped_column(index=True, info=holds.NO_TEXT)
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
 
 

@@ -53,10 +53,7 @@ def _is_member_line_used(member_id: ColumnElement[str]) -> ColumnElement[bool]:
     """Build a condition: a placement, budget, forecast or consultation uses a member's line."""
     key = MEMBER_PREFIX + member_id
     return or_(
-        *(  # one pass over each table for all the members
-            key.in_(select(model.line).where(model.line.like(f"{MEMBER_PREFIX}%")))
-            for model in (Placement, BudgetLine, OwnForecast)
-        ),
+        *(exists().where(model.line == key) for model in (Placement, BudgetLine, OwnForecast)),
         exists().where(cast(Consultation.amounts, Text).contains('"' + key + '"')),
     )
 

@@ -109,7 +109,7 @@ class BudgetLine(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"), index=True)
-    line: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    line: Mapped[str] = mapped_column(index=True, info=holds.NO_TEXT)
     name: Mapped[str] = mapped_column(
         info=holds.naming(holds.typed("Namn på en budgetrad", stays=Stays.DECISION, once="budget.adopted_by_id"))
     )
@@ -129,7 +129,7 @@ class OwnForecast(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(index=True)
-    line: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    line: Mapped[str] = mapped_column(index=True, info=holds.NO_TEXT)
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
     why: Mapped[str] = mapped_column(info=holds.typed("Skäl till en prognos"))

@@ -66,7 +66,7 @@ class Figure(Base):
     batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"))
     measure: Mapped[Measure]
     starts_on: Mapped[date]
-    ends_on: Mapped[date]
+    ends_on: Mapped[date] = mapped_column(index=True)
     breakdown: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     gender: Mapped[Gender]
     value: Mapped[int] = mapped_column(BigInteger)

@@ -400,7 +400,7 @@ def _make_tuple_type(columns: tuple[str, ...]) -> Any:
 def fetch_tuples(session: Session, statement: Statement | BoundStatement) -> list[Any]:
     """Return the rows as named tuples, whose fields are twenty times faster to read than a ``Row``'s."""
     rows = fetch_rows(session, statement)
-    return list(map(_make_tuple_type(tuple(rows.keys()))._make, rows))
+    return list(map(_make_tuple_type(tuple(rows.keys()))._make, rows.all()))
 
 
 def fetch_all(session: Session, row_type: type[R], statement: Statement | BoundStatement) -> list[R]:
