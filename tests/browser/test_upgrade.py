@@ -22,20 +22,25 @@ OLD_FOLDER = "/static/js-0123456789/"
 OLD_ATTRIBUTES = {"data-swap-page": "data-rows-page", "data-fallback-worker": "data-way-in"}
 AGENDA = f"{papers.DAY}/dagordning"
 NOTE = "Fråga hur det går"
-ARE_ACTIVATED = """async () => (await navigator.serviceWorker.getRegistrations()).every(
-  (one) => !one.installing && !one.waiting && one.active.state === "activated")"""
+KEEP_OLD_WORKERS = """async () => {
+  window.oldWorkers = (await navigator.serviceWorker.getRegistrations()).map((one) => one.active) }"""
+ARE_REPLACED = """async () => (await navigator.serviceWorker.getRegistrations()).every(
+  (one) => !one.installing && !one.waiting && one.active.state === "activated" && !oldWorkers.includes(one.active))"""
 
 
 class Server:
-    """Today's application, with the release's scripts and the attributes that they read until ``is_upgraded``."""
+    """Today's application, with the release's scripts and the attributes that they read until ``is_upgraded``.
+
+    The release's workers stay until ``has_new_workers``, so that the test decides when the browser finds the new ones.
+    """
 
     def __init__(self, app):
-        self.app, self.is_upgraded = app, False
+        self.app, self.is_upgraded, self.has_new_workers = app, False, False
 
     def __call__(self, environ, start_response):
-        if self.is_upgraded:
-            return self.app(environ, start_response)
         folder, _, name = Request(environ).path.rpartition("/")
+        if self.has_new_workers if name in WORKERS else self.is_upgraded:
+            return self.app(environ, start_response)
         if f"{folder}/" == OLD_FOLDER and name in SCRIPTS:
             return Response(SCRIPTS[name], mimetype="text/javascript")(environ, start_response)
         response = Response.from_app(self.app, environ, buffered=True)
@@ -89,14 +94,17 @@ def test_cached_papers_and_their_draft_survive_and_the_workers_are_updated(page,
     expect(page.locator("[data-save-state]")).to_have_text(papers.SAVED)
     assert papers.list_stored_notes(app) == [NOTE]
     expect(page.locator("[data-worker]")).to_have_text(papers.READY)
-    # Chromium may put off a worker's replacement for minutes if the old one is still caching the page.
     papers.wait_until_true(page, f"async () => (await (await caches.match('{papers.PAGE}')).text()).includes('{NOTE}')")
     page.wait_for_load_state("networkidle")
+
+    # Not earlier: a worker that is serving a page gives way only when it stops as idle, which Playwright prevents.
+    page.evaluate(KEEP_OLD_WORKERS)
+    server.has_new_workers = True
     updated = page.evaluate("""async () => Promise.all((await navigator.serviceWorker.getRegistrations()).map(
       async (registration) => (await registration.update()).active.scriptURL))""")
     assert {url.rpartition("/")[2] for url in updated} == {f"arbetare.js?till={papers.HELD}", "utan-nat.js"}
 
-    papers.wait_until_true(page, ARE_ACTIVATED)
+    papers.wait_until_true(page, ARE_REPLACED)
     page.context.set_offline(True)
     visit(page, papers.PAGE)
     expect(papers.open_note_field(page, 5)).to_have_value(NOTE)

@@ -22,6 +22,7 @@ from app.meetings.reader.models import PrivateNote
 from tests.browser import acts
 from tests.factories import meetings as make
 from tests.factories.people import create_world
+from tests.support import browser
 
 # The browser has its own clock, so the meeting is one that neither it nor the server has reached.
 HELD = date(2037, 2, 20)
@@ -98,7 +99,7 @@ def list_paper_caches(page: Page) -> list[str]:
 
 def wait_until_true(page: Page, expression: str) -> None:
     """Poll a JavaScript expression on the page until it is true."""
-    for _ in range(50):
+    for _ in range(browser.PATIENCE // 100):
         if page.evaluate(expression):
             return
         page.wait_for_timeout(100)
