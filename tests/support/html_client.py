@@ -9,6 +9,7 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cached_property
+from itertools import count
 from typing import Any, cast
 from urllib.parse import urlsplit
 from xml.etree.ElementTree import Element
@@ -26,7 +27,8 @@ from tests.support import page_lint
 
 _SERVER_ERROR = 500
 _WHOLE_DATE = re.compile(r'<span class="nowrap">([\d-]{10})</span>')  # reads as part of its sentence
-_CHANGING = re.compile(r'\d+|(?<=name="csrf_token" value=")[^"]*')
+_TOKEN = re.compile(rb'name="csrf_token" value="[^"]*"')
+_NUMBER = re.compile(rb"([0-9][0-9]*)")  # a pattern that begins with a class, not a repeat, is searched faster
 
 
 class Page(TestResponse):
@@ -177,13 +179,7 @@ class HtmlClient(FlaskClient):
         # A redirect's little page is the library's own and never shown.
         if response.location or not response.data:
             return
-        # Kept as a number: thousands of pages are the same but for days, rows and tokens. Each is
-        # known by its place, so that a page with the same id twice is not taken for one without.
-        placeholders: dict[str, str] = {}
-        normalized = _CHANGING.sub(
-            lambda match: placeholders.setdefault(match[0], str(len(placeholders))), response.text
-        )
-        page = hash((normalized, self.foreign_words))
+        page = hash((_hash_without_numbers(response.data), self.foreign_words))
         faultless: set[int] = self.application.extensions.setdefault("faultless_pages", set())
         if page in faultless:
             return
@@ -192,6 +188,17 @@ class HtmlClient(FlaskClient):
         )
         assert not problems, f"{response.request.path}:\n  " + "\n  ".join(problems)
         faultless.add(page)
+
+
+def _hash_without_numbers(html: bytes) -> int:
+    """Thousands of pages are the same but for days, rows and tokens.
+
+    Each number is known by its first place, so that a page with the same id twice is not taken for one without.
+    """
+    parts = _NUMBER.split(_TOKEN.sub(b"csrf_token", html))
+    numbers = parts[1::2]
+    places = dict(zip(dict.fromkeys(numbers), count(), strict=False))
+    return hash((*parts[::2], *map(places.get, numbers)))
 
 
 def build_route_resolver(app: Flask) -> Callable[[str, str], bool]:

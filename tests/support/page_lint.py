@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
+from functools import lru_cache
 from typing import cast
 from xml.etree.ElementTree import Element
 
@@ -14,16 +15,19 @@ from lxml import etree
 
 _NOT_REMEMBERED = {"off", "one-time-code", "username"}  # credentials are not saved with the form
 _UNLABELLED = {"hidden", "submit", "button", "reset", "image"}
-_REFERENCES = ("aria-describedby", "aria-labelledby", "aria-controls", "aria-owns")
+_REFERENCES = frozenset({"aria-describedby", "aria-labelledby", "aria-controls", "aria-owns"})
 _ENGLISH = re.compile(
     r"\b(the|submit|cancel|delete|invalid|required|password|username|please|loading|warning|"
     r"this field|not found|log ?in|log ?out|save|edit|search|yes|settings|upload|download|"
     r"meeting|minutes|summons|agenda item|draft|unknown|undefined|null|true|false)\b",
     re.IGNORECASE,
 )
+_find_english = lru_cache(maxsize=20_000)(_ENGLISH.search)  # most texts recur on many pages
+_FOREIGN = etree.XPath("//@lang[. != 'sv']/..")
 _NONE = re.compile(r"\bNone\b")
 _SOFT_HYPHEN = "\u00ad"  # where a long heading may break; a title never does
 _NOT_READ = {"script", "style", "template"}
+_READ_ATTRIBUTES = frozenset({"placeholder", "title", "alt", "aria-label", "value"})
 _RETIRED_LABELS = {
     "Beslutsdag": "Beslutsdatum",
     "Flytta in": "Importera",
@@ -41,6 +45,7 @@ _RETIRED_LABELS = {
 _LABEL_TAGS = {"button", "caption", "dt", "h1", "h2", "h3", "label", "legend", "summary"}
 _USERS_TEXT_CLASSES = {"document", "mapping", "prose"}
 
+Elements = list[tuple[str, dict[str, str]]]  # tag and attributes, which lxml makes anew at each access
 Resolves = Callable[[str, str], bool]
 
 
@@ -56,12 +61,13 @@ def list_problems(html: str, *, resolves: Resolves, foreign_words: bool = False)
     translated = any(link.get("hreflang") == "sv" for link in root.iter("a"))
     if root.get("lang") != "sv" and not (translated and root.get("lang")):
         faults.append("the page does not say lang=sv")
+    elements = [(element.tag, dict(attributes)) for element in root.iter() if (attributes := element.items())]
     faults += _check_headings(root)
-    faults += _check_ids(root)
+    faults += _check_ids(elements)
     faults += _check_labels(root)
     faults += _check_targets(root, resolves)
     faults += _check_versioned_forms(root)
-    faults += _check_inline_code(root)
+    faults += _check_inline_code(root, elements)
     faults += _check_images_and_tables(root)
     faults += _check_wording(root, foreign_words=foreign_words)
     faults += _find_retired_labels(root)
@@ -92,27 +98,24 @@ def _check_headings(root: Element) -> Iterator[str]:
         yield f"the title {title!r} says the same twice"
 
 
-def _check_ids(root: Element) -> Iterator[str]:
-    ids = Counter(e.get("id", "") for e in root.iter() if "id" in e.attrib)
+def _check_ids(elements: Elements) -> Iterator[str]:
+    ids = Counter(attributes["id"] for _, attributes in elements if "id" in attributes)
     yield from (f"id {name!r} occurs {count} times" for name, count in ids.items() if count > 1)
-    for element in root.iter():
-        for attribute in _REFERENCES:
-            for name in element.get(attribute, "").split():
+    for tag, attributes in elements:
+        for attribute in _REFERENCES.intersection(attributes):
+            for name in attributes[attribute].split():
                 if name not in ids:
                     yield f"{attribute} points at {name!r}, which is not there"
-        href = element.get("href", "")
-        if element.tag == "a" and href.startswith("#") and href[1:] not in ids:
+        if tag == "a" and (href := attributes.get("href", "")).startswith("#") and href[1:] not in ids:
             yield f"a link points at {href!r}, which is not there"
-        if element.tag == "label" and (target := element.get("for")) and target not in ids:
+        if tag == "label" and (target := attributes.get("for")) and target not in ids:
             yield f"a label points at {target!r}, which is not there"
 
 
 def _check_labels(root: Element) -> Iterator[str]:
     named = {e.get("for") for e in root.iter("label") if text_of(e)}
     wrapped = {inner for e in root.iter("label") if text_of(e) for inner in e.iter() if inner is not e}
-    for element in root.iter():
-        if element.tag not in {"input", "select", "textarea"}:
-            continue
+    for element in root.iter("input", "select", "textarea"):
         if element.get("type") in _UNLABELLED:
             continue
         if not (
@@ -166,23 +169,15 @@ def _is_anonymous_form(form: Element) -> bool:
     return form.get("action", "").startswith("/svara/")
 
 
-def _check_inline_code(root: Element) -> Iterator[str]:
-    for element in root.iter():
-        if not isinstance(element.tag, str):
-            continue
-        if "style" in element.attrib:
-            yield f"{element.tag} has an inline style"
-        yield from (
-            f"{element.tag} has an inline {name}"
-            for name in element.attrib
-            if isinstance(name, str) and name.startswith("on")
-        )
-        if element.tag == "style":
-            yield "a style element stands in the page"
-        if element.tag == "script" and (text_of(element) or not element.get("src")):
-            yield "a script stands in the page"
-        if element.get("href", "").lower().startswith("javascript:"):
-            yield "a link runs script"
+def _check_inline_code(root: Element, elements: Elements) -> Iterator[str]:
+    for tag, attributes in elements:
+        for name, value in attributes.items():
+            if name == "style" or name.startswith("on"):
+                yield f"{tag} has an inline {name}"
+            elif name == "href" and value.lower().startswith("javascript:"):
+                yield "a link runs script"
+    yield from ("a style element stands in the page" for _ in root.iter("style"))
+    yield from ("a script stands in the page" for e in root.iter("script") if text_of(e) or not e.get("src"))
 
 
 def _check_images_and_tables(root: Element) -> Iterator[str]:
@@ -194,42 +189,38 @@ def _check_images_and_tables(root: Element) -> Iterator[str]:
 
 
 def _check_wording(root: Element, *, foreign_words: bool) -> Iterator[str]:
-    translated = {
-        text for element in root.iter() if element.get("lang", "sv") != "sv" for text in _iter_visible_texts(element)
-    }
+    translated = {text for element in _FOREIGN(root) for text in _iter_visible_texts(element)}
     for text in _iter_visible_texts(root):
-        if _NONE.search(text):
+        if "None" in text and _NONE.search(text):
             yield f"the text {text!r} shows an empty value as None"
-        if not foreign_words and text not in translated and (english := _ENGLISH.search(text)):
+        if not foreign_words and text not in translated and (english := _find_english(text)):
             yield f"the text {text!r} holds the English {english[0]!r}"
 
 
-def _find_retired_labels(element: Element, *, in_menu: bool = False) -> Iterator[str]:
+def _find_retired_labels(root: Element) -> Iterator[str]:
     """Compare whole labels only, and skip users' text: documents, prose and a file's columns."""
-    classes = set(element.get("class", "").split())
-    if not isinstance(element.tag, str) or classes & _USERS_TEXT_CLASSES:
-        return
-    is_label = (
-        element.tag in _LABEL_TAGS
-        or (element.tag == "th" and element.get("scope") == "col")
-        or (element.tag == "a" and (in_menu or "button" in classes))
-    )
-    if is_label and (label := text_of(element).replace(_SOFT_HYPHEN, "")) in _RETIRED_LABELS:
-        yield f"the label {label!r} is retired: write {_RETIRED_LABELS[label]}"
-    for child in element:
-        yield from _find_retired_labels(child, in_menu=in_menu or element.tag == "nav")
+    for element in root.iter(*_LABEL_TAGS, "th", "a"):
+        if (label := text_of(element).replace(_SOFT_HYPHEN, "")) in _RETIRED_LABELS and _is_label(element):
+            yield f"the label {label!r} is retired: write {_RETIRED_LABELS[label]}"
+
+
+def _is_label(element: Element) -> bool:
+    ancestors = list(element.iterancestors())
+    if any(_USERS_TEXT_CLASSES.intersection(e.get("class", "").split()) for e in (element, *ancestors)):
+        return False
+    if element.tag == "a":
+        return any(e.tag == "nav" for e in ancestors) or "button" in element.get("class", "").split()
+    return element.tag != "th" or element.get("scope") == "col"
 
 
 def _iter_visible_texts(root: Element) -> Iterator[str]:
     """Yield texts that a person reads or hears, piece by piece."""
-    for element in root.iter():
-        if not isinstance(element.tag, str):
-            continue
-        if element.tag not in _NOT_READ and element.text and element.text.strip():
-            yield " ".join(element.text.split())
-        if element.tail and element.tail.strip():
-            yield " ".join(element.tail.split())
-        for name in ("placeholder", "title", "alt", "aria-label", "value"):
+    for element in root.iter(etree.Element):
+        if (text := element.text) and (words := text.split()) and element.tag not in _NOT_READ:
+            yield " ".join(words)
+        if (tail := element.tail) and (words := tail.split()):
+            yield " ".join(words)
+        for name in _READ_ATTRIBUTES.intersection(element.keys()):
             # Nobody reads what a radio button or a checkbox sends, only its label.
             unread = {"hidden", "radio", "checkbox"} if name == "value" else {"hidden"}
             if (value := element.get(name)) and element.get("type") not in unread:
