@@ -15,6 +15,7 @@ import pytest
 from tests.support import browser, dovecot, oidc_provider, postgres, s3
 
 JS_TOOLS_INSTALLED = Path(__file__).parents[2] / ".cache/js-tools/installed"
+LONGEST = ("tests/releases/", "tests/server/")  # run first, or the other workers would wait for them at the end
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
     "bubblewrap": ("bwrap",),
@@ -72,6 +73,7 @@ def required_markers(node: pytest.Item) -> set[str]:
 
 @pytest.hookimpl(trylast=True)  # after tests/browser/conftest.py has marked its tests
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    items.sort(key=lambda item: not item.nodeid.startswith(LONGEST))
     if (tier := config.getoption("--tier")) == "all":
         return
     by_tier = {"python": [], "system": []}
