@@ -6,6 +6,7 @@ import json
 import tarfile
 from collections.abc import Iterator
 from datetime import date
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -40,6 +41,7 @@ APPLICATION = {
 }  # fmt: skip
 
 
+@cache
 def written(name: str, release: Path = releases.ALL[0]) -> bytes:
     """Return a file as a release wrote it, the first one unless another is named."""
     with tarfile.open(release) as packed:

@@ -90,10 +90,18 @@ def is_held_by_this_process(file: Path) -> bool:
     return all(re.search(rf" {os.getpid()} \w+:\w+:{inode} ", locks) for inode in inodes)
 
 
+def create_filled_tables_function(connection: psycopg.Connection) -> None:
+    """Let the server keep the query's plan, which takes long to make. Psycopg drops its own at every rollback."""
+    connection.execute(
+        "CREATE FUNCTION klubba_test_filled() RETURNS SETOF text LANGUAGE plpgsql "
+        f"AS $$ BEGIN RETURN QUERY {_select_filled_tables()}; END $$"
+    )
+
+
 def read_postgresql(connection: psycopg.Connection) -> Tables:
     tables: Tables = {}
     with connection.cursor() as cursor:
-        for (name,) in cursor.execute(_select_filled_tables(), prepare=True).fetchall():
+        for (name,) in cursor.execute("SELECT klubba_test_filled()").fetchall():
             with cursor.copy(f'COPY "{name}" TO STDOUT (FORMAT binary)') as copy:
                 tables[name] = b"".join(copy)
         cursor.execute("SELECT sequencename, last_value FROM pg_sequences WHERE last_value IS NOT NULL")
