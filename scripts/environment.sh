@@ -52,7 +52,10 @@ fi
 echo "Installing what $lock names into .venv"
 if ! { command -v uv >/dev/null 2>&1 &&
     uv pip install --quiet --python .venv/bin/python --no-deps --require-hashes -r "$lock" -r "$editor" 2>/dev/null; }; then
-    .venv/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r "$lock" -r "$editor"
+    compile=--compile
+    [ "$kind" = dev ] && compile=--no-compile # most of the tools' modules are never imported
+    .venv/bin/python -m pip install --quiet --disable-pip-version-check "$compile" \
+        --no-deps --require-hashes -r "$lock" -r "$editor"
 fi
 # `klubba` runs this checkout, wherever it is called from.
 cat >.venv/bin/klubba <<'END'
