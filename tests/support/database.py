@@ -118,7 +118,7 @@ def prepare_postgresql() -> TestDatabase:
     schema.load_metadata(PACKAGES).create_all(engine)
     with engine.begin() as connection:
         connection.execute(text(_EMPTY))
-        table_copies.create_filled_tables_function(connection.connection.driver_connection)
+        connection.execute(text(table_copies.define_filled_tables_function()))
     engine.dispose()
     cleaner = create_engine(url, pool_size=1, isolation_level="AUTOCOMMIT")
     return TestDatabase("postgresql", url, {}, cleaner)

@@ -90,9 +90,9 @@ def is_held_by_this_process(file: Path) -> bool:
     return all(re.search(rf" {os.getpid()} \w+:\w+:{inode} ", locks) for inode in inodes)
 
 
-def create_filled_tables_function(connection: psycopg.Connection) -> None:
+def define_filled_tables_function() -> str:
     """Let the server keep the query's plan, which takes long to make. Psycopg drops its own at every rollback."""
-    connection.execute(
+    return (
         "CREATE FUNCTION klubba_test_filled() RETURNS SETOF text LANGUAGE plpgsql "
         f"AS $$ BEGIN RETURN QUERY {_select_filled_tables()}; END $$"
     )
