@@ -37,6 +37,9 @@ _PROFILE_SETTINGS = (
     ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
     ("/org.openoffice.Office.Common/Font/Substitution", "Replacement", "true"),
 )
+# LibreOffice starts a second time unless its profile is marked with its build id. The real id cannot
+# be read through a wrapper script, so the profile and the command line both give this one.
+_BUILD_ID = "klubba"
 _SETTING_XML = '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse"><value>{value}</value></prop></item>'
 _FONT_SUBSTITUTES = {  # substitutes for letterhead fonts that servers seldom have
     "Liberation Serif": (
@@ -269,10 +272,11 @@ def _cached_preview(content: bytes) -> bytes:
 
 
 def _write_profile(profile: Path) -> None:
-    """Write a LibreOffice profile that forbids macros and links and substitutes fonts."""
+    """Write a LibreOffice profile that forbids macros and links, substitutes fonts, and needs no restart."""
     items = "".join(_SETTING_XML.format(path=p, name=n, value=v) for p, n, v in _PROFILE_SETTINGS)
     items += _font_substitutions()
-    (profile / "user").mkdir(parents=True)
+    (profile / "user" / "extensions").mkdir(parents=True)
+    (profile / "user" / "extensions" / "buildid").write_text(_BUILD_ID, encoding="utf-8")
     (profile / "user" / "registrymodifications.xcu").write_text(_PROFILE_XML.format(items=items), encoding="utf-8")
 
 
@@ -287,6 +291,7 @@ def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, t
         "--norestore",
         "--nolockcheck",
         f"-env:UserInstallation={(folder / 'profile').as_uri()}",
+        f"-env:buildid={_BUILD_ID}",
         "--convert-to",
         target,
         "--outdir",
