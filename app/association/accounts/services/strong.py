@@ -23,8 +23,9 @@ from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, queries
+from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
 from app.association.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
-from app.association.accounts.services import confirmations, passkeys
+from app.association.accounts.services import allocator, confirmations, passkeys
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -35,12 +36,20 @@ from app.kernel.health.checks import read_only_session
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
 hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
+allocator.release_freed_blocks(16 * 1024 * 1024)  # less than one hash takes
 # A hash that matches no user, so that an unknown address takes as long as a known one.
 _DUMMY_HASH = hasher.hash("ingen har det här lösenordet")
 
 
+def refuse_published_password(password: str) -> None:
+    """In production, nobody logs in with the demonstration's password or chooses it, whatever the account."""
+    if password == PUBLISHED_PASSWORD and settings().production:
+        raise DomainError("accounts.published_password", field="password")
+
+
 def hash_new_password(password: str, person: Person, email: str) -> str:
     """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
+    refuse_published_password(password)
     own_words = (person.given_name, person.family_name, email)
     if weakness := domain.find_password_weakness(password, own_words):
         raise DomainError(weakness, field="password")

@@ -1,0 +1,17 @@
+"""Makes the C library give Argon2's memory back to the system after each password."""
+
+import ctypes
+
+_M_TRIM_THRESHOLD = -1  # from glibc's malloc.h
+_M_MMAP_THRESHOLD = -3
+
+
+def release_freed_blocks(min_bytes: int) -> None:
+    """Let this process and its forks return a block of ``min_bytes`` or more as soon as it is freed.
+
+    Left to itself, glibc raises both limits above the largest block that it has seen freed. Each
+    thread's arena then keeps one such block for good. Other C libraries need no setting.
+    """
+    if mallopt := getattr(ctypes.CDLL(None), "mallopt", None):
+        mallopt(_M_MMAP_THRESHOLD, min_bytes)
+        mallopt(_M_TRIM_THRESHOLD, min_bytes)
