@@ -35,6 +35,12 @@ def _listed(*heads: str) -> list[append_only.MigrationTriggers]:
 
 
 def _migrate(connection: Connection) -> None:
+    def after_migration(**_: Any) -> None:
+        # The first migration makes its triggers itself, and the next may rebuild their tables.
+        append_only.drop_triggers(connection, known)
+        if on_applied := context.config.attributes.get("on_applied"):
+            on_applied()
+
     sqlite = connection.dialect.name == "sqlite"
     if sqlite:
         # A table that is rebuilt with foreign keys on takes its children's rows with it, silently;
@@ -49,8 +55,7 @@ def _migrate(connection: Connection) -> None:
         compare_type=_same_type,
         render_item=_render,
         transaction_per_migration=False,
-        # The first migration makes its triggers itself, and the next may rebuild their tables.
-        on_version_apply=lambda **_: append_only.drop_triggers(connection, known),
+        on_version_apply=after_migration,
     )
     dialect = connection.dialect.name
     known = append_only.list_names(_listed(*context.script.get_heads()), dialect)

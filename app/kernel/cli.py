@@ -27,6 +27,7 @@ from app.kernel.jobs import worker
 from app.kernel.mail.transport import check_mail as mail
 from app.kernel.ops import backup, schema, secret_check
 from app.kernel.ops.backup_database import translate_errors
+from app.kernel.ops.progress import show_progress
 from app.kernel.ops.upgrade import upgrade_database
 from app.kernel.text.json_files import ImportRefused
 from app.kernel.text.lemmas import load_dictionary
@@ -44,7 +45,8 @@ def upgrade(revision: str) -> None:
     """
     if file := db.sqlite_path(settings().database_url):
         make_private_folder(file.parent)
-    upgrade_database(db.engine(), revision, click.echo)
+    with show_progress() as progress:
+        upgrade_database(db.engine(), revision, click.echo, progress)
 
 
 @click.command("worker")

@@ -1,6 +1,8 @@
 """Loads the demonstration into an empty database, whole or not at all."""
 
+from collections.abc import Callable
 from datetime import date, timedelta
+from functools import partial
 
 from sqlalchemy import update
 from sqlalchemy.orm import Session
@@ -30,40 +32,62 @@ from app.devtools.demo.play import Player
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.ops.progress import Progress, ignore_progress, show_progress
 
 _VAGEN_VIDARE = "Ansökan om medfinansiering, Vägen vidare"
+_STEP = "Läser in demonstrationens delar"
 
 
-def load(session: Session) -> None:
+def load(session: Session, progress: Progress = ignore_progress) -> None:
     """Play the whole demonstration in the session; the caller commits."""
     cast = load_association(session)
     # The invented year's notices count as seen; from now on the worker looks for itself.
     session.add(BoardWatch(first_seen_at=FOUNDED, last_seen_at=clock.now()))
-    player, office, today = Player(cast), cast.director, clock.today()
-    player.desk.set_up_frames_and_calls()
-    _play_minutes(player)
-    _play_summons(player)
-    earlier_years.play_initiatives(session, office)
-    for demo in MEETINGS:
-        player.play(demo)
-    afterwards.play_post_meeting_events(player)
-    between.play_between_meetings(cast, today)
-    player.desk.play_pending_applications()
-    reporting.play_reports(session, player.desk.applicant, office, today)
-    paying.play_payments(cast, today)
-    bookkeeping.play_bookkeeping(session, office, today)
-    surveys.play_surveys(session, office, today)
-    budgeting.play_budgets(session, office, today)
-    own_projects.play_own_projects(session, office, today)
-    surveys.enter_national_results(session, office)
-    following_goals.play_goals(cast, today)
-    annual.play_annual_report(player)
-    surveys.publish_indicators(session, office)
-    public_records.play_public_records(session, office, today)
-    player.desk.play_round()
-    year_drafts.play_drafts(session, office, today)
+    player = Player(cast)
+    parts = _list_parts(player)
+    progress(_STEP, 0, len(parts))
+    for done, play_part in enumerate(parts, start=1):
+        play_part()
+        progress(_STEP, done, len(parts))
     player.mark_emails_sent()
     session.execute(update(PdfExport).values(is_awaited=False))  # nobody waits for those of the invented years
+
+
+def load_at_command_line(session: Session) -> None:
+    """Load the demonstration, and show how far it has come."""
+    with show_progress() as progress:
+        load(session, progress)
+
+
+def _list_parts(player: Player) -> list[Callable[[], object]]:
+    """List the parts of the demonstration in the order that they build on each other."""
+    cast = player.cast
+    session = cast.session
+    office = cast.director
+    today = player.today
+    return [
+        player.desk.set_up_frames_and_calls,
+        partial(_play_minutes, player),
+        partial(_play_summons, player),
+        partial(earlier_years.play_initiatives, session, office),
+        *(partial(player.play, demo) for demo in MEETINGS),
+        partial(afterwards.play_post_meeting_events, player),
+        partial(between.play_between_meetings, cast, today),
+        player.desk.play_pending_applications,
+        partial(reporting.play_reports, session, player.desk.applicant, office, today),
+        partial(paying.play_payments, cast, today),
+        partial(bookkeeping.play_bookkeeping, session, office, today),
+        partial(surveys.play_surveys, session, office, today),
+        partial(budgeting.play_budgets, session, office, today),
+        partial(own_projects.play_own_projects, session, office, today),
+        partial(surveys.enter_national_results, session, office),
+        partial(following_goals.play_goals, cast, today),
+        partial(annual.play_annual_report, player),
+        partial(surveys.publish_indicators, session, office),
+        partial(public_records.play_public_records, session, office, today),
+        player.desk.play_round,
+        partial(year_drafts.play_drafts, session, office, today),
+    ]
 
 
 def _play_minutes(player: Player) -> None:

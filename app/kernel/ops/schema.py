@@ -8,7 +8,7 @@ from __future__ import annotations
 import logging
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
@@ -84,11 +84,12 @@ def head_revision() -> str:
     return (ROOT / "migrations" / ".current-alembic-head").read_text("utf-8").strip()
 
 
-def migrate(engine: Engine, revision: str = "head") -> None:
+def migrate(engine: Engine, revision: str = "head", *, on_applied: Callable[[], None] | None = None) -> None:
     """Upgrade to a revision; a database without tables gets the newest schema directly.
 
     That is created from the models, ten times as fast; tests/migrations checks that both ways
     give the same schema. No copy is taken: see ``upgrade.upgrade_database``.
+    ``on_applied`` is called after each migration, before anything is committed.
     """
     with engine.begin() as connection:
         if revision == "head" and not inspect(connection).get_table_names():
@@ -99,7 +100,9 @@ def migrate(engine: Engine, revision: str = "head") -> None:
     from alembic import command  # noqa: PLC0415 -- as above
 
     engine.dispose()
-    command.upgrade(alembic_config(engine.url.render_as_string(hide_password=False)), revision)
+    config = alembic_config(engine.url.render_as_string(hide_password=False))
+    config.attributes["on_applied"] = on_applied
+    command.upgrade(config, revision)
 
 
 def find_problem(engine: Engine) -> SchemaProblem | None:

@@ -23,6 +23,7 @@ from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, outages, storage
 from app.kernel.ops import backup_database, schema
+from app.kernel.ops.progress import Progress
 
 _POSTGRESQL_ADVICE = (
     "PostgreSQL-databaser kopieras inte automatiskt. För att kunna återgå till den tidigare "
@@ -36,8 +37,8 @@ upgraded: Hook[[], None] = Hook()
 """Called outside any transaction when existing data has reached the newest schema."""
 
 
-def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None]) -> None:
-    """Migrate to ``revision``, copying a SQLite database first, and report each step.
+def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None], progress: Progress) -> None:
+    """Migrate to ``revision``, copying a SQLite database first, and report what each step gave.
 
     The reports are in Swedish. The ``upgraded`` hook is called when existing data has reached the
     newest schema.
@@ -50,32 +51,54 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
     if fault and fault.advice != outages.UPGRADE_ADVICE:
         raise click.ClickException(str(fault))
     before = _read_revision(engine)
-    if not fault or (before and not _has_pending_migrations(before, revision)):
+    pending = _count_pending_migrations(before, revision) if fault and before else 0
+    if not fault or (before and not pending):
         report(f"Databasen har redan schema {before}. Ingen uppgradering behövs.")
         return
     if before:
         if file := db.sqlite_path(engine):
+            progress("Kopierar databasen")
             report(f"En kopia av databasen före uppgraderingen finns i {_copy_sqlite_file(engine, file)}")
         else:
             report(_POSTGRESQL_ADVICE)
-    _migrate(engine, revision)
+    _migrate(engine, revision, _start_count(progress, pending) if pending else None)
     if revision == "head" and (fault := schema.find_problem(engine)):
         raise click.ClickException(str(fault))
     after = _read_revision(engine)
     if before:
         report(f"Databasen har uppgraderats från schema {before} till {after}.")
         if after == schema.head_revision():
+            progress("Kontrollerar tidigare uppgifter")
             _run_follow_ups()
     else:
         report(f"Databasen har skapats med schema {after}.")
+
+
+def _start_count(progress: Progress, total: int) -> Callable[[], None]:
+    """Show that no migration is done, and return what counts one more."""
+    step = "Uppgraderar databasen"
+    applied = count(1)
+
+    def on_applied() -> None:
+        done = next(applied)
+        progress(step, done, total)
+        if done == total:
+            progress("Kontrollerar och sparar databasen")
+
+    progress(step, 0, total)
+    return on_applied
 
 
 def _run_follow_ups() -> None:
     for subscriber in upgraded:
         try:
             subscriber()
-        except Exception:  # the upgrade is committed, and the servers must still start
-            log.exception("En kontroll efter uppgraderingen gick inte att göra.")
+        except Exception as error:  # the upgrade is committed, and the servers must still start
+            message = "En kontroll efter uppgraderingen gick inte att göra."
+            if problem := storage.diagnose_error(error):
+                log.warning("%s %s %s", message, problem.sentence, problem.advice)
+            else:
+                log.exception(message)
 
 
 def _read_revision(engine: Engine) -> str:
@@ -85,13 +108,13 @@ def _read_revision(engine: Engine) -> str:
         return schema.current_revision(connection)
 
 
-def _has_pending_migrations(current: str, target: str) -> bool:
+def _count_pending_migrations(current: str, target: str) -> int:
     from alembic.script import ScriptDirectory  # noqa: PLC0415 -- 11 MB that no server needs
     from alembic.script.revision import RevisionError  # noqa: PLC0415
 
     scripts = ScriptDirectory.from_config(schema.alembic_config("sqlite://"))
     try:
-        return bool(list(scripts.iterate_revisions(target, current, implicit_base=True)))
+        return len(list(scripts.iterate_revisions(target, current, implicit_base=True)))
     except RevisionError:
         raise click.ClickException(
             f"Databasen kan inte uppgraderas från schema {current} till {target}. "
@@ -141,13 +164,26 @@ def _keep_snapshot(snapshot: Path, folder: Path, prefix: str) -> Path:
     return snapshot.rename(next(path for path in paths if not os.path.lexists(path)))
 
 
-def _migrate(engine: Engine, revision: str) -> None:
+def _migrate(engine: Engine, revision: str, on_applied: Callable[[], None] | None) -> None:
     from alembic.util import CommandError  # noqa: PLC0415 -- as above
 
     try:
-        schema.migrate(engine, revision)
+        schema.migrate(engine, revision, on_applied=on_applied)
     except CommandError as error:
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
         message = "Databasen gick inte att uppgradera och är som den var"
+        if problem := _find_disk_problem(engine, error):
+            raise click.ClickException(f"{message}. {problem.sentence} {problem.advice}") from error
         raise click.ClickException(f"{message}: {outages.first_line(error)}") from error
+
+
+def _find_disk_problem(engine: Engine, error: BaseException | None) -> storage.DiskProblem | None:
+    """Also look at earlier errors: Alembic tidies up after a failed table copy, and that fails in its turn."""
+    file = db.sqlite_path(engine)
+    paths = [file.parent, file] if file else []
+    while error is not None:
+        if problem := storage.diagnose_error(error, *paths):
+            return problem
+        error = error.__context__
+    return None

@@ -1,0 +1,78 @@
+"""How long work tells of its progress, and how a command shows that."""
+
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Protocol, TextIO
+
+_LOG_PARTS = 4  # a log gets a line for each quarter of a count
+_LOG_SILENCE = 15  # and one more after so many seconds without any
+
+
+class Progress(Protocol):
+    """Is told when a step begins, in Swedish and without a full stop.
+
+    A step that can be counted is told with ``done`` at 0, and again as that grows towards ``total``.
+    """
+
+    def __call__(self, step: str, done: int = 0, total: int = 0) -> None: ...
+
+
+def ignore_progress(step: str, done: int = 0, total: int = 0) -> None:
+    """Stand in for a caller that shows nothing."""
+
+
+@contextmanager
+def show_progress() -> Iterator[Progress]:
+    """Show progress on stderr, which leaves stdout to the command's result."""
+    display = _Terminal(sys.stderr) if sys.stderr.isatty() else _Log(sys.stderr)
+    try:
+        yield display
+    finally:
+        if isinstance(display, _Terminal):
+            display.end_line()
+
+
+def _format_line(step: str, done: int, total: int) -> str:
+    return f"{step}: {done} av {total}" if total else f"{step} …"
+
+
+class _Terminal:
+    """Writes each count over the one before."""
+
+    def __init__(self, stream: TextIO) -> None:
+        self._stream = stream
+        self._open_step = ""
+
+    def __call__(self, step: str, done: int = 0, total: int = 0) -> None:
+        if step != self._open_step:
+            self.end_line()
+        self._stream.write(f"\r{_format_line(step, done, total)}")
+        self._open_step = step
+        if done >= total:
+            self.end_line()
+        self._stream.flush()
+
+    def end_line(self) -> None:
+        if self._open_step:
+            self._stream.write("\n")
+            self._open_step = ""
+
+
+class _Log:
+    """Writes a few whole lines."""
+
+    def __init__(self, stream: TextIO) -> None:
+        self._stream = stream
+        self._written = ("", 0)
+        self._written_at = 0.0
+
+    def __call__(self, step: str, done: int = 0, total: int = 0) -> None:
+        reached = (step, done * _LOG_PARTS // total if total else 0)
+        now = time.monotonic()
+        if reached != self._written or now - self._written_at >= _LOG_SILENCE:
+            self._stream.write(f"{_format_line(step, done, total)}\n")
+            self._stream.flush()
+            self._written = reached
+            self._written_at = now
