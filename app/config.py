@@ -179,9 +179,9 @@ class Settings:
 
 
 def _is_exactly_production(env: Mapping[str, str]) -> bool:
-    """Return whether KLUBBA_ENV is exactly "production", as release 1 required.
+    """Return whether KLUBBA_ENV is exactly "production", as 0.1.0 required.
 
-    Release 1 treated other spellings as development. Such an installation still starts with its
+    0.1.0 treated other spellings as development. Such an installation still starts with its
     current settings; ``kernel.ops.startup`` refuses new ones.
     """
     return env.get("KLUBBA_ENV") == "production"

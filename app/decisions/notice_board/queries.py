@@ -147,7 +147,7 @@ def _select_active_notices(*, today: date) -> Statement:
 
 
 def _is_auto_marked_broken(posting: type[Posting] = Posting) -> ColumnElement[bool]:
-    """Build the SQL condition that release 1 automatically marked a notice as broken."""
+    """Build the SQL condition that 0.1.0 automatically marked a notice as broken."""
     log_entries = select(AuditEntry.id).where(
         AuditEntry.subject_type == Meeting.__tablename__,
         AuditEntry.subject_id == MinutesVersion.meeting_id,

@@ -68,7 +68,7 @@ def decision(decision_id: int) -> ViewResponse:
     file_id = question.file_version_id
     # Nobody is led by the others: answers show when one has answered, or when it is over.
     show_answers = not is_open or bool(own_voter_ids & answered.keys())
-    # Releases 1-3 logged what was answered.
+    # 0.1.0–0.3.0 logged what was answered.
     entries = [entry for entry in audit_log.list_entries(session, question) if show_answers or not _is_answer(entry)]
     return render_template(
         "decisions/per_capsulam/decision.html",

@@ -136,7 +136,7 @@ def parse_prose(text: str, *, marked: bool = False, pasted: bool = False) -> lis
 
 
 def parse_prose_lines(text: str, *, marked: bool = False) -> list[Value]:
-    """Return text as a list of lines, the format that release 1 templates use.
+    """Return text as a list of lines, the format that the templates of 0.1.0 use.
 
     An ordinary line is a plain string. Any other is ``{"text": …}`` plus its formatting keys.
     """

@@ -179,7 +179,7 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             GrantLine.year,
             GrantLine.ore,
             func.coalesce(decision.meeting_on, Application.decided_on),
-            # Releases 1 and 2 wrote a decision before its § was signed.
+            # 0.1.0 and 0.2.0 wrote a decision before its § was signed.
             known_at=case(
                 (recorded.recorded_at > decision.written_at, recorded.recorded_at), else_=decision.written_at
             ),

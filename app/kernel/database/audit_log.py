@@ -46,7 +46,7 @@ class AuditEntry(Base):
     action: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
-    # Only releases 1 to 3 wrote in these two.
+    # Only 0.1.0–0.3.0 wrote in these two.
     sealed_sentence: Mapped[str] = mapped_column("sentence", default="", deferred=True, info=SENTENCE)
     sealed_details: Mapped[dict[str, Any]] = mapped_column("details", default=dict, deferred=True, info=DETAILS)
     text_sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
@@ -80,7 +80,7 @@ class StateChange(Base):
     source: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     event: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     target: Mapped[str] = mapped_column(info=holds.NO_TEXT)
-    # Only releases 1 to 3 wrote here. The note is now a detail of the entry.
+    # Only 0.1.0–0.3.0 wrote here. The note is now a detail of the entry.
     note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning till en händelse"))
 
 

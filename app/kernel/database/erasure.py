@@ -121,7 +121,7 @@ def blank_passage_in_log(session: Session, erasure: Erasure, entries: Iterable[A
 def redact_log(session: Session, erasure: Erasure, entries: Iterable[AuditEntry], redact: Callable[[str], str]) -> int:
     """Apply ``redact`` to the sentence and every text in the details, and return how many entries changed.
 
-    Releases 1 to 3 also put a step's reason in its state change. No page shows that copy, so it is blanked whole.
+    0.1.0–0.3.0 also put a step's reason in its state change. No page shows that copy, so it is blanked whole.
     """
     count, subjects = 0, set()
     for entry in entries:

@@ -1,6 +1,6 @@
 """Detects the public base URL from the office's requests when KLUBBA_URL is not set.
 
-Release 1 could run without KLUBBA_URL, and links in its e-mails then pointed at localhost. The
+0.1.0 could run without KLUBBA_URL, and links in its e-mails then pointed at localhost. The
 detected URL is saved next to the file storage, where the worker can read it too.
 """
 

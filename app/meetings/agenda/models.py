@@ -222,7 +222,7 @@ class WaitingMatter(Base):
     not_before: Mapped[date | None]  # the day that it was tabled until
     # where it comes from: "§ 63, 24 februari 2017"
     told: Mapped[str] = mapped_column(default="", info=holds.typed("Ursprung till ett väntande ärende"))
-    # How releases 1-3 wrote the origin: "paragraph:12". It is neither read nor written.
+    # How 0.1.0–0.3.0 wrote the origin: "paragraph:12". It is neither read nor written.
     source: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     # The fields of ``Origin``.
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id", ondelete="SET NULL"))

@@ -111,7 +111,7 @@ def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, Ma
 
 
 def list_correctable_verdicts(session: Session, paragraph: Paragraph, in_effect: MatterRuling) -> list[Verdict]:
-    """List the verdict in effect. Releases 1-3 let a rättelse change it, and a new one may restore the §'s."""
+    """List the verdict in effect. 0.1.0–0.3.0 let a rättelse change it, and a new one may restore the §'s."""
     signed = MatterRuling.from_json(paragraph.ruling)
     may_be_changed = signed is None or signed.verdict is not in_effect.verdict
     if may_be_changed and queries.map_corrections_by_paragraph(session, [paragraph.id]).get(paragraph.id):

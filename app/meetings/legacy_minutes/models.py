@@ -32,7 +32,7 @@ class EarlierMinutes(Base):
     opened_at: Mapped[time | None]
     closed_at: Mapped[time | None]
     place: Mapped[str] = mapped_column(info=holds.kept("Plats i ett äldre protokoll", Stays.MINUTES))
-    # each ``domain.EarlierAttendee``; only releases 1 and 2 saved any
+    # each ``domain.EarlierAttendee``; only 0.1.0 and 0.2.0 saved any
     attendance: Mapped[list[Any]] = mapped_column(info=holds.kept("Närvarande i ett äldre protokoll", Stays.MINUTES))
     attested_on: Mapped[date | None]  # as the file says; nobody has attested anything here
     posted_on: Mapped[date | None]

@@ -14,7 +14,7 @@ Digests = Mapping[str, Mapping[str, str]]
 _PARTS = {
     "heading": "rubriken",
     "presenter": "föredraganden",
-    "text": "bakgrunden",  # release 1 kept "background", of the text as it was typed
+    "text": "bakgrunden",  # 0.1.0 kept "background", of the text as it was typed
     "proposal": "förslaget till beslut",
     "annexes": "bilagorna",
 }

@@ -131,7 +131,7 @@ class ReviewReading(Base):
 
 
 class ReviewReminder(Base):
-    """A reminder that releases 1-3 sent to a signer. The rows are sealed, so they stay; ``reminder`` has their days."""
+    """A reminder that 0.1.0–0.3.0 sent to a signer. The rows are sealed, so they stay; ``reminder`` has their days."""
 
     __tablename__ = "review_reminder"
     __table_args__ = (

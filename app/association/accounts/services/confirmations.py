@@ -139,7 +139,7 @@ def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
             issuer=evidence["issuer"],
             client=evidence["client"],
             levels=tuple(evidence["levels"]),
-            level_claim=evidence.get("level_claim", "acr"),  # release 3 recorded neither
+            level_claim=evidence.get("level_claim", "acr"),  # 0.3.0 recorded neither
             time_claim=evidence.get("time_claim", "auth_time"),
         )
         confirmed_at = datetime.fromisoformat(evidence["confirmed_at"])

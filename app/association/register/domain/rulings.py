@@ -169,12 +169,12 @@ class RuledMatter(Protocol):
         """Record why something in the terms only looks like a personnummer."""
 
     def list_worded_rulings(self) -> list[MatterRuling]:
-        """List the rulings that a § of releases 1 and 2 may have been given, the proposal last."""
+        """List the rulings that a § of 0.1.0 and 0.2.0 may have been given, the proposal last."""
 
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
         """Return the stated or proposed ruling whose exact att-satser a text begins with.
 
-        It is for agenda items and §§ that releases 1 and 2 stored as text alone.
+        It is for agenda items and §§ that 0.1.0 and 0.2.0 stored as text alone.
         """
 
     def find_latest_ruling(self) -> MatterRuling | None:

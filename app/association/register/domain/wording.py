@@ -71,7 +71,7 @@ def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str
 
 
 def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
-    """Return generated att-satser as release 3 worded them.
+    """Return generated att-satser as 0.3.0 worded them.
 
     A partial grant had neither its reasons nor its only year, and a rejection kept the bullets of its reasons.
     """
@@ -87,7 +87,7 @@ def _word_clause_as_release_3(clause: str, reasons: str) -> str:
 
 
 def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
-    """Return generated att-satser as releases 1 and 2 worded them, to recognise stored ones."""
+    """Return generated att-satser as 0.1.0 and 0.2.0 worded them, to recognise stored ones."""
     return tuple(_word_clause_as_release_2(clause, reasons) for clause in word_as_release_3(generated, reasons))
 
 

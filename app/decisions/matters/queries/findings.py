@@ -87,7 +87,7 @@ def count_rulings_in_listed_cases(session: Session) -> int:
 
 
 def list_altered_assignments(session: Session) -> list[tuple[AuditEntry, int]]:
-    """List release 2's log entries of removed or reworded assignments, with the § id."""
+    """List the log entries that 0.2.0 wrote of removed or reworded assignments, with the § id."""
     reworded = and_(AuditEntry.action == "commission.reworded", AuditEntry.subject_type == Commission.__tablename__)
     removed = and_(AuditEntry.action == "commission.not_given", AuditEntry.subject_type == Paragraph.__tablename__)
     paragraph_id = func.coalesce(Commission.paragraph_id, AuditEntry.subject_id)

@@ -73,7 +73,7 @@ def list_between_notes(session: Session, case_id: int | None) -> list[Note]:
 
 
 def redirect_to_paragraph(case_id: int | None, fallback_url: str) -> ViewResponse:
-    """Redirect a decision page URL from releases 1 and 2 to the matter's §."""
+    """Redirect a decision page URL from 0.1.0 and 0.2.0 to the matter's §."""
     if request.method == "POST":
         flash("Inget är sparat. Beslutet anges numera i paragrafen.", "warning")
     return make_response(redirect(find_paragraph_url(db.session(), case_id) or fallback_url, 303))

@@ -78,7 +78,7 @@ def check_ruling(matter: Matter, ruling: MatterRuling | None, authority: Authori
     """Run every check of ``put_into_effect`` but that of the signatures. Read-only."""
     check_open(matter, authority, decision)
     authority.check_ruling(_Situation(matter, decision), ruling)
-    # A signed postponement stands as it is: releases 1 and 2 asked for no reason or day.
+    # A signed postponement stands as it is: 0.1.0 and 0.2.0 asked for no reason or day.
     if ruling is not None and not (ruling.verdict.postpones and authority.origin is Origin.MINUTES):
         minutes_services.check_ruling(matter, ruling, decision.meeting_on)
 
@@ -147,7 +147,7 @@ class _Situation:
         deliberation = facts.by_id(paragraph_id).deliberation
         questions = [(proposition.winner, proposition.loser) for proposition in deliberation.propositions]
         questions += [(ballot.yes, ballot.no) for ballot in deliberation.ballots]
-        # Releases 1 and 2 stored no sides, so their questions may have been about anything.
+        # 0.1.0 and 0.2.0 stored no sides, so their questions may have been about anything.
         return any(_PROCEDURAL.isdisjoint(side.kind for side in sides if side) for sides in questions)
 
     @property

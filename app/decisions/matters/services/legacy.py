@@ -1,4 +1,4 @@
-"""Decisions from releases 1 and 2 that a person must review once. Read-only.
+"""Decisions from 0.1.0 and 0.2.0 that a person must review once. Read-only.
 
 Those releases stored a § as text and guessed what it meant. Nothing here guesses: a § passes only
 if it is exactly what the ruling in effect generates, and nothing else happened at it.
@@ -42,7 +42,7 @@ class Doubt:
 
 
 def list_doubts(session: Session) -> list[Doubt]:
-    """List the doubts about every matter, assignment and report from releases 1 and 2."""
+    """List the doubts about every matter, assignment and report from 0.1.0 and 0.2.0."""
     doubts: list[Doubt] = []
     for case_id in queries.list_case_ids(session):
         if matter := find_matter(session, case_id):

@@ -1,6 +1,6 @@
 """Rulings that may not be what was decided, so that a person must read them once. Read-only.
 
-Release 3 stored words that had no effect: in a motion, in a decision between meetings. It also let
+0.3.0 stored words that had no effect: in a motion, in a decision between meetings. It also let
 one person change a ruling, and a budget leave its annex. Where words are concerned nothing here is
 proof, since an amount in a text is only a reason to read it.
 """

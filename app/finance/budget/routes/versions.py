@@ -264,7 +264,7 @@ _BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
 @requires(HANDLE_BUDGET)
 def act(year: int, number: int) -> ViewResponse:
     """Unlock, revert or delete a budget version, depending on the button pressed."""
-    if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of releases 1 and 2
+    if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of 0.1.0 and 0.2.0
         case_id = db.or_404(queries.find_budget_year(db.session(), year)).case_id
         return redirect_to_paragraph(case_id, url_for(".year", year=year))
     success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))

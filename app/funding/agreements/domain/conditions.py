@@ -47,7 +47,7 @@ def join_with_terms(conditions: Conditions, terms: str) -> list[Block]:
 
 
 def remove_copy(terms: str, conditions: Conditions) -> str:
-    """Remove the copy of the conditions that releases 1 to 3 put first in a draft's terms.
+    """Remove the copy of the conditions that 0.1.0–0.3.0 put first in a draft's terms.
 
     Only points that equal a condition go, so whatever the office has added or reworded stays.
     """

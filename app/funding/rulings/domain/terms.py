@@ -111,7 +111,7 @@ def read_amounts(placed: MatterRuling) -> dict[domain.Cell, int] | None:
 
 
 def lacks_reasons(placed: MatterRuling) -> bool:
-    """Return whether a ruling has reasons that its att-satser leave out, as release 3 did for a partial grant."""
+    """Return whether a ruling has reasons that its att-satser leave out, as 0.3.0 did for a partial grant."""
     reasons = str(placed.terms.get("reasons") or "")
     is_grant = placed.verdict is Verdict.ADOPT
     return is_grant and bool(reasons) and not any(c.endswith(format_reasons_clause(reasons)) for c in placed.clauses)

@@ -136,7 +136,7 @@ def get_cause_since_signing(session: Session, application_id: int) -> str:
 
 
 def find_ground(session: Session, decision: ApplicationDecision) -> str:
-    """Return the audit log's text about a decision that release 2 let differ from its §.
+    """Return the audit log's text about a decision that 0.2.0 let differ from its §.
 
     The ground was stored nowhere else: it was appended to an otherwise fixed sentence.
     """

@@ -69,7 +69,7 @@ def _is_its_item() -> ColumnElement[bool]:
 def map_placed_amounts(session: Session) -> dict[int, Amounts]:
     """Return what the agendas propose to grant each application, whatever the office has saved since.
 
-    An item of releases 1 and 2 has no ruling, and counts as the office's proposal.
+    An item of 0.1.0 and 0.2.0 has no ruling, and counts as the office's proposal.
     """
     rows = session.execute(
         select(Application.id, ApplicationDecision.kind, AgendaItem.ruling, GrantLine)
@@ -124,7 +124,7 @@ def _fetch_placements(session: Session, statement: Select[AgendaItem, Applicatio
 
 
 def find_placement(session: Session, application: Application) -> Placement | None:
-    """Return where an application is up for a decision; None also for an item of releases 1 and 2."""
+    """Return where an application is up for a decision; None also for an item of 0.1.0 and 0.2.0."""
     if application.state is not ApplicationState.ON_AGENDA:
         return None
     statement = _select_placements().where(Application.id == application.id)

@@ -44,7 +44,7 @@ def apply_ruling(
     logged_as: str = "styrelsens beslut",
 ) -> None:
     """Store an attested §'s ruling as the current round's decision, and put it in effect."""
-    stated = queries.find_decision(session, application.id)  # as releases 1 and 2 kept it beforehand
+    stated = queries.find_decision(session, application.id)  # as 0.1.0 and 0.2.0 kept it beforehand
     version = stated.version_id if stated else 0
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     _put_in_effect(session, actor, application, row, paragraph, logged_as)

@@ -72,7 +72,7 @@ def _reword(
 ) -> None:
     """Replace the former proposal in an item that holds it in words, unless somebody has changed them.
 
-    A body that only prepares has such an item, and so had every body in releases 1 and 2.
+    A body that only prepares has such an item, and so had every body in 0.1.0 and 0.2.0.
     """
     board = organisation.get_board(session)
     board_name = format_mid_sentence(board.name)

@@ -160,7 +160,7 @@ def _parse_convenees(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...
 def _parse_annexes(context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]) -> Iterator[AnnexRow]:
     """Yield every annex that the summons names with its file.
 
-    A summons of the first release names no checksums: there the files come in the numbers' order.
+    A summons of 0.1.0 names no checksums: there the files come in the numbers' order.
     """
     listed_annexes: list[tuple[int | None, Mapping[str, str]]] = [
         (item["id"], annex) for item in context.get("arenden", ()) for annex in item["bilagor"]
@@ -200,7 +200,7 @@ def _parse_item(item: Mapping[str, Any], position: int, annex_rows: Sequence[Ann
 
 
 def _guess_item_kind(item: Mapping[str, Any]) -> ItemKind:
-    """Guess the kind of an item in a summons of the first release, which does not name it."""
+    """Guess the kind of an item in a summons of 0.1.0, which does not name it."""
     if item.get("val"):
         return ItemKind.ELECTION
     return ItemKind.DECISION if item["att"] else ItemKind.INFORMATION

@@ -1,7 +1,7 @@
 """The secrets in personal links. A link belongs to the address that it was sent to.
 
 A token is a key, which names the person and the meeting, and a seal, which names the address.
-Releases 1 and 2 sent the key alone.
+0.1.0 and 0.2.0 sent the key alone.
 """
 
 import hmac

@@ -183,7 +183,7 @@ def draft_from_proposal(proposal: Sequence[str], ruling: MatterRuling | None = N
 
 
 def draft_from_text(clauses: Sequence[str], ending: Ending, *, proposal: Sequence[str], at_once: bool) -> Draft:
-    """Return the draft of a § that is stored as text alone, as releases 1 and 2 stored it.
+    """Return the draft of a § that is stored as text alone, as 0.1.0 and 0.2.0 stored it.
 
     An att-sats is linked to the §'s outcome only if it is exactly the one that the outcome
     generates. Everything else is free text.

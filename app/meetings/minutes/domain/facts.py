@@ -83,7 +83,7 @@ class Option:
 class PropositionFacts:
     """A question that the chair put, and which side the chair found had won.
 
-    ``asked`` and ``found`` are custom wordings that replace the standard ones. Releases 1 and 2
+    ``asked`` and ``found`` are custom wordings that replace the standard ones. 0.1.0 and 0.2.0
     stored nothing else.
     """
 

@@ -221,7 +221,7 @@ _CITATION_BY_GROUND = {
     # An agent falls under point 2 and a paid assistant under point 4. Which it was is not stored.
     RecusalGround.ASSISTS: "6 kap. 28 § 2 eller 4 kommunallagen",
 }
-# What releases 1-3 printed instead. It is only compared with §§ that they froze.
+# What 0.1.0–0.3.0 printed instead. It is only compared with §§ that they froze.
 _FORMER_CITATION_BY_GROUND = _CITATION_BY_GROUND | {
     RecusalGround.ASSISTS: "6 kap. 28 § 4 kommunallagen",
     RecusalGround.OTHER: "6 kap. 28 § 5 kommunallagen",
@@ -241,7 +241,7 @@ def format_recusal_ground(change: Change, citations: Mapping[RecusalGround, str]
 
 
 def former_recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return the text on recusals at a § as releases 1-3 printed it, with their numbers of the points."""
+    """Return the text on recusals at a § as 0.1.0–0.3.0 printed it, with their numbers of the points."""
     people = []
     for person in facts.attendees:
         changes = tuple(

@@ -68,7 +68,7 @@ class RecusalGround(StrEnum):
     PARTY = "party"
     REPRESENTS = "represents"
     SUPERVISION = "supervision"
-    ASSISTS = "assists"  # has been an agent or a paid assistant; stored by releases 1-3, no longer offered
+    ASSISTS = "assists"  # has been an agent or a paid assistant; stored by 0.1.0–0.3.0, no longer offered
     OTHER = "other"
 
 

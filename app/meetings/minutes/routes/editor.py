@@ -120,7 +120,7 @@ def edit(day: date) -> ViewResponse:
 @routes.pages.get(routes.PARAGRAPH_PATH)
 @requires(WRITE_MINUTES)
 def edit_paragraph(day: date, place: int) -> ViewResponse:
-    """Redirect from the URL that a § had in releases 1 and 2."""
+    """Redirect from the URL that a § had in 0.1.0 and 0.2.0."""
     meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
     if meeting.state in WRITING_STATES:
         routes.get_paragraph_or_404(queries.load_minutes(db.session(), meeting.id), place)

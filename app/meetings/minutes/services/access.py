@@ -77,7 +77,7 @@ def _build_context_with_differences(
     has_immediate = any(paragraph.immediate_version for paragraph in facts.paragraphs)
     for version in queries.list_immediate_versions(session, facts.meeting_id) if has_immediate else ():
         paragraph = facts.by_id(version.paragraph_id or 0)
-        # Releases 1 and 2 worded motions and questions differently; keep the signed wording.
+        # 0.1.0 and 0.2.0 worded motions and questions differently; keep the signed wording.
         signed = version.data["paragrafer"][0]
         signed_fields = {name: signed[name] for name in _DELIBERATION if paragraph.stored_draft is None}
         if signed["forslag"] == list(paragraph.proposal):  # and they printed the whole proposal

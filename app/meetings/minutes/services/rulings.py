@@ -86,7 +86,7 @@ def set_ruling(
 
 
 def drop_worded_clauses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, draft: Draft) -> Draft:
-    """Remove the att-satser that releases 1 and 2 generated, once the § has a ruling in their place."""
+    """Remove the att-satser that 0.1.0 and 0.2.0 generated, once the § has a ruling in their place."""
     ruling = draft.ruling
     if ruling is None or paragraph.proposed_ruling or not draft.clauses:
         return draft

@@ -149,7 +149,7 @@ def _redact_listed_file(entry: str | Mapping[str, str], file: FileIdentity) -> o
     title = entry.get("titel") or entry["title"]
     if "sha256" in entry:
         is_listed = entry["sha256"] == file.sha256 and title not in file.titles_of_twins
-    else:  # a summons of the first release
+    else:  # a summons of 0.1.0
         is_listed = title in file.titles
     if not is_listed:
         return entry
