@@ -165,7 +165,8 @@ def advice(form: Format, release_schema: Json, following: int) -> Iterator[str]:
         if needed and not release_keys.get(place):
             yield f"{place} is not in older files: give the column a default or let it be empty"
         if place not in release_keys and key not in later:
-            yield f"{place} is refused by that release: put it in `later`, as {following}"
+            also = ". A question also needs a new version of the form" if place.startswith("$.sections.") else ""
+            yield f"{place} is refused by that release: put it in `later`, as {following}{also}"
 
 
 @pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name.partition(".")[0])
@@ -175,3 +176,15 @@ def test_file_formats_are_compatible_with_every_release(app, release, form):
     following = max(map(newest, schemas.values())) + 1
 
     assert "\n".join(advice(form, schemas[release], following)) == ""
+
+
+def test_a_form_that_the_newest_release_lacks_is_exported_in_a_version_that_it_refuses():
+    release = releases.ALL[-1]
+    known_form = json.loads(written("application.json", release))["application"]["form_version"]
+    known_file = newest(json.loads(written("application.schema.json", release)))
+
+    too_low = [
+        form for form, file in applications._FILE_VERSION_BY_FORM.items() if form > known_form and file <= known_file
+    ]
+
+    assert not too_low, f"give the forms {too_low} the version {known_file + 1} in _FILE_VERSION_BY_FORM"

@@ -50,7 +50,7 @@ _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": 
 _BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
 _SHARES_VERSION = 4
-_FILE_VERSION_BY_FORM = {3: 4}  # the first version of the file that knows a version of the form
+_FILE_VERSION_BY_FORM = {1: 1, 2: 1, 3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
@@ -180,7 +180,7 @@ def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FileP
 def _compute_version_of_content(document: exchange.Json) -> int:
     """Return the lowest version of the file that can hold the answers."""
     form_version = document["application"]["form_version"]
-    return max(_BLOCKS_VERSION if any(_find_blocks(document)) else 1, _FILE_VERSION_BY_FORM.get(form_version, 1))
+    return max(_BLOCKS_VERSION if any(_find_blocks(document)) else 1, _FILE_VERSION_BY_FORM[form_version])
 
 
 APPLICATION = exchange.Format(
@@ -189,8 +189,8 @@ APPLICATION = exchange.Format(
     title="Application",
     about=(
         "One application for co-financing with its answers, files, submissions, completions, "
-        "opinions, decisions and agreements, as `flask application export` writes it and "
-        "`flask application import` reads it. Files are named by their place among the documents, "
+        "opinions, decisions and agreements, as `klubba application export` writes it and "
+        "`klubba application import` reads it. Files are named by their place among the documents, "
         "from 1; bodies, members and earlier applications by name and number. Money is whole öre. "
         "The file is UTF-8 with sorted keys."
     ),
@@ -295,6 +295,8 @@ APPLICATION = exchange.Format(
         "opinion.text_blocks": _BLOCKS_VERSION,
         "preparation.notes_blocks": _BLOCKS_VERSION,
         "preparation.position_text_blocks": _BLOCKS_VERSION,
+        # No key of the file. It makes the schema allow the version of a form that adds no question.
+        "latest_form": max(_FILE_VERSION_BY_FORM.values()),
     },
     version_of_content=_compute_version_of_content,
 )

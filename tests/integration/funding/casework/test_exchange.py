@@ -15,6 +15,7 @@ from app.config import ROOT
 from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, CompletionState, OpinionState, Stance
+from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.models import (
     ApplicationFile,
     Call,
@@ -202,7 +203,10 @@ def test_draft_without_case_survives_export_and_import(app, db_session, shared_d
             "$.application.starts_on: Datumet 2017-06-31 finns inte.",
         ),
         (lambda d: d["application"].update(applied_ore=1), "$.application.applied_ore: väntade 60000000"),
-        (lambda d: d["application"].update(form_version=7), "$.application.form_version: väntade 1–3, fann 7."),
+        (
+            lambda d: d["application"].update(form_version=LATEST_FORM + 1),
+            f"$.application.form_version: väntade 1–{LATEST_FORM}, fann {LATEST_FORM + 1}.",
+        ),
         (
             lambda d: d["sections"]["budget"]["content"]["applied"].update({"2017": -5}),
             "$.sections.budget.content.applied.2017: väntade minst 0, fann -5.",
