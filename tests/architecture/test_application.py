@@ -34,7 +34,7 @@ def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
         unguarded += [
             form_name for form_name in prefilled_forms if not hasattr(attrgetter(form_name)(module), "version")
         ]
-    assert unguarded == []
+    assert unguarded == [], "let these forms inherit EditForm, and pass their version to editing.save"
 
 
 def machines() -> list[StateMachine]:
@@ -54,7 +54,9 @@ def reason_codes(machine: StateMachine) -> set[str]:
 
 
 def test_every_endpoint_names_its_permission(shared_app):
-    assert endpoints_without_permission(shared_app) == []
+    assert endpoints_without_permission(shared_app) == [], (
+        "put @requires(PERMISSION) on these views, or @requires(PUBLIC)"
+    )
 
 
 def test_an_endpoint_without_permission_is_found():
@@ -71,7 +73,9 @@ def codes_without_sentence(root: Path) -> dict[str, str]:
 
 
 def test_every_raised_code_has_a_swedish_message(shared_app):
-    assert codes_without_sentence(shape.ROOT) == {}
+    assert codes_without_sentence(shape.ROOT) == {}, (
+        "add these codes to the package's SENTENCES, which its wiring.py passes to errors.register_messages"
+    )
 
 
 def test_raised_code_without_a_message_is_detected(shared_app, tmp_path):
@@ -89,7 +93,9 @@ def test_raised_code_without_a_message_is_detected(shared_app, tmp_path):
 
 def test_every_guard_code_has_a_message(shared_app):
     assert {"meeting", "application", "agreement"} <= {machine.name for machine in machines()}
-    assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {m.name: set() for m in machines()}
+    assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {m.name: set() for m in machines()}, (
+        "add the codes of these guards to the package's SENTENCES"
+    )
 
 
 def is_warm(facts):

@@ -29,7 +29,9 @@ def test_the_table_has_exactly_what_is_cited():
 
     missing = {citation for citation in cited if citation[1:] not in TABLE}
     assert missing == NOT_SHOWN_AS_CITATIONS, "read the provision, and add it to app/kernel/core/statutes.py"
-    assert TABLE - {citation[1:] for citation in cited} == set()
+    assert TABLE - {citation[1:] for citation in cited} == set(), (
+        "nothing cites these any more: take them out of app/kernel/core/statutes.py"
+    )
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,9 @@ UNCHECKED = ("_convert", "_try_convert", "_run_libreoffice")
 def test_only_one_module_starts_libreoffice():
     starts = re.compile(rf"soffice|--convert-to|unoconv|(libreoffice\.|libreoffice import .*)({'|'.join(UNCHECKED)})\b")
 
-    assert [path for path in (ROOT / "app").rglob("*.py") if starts.search(path.read_text("utf-8"))] == [CONVERTER]
+    assert [path for path in (ROOT / "app").rglob("*.py") if starts.search(path.read_text("utf-8"))] == [CONVERTER], (
+        "convert with pdf.to_pdf, which checks the text, and do not start LibreOffice elsewhere"
+    )
 
 
 def test_every_way_to_libreoffice_leads_through_the_check():
@@ -30,4 +32,7 @@ def test_every_way_to_libreoffice_leads_through_the_check():
     ):
         unchecked |= more
 
-    assert unchecked == {"Popen", "_is_working", "to_current_format", *UNCHECKED}  # those two return no PDF
+    without_pdf = {"_is_working", "to_current_format"}
+    assert unchecked == {"Popen", *without_pdf, *UNCHECKED}, (
+        "pass the function's PDF through find_missing_text, or list it above if it returns none"
+    )

@@ -34,16 +34,18 @@ def test_each_call_gives_exactly_the_names_that_its_template_uses():
     for _, template, given in list_calls():
         parts = list_with_includes(template)
         used = set().union(*(meta.find_undeclared_variables(parse(name)) for name in parts))
-        assert given == used, template
+        assert given == used, f"pass exactly the names that {template} and its includes use"
 
 
 def test_each_email_has_a_subject_and_a_footer():
     for template in {name for function, name, _ in list_calls() if function == "render_email"}:
         blocks = {node.target.name for node in parse(template).find_all(nodes.AssignBlock)}
-        assert blocks >= {"subject", "reason"}, template
+        assert blocks >= {"subject", "reason"}, f"set both subject and reason in {template}"
 
 
 def test_every_template_is_used():
     used = {name for _, template, _ in list_calls() for name in list_with_includes(template)}
 
-    assert used == {str(path.relative_to(TEMPLATES)) for path in TEMPLATES.rglob("email/*")}
+    assert used == {str(path.relative_to(TEMPLATES)) for path in TEMPLATES.rglob("email/*")}, (
+        "name each template in a literal call of render_email or render_text, or in an include; delete an unused one"
+    )

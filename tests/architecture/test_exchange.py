@@ -72,7 +72,9 @@ def test_every_column_is_in_the_file_or_left_out_for_a_reason(app, form: Format)
     for part in [*form.iter_parts(), *inline]:
         described = build_schema(form)["$defs"][part.model.__table__.name]["properties"]
         exported_columns = {field.name for field in form.fields(part) if field.key in described}
-        assert forgotten(part, exported_columns) == set(), part.model
+        assert forgotten(part, exported_columns) == set(), (
+            f"export these columns of {part.model}, or say why not in its `omitted`"
+        )
 
 
 def test_shared_file_parts_cover_every_column():
@@ -84,7 +86,9 @@ def test_shared_file_parts_cover_every_column():
         exchange.VERSION,
         exchange.SINGLE,
     ):
-        assert forgotten(part, set(exchange.build_row_schema(part)["properties"])) == set(), part.model
+        assert forgotten(part, set(exchange.build_row_schema(part)["properties"])) == set(), (
+            f"export these columns of {part.model}, or say why not in its `omitted`"
+        )
 
 
 def test_shared_file_parts_export_no_foreign_keys():
@@ -97,7 +101,7 @@ def test_shared_file_parts_export_no_foreign_keys():
         exchange.SINGLE,
     ):
         foreign_key_columns = [column.name for _, column in part.columns() if column.foreign_keys]
-        assert foreign_key_columns == [], "an id means another row elsewhere: say in `left` why it stays"
+        assert foreign_key_columns == [], "an id means another row elsewhere: say in `omitted` why it stays"
 
 
 @forms
@@ -109,4 +113,7 @@ def test_every_table_that_points_at_the_file_is_in_it_or_has_a_reason(app, form:
         if table not in inside and any(key.column.table in inside for key in table.foreign_keys)
     }
 
-    assert outside == set(ELSEWHERE[form])
+    assert outside == set(ELSEWHERE[form]), (
+        f"add the table as a part of the {form.key}'s file, or to ELSEWHERE in {__file__} with the reason. "
+        "Take out a table that no longer points at the file"
+    )

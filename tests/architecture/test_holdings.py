@@ -41,13 +41,13 @@ def test_column_without_a_declaration_is_reported():
 
 
 def test_declarations_refer_to_columns_that_exist(app):
+    nullable = {str(column) for table in Base.metadata.tables.values() for column in table.columns if column.nullable}
     for column, holding in holds.list_holdings(Base.metadata):
         if holding.blocks_of:
             words = holds.find_holding(column.table.c[column.name.removesuffix("_blocks")])
-            assert words.is_typed, column
+            assert words.is_typed, f"declare the text beside {column} with holds.typed"
         if holding.once not in {"", holds.LOCKED_MINUTES}:
-            table, name = holding.once.split(".")
-            assert Base.metadata.tables[table].c[name].nullable, column
+            assert holding.once in nullable, f'give {column} a nullable "table.column" as `once`'
 
 
 def test_no_trigger_stops_an_erasure_of_text_that_is_declared_erasable(app):
@@ -63,4 +63,6 @@ def test_no_trigger_stops_an_erasure_of_text_that_is_declared_erasable(app):
     }
 
     assert "audit_entry.action" in guards
-    assert blanked & guards.keys() == set()
+    assert blanked & guards.keys() == set(), (
+        "name these columns as `erasable` where the trigger is declared, or declare them with holds.kept"
+    )

@@ -20,7 +20,7 @@ def test_only_a_route_answers_404_for_an_empty_attribute():
         if isinstance(node.args[0], ast.Attribute)
     ]
 
-    assert calls == [], "use db.require"
+    assert calls == [], "use db.require in place of db.or_404 below the routes"
 
 
 def test_a_missing_value_is_an_error_that_no_page_explains_away():

@@ -35,4 +35,6 @@ def test_rows_with_amounts_are_read_only_by_their_own_package_and_the_ledger(nam
     allowed = (*LEDGER, "devtools/", *SOURCES[name])
 
     assert readers
-    assert [reader for reader in readers if not reader.startswith(allowed)] == []
+    assert [reader for reader in readers if not reader.startswith(allowed)] == [], (
+        "ask the ledger for the amount (docs/reference/ledger.md); list a module in SOURCES only if it sums nothing"
+    )

@@ -52,7 +52,9 @@ def test_relative_links_lead_to_existing_files_and_headings():
 
     broken = {page: list_broken_links(page, base) for page, base in bases.items()}
 
-    assert {page: links for page, links in broken.items() if links} == {}
+    assert {page: links for page, links in broken.items() if links} == {}, (
+        "correct these links: the file or the heading does not exist"
+    )
 
 
 def test_a_missing_file_or_heading_is_reported(tmp_path):
@@ -69,9 +71,11 @@ def test_cited_docs_paths_and_adrs_exist():
     existing = {int(path.name[:4]) for path in ROOT.glob("docs/development/adr/0*.md")}
 
     assert "docs/operations/backup.md" in paths
-    assert {path for path in paths if not (ROOT / path).exists()} == set()
+    assert {path for path in paths if not (ROOT / path).exists()} == set(), (
+        "these pages do not exist: correct the code or the text that names them"
+    )
     assert cited
-    assert cited - existing == set()
+    assert cited - existing == set(), "these ADRs do not exist: correct the text that cites them"
 
 
 def test_every_page_is_in_an_index():
@@ -79,7 +83,7 @@ def test_every_page_is_in_an_index():
         folder = ROOT / index
         linked = {folder / link for link in LINK.findall((folder / "README.md").read_text("utf-8"))}
 
-        assert set(folder.glob(pattern)) - linked == set()
+        assert set(folder.glob(pattern)) - linked == set(), f"link to these pages from {index}/README.md"
 
 
 def test_the_reference_lists_every_command_option_and_make_target(shared_app):
@@ -99,4 +103,6 @@ def test_the_reference_lists_every_command_option_and_make_target(shared_app):
         for name in re.findall(r"`((?:klubba|make)(?: [a-z][a-z-]*)+)(?=[ `])", usage)
     }
 
-    assert documented == expected
+    assert documented == expected, (
+        "give each command and make target a row in docs/reference/cli.md, with exactly its options"
+    )

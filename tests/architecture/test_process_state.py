@@ -93,7 +93,10 @@ def test_all_state_in_modules_is_listed_with_its_reason():
         for name in list_state(ast.parse(path.read_text("utf-8")).body)
     }
 
-    assert state == {name for names in SHARED.values() for name in names.split()}
+    assert state == {name for names in SHARED.values() for name in names.split()}, (
+        "keep what belongs to one association in app_state; list anything else under its reason in SHARED, "
+        "and take out what is gone"
+    )
 
 
 def test_each_kind_of_state_is_noticed():

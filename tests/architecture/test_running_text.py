@@ -58,7 +58,9 @@ def find_undeclared(modules: dict[str, ast.Module]) -> Iterator[str]:
 
 
 def test_every_field_of_several_lines_is_the_editor_or_says_why_not():
-    assert list(find_undeclared(parse_application())) == []
+    assert list(find_undeclared(parse_application())) == [], (
+        f"use a RichTextField, or say why the field is plain with plain= one of {get_args(PlainReason)}"
+    )
 
 
 def test_a_field_without_a_reason_is_found():
@@ -79,11 +81,15 @@ def test_only_the_listed_templates_write_a_text_area_themselves():
     templates = ROOT / "templates"
     found = {str(path.relative_to(templates)) for path in templates.rglob("*.html") if "<textarea" in path.read_text()}
 
-    assert found == set(RAW_TEXTAREAS)
+    assert found == set(RAW_TEXTAREAS), (
+        "render a form's field in place of <textarea>, or correct RAW_TEXTAREAS, with the reason"
+    )
 
 
 def test_no_form_or_page_teaches_a_notation():
     paths = [*(ROOT / name for name in parse_application()), *(ROOT / "templates").rglob("*.html")]
 
     assert NOTATION_HINT.search("En rad som börjar med bindestreck blir en punkt.")
-    assert [str(path) for path in paths if NOTATION_HINT.search(path.read_text())] == []
+    assert [str(path) for path in paths if NOTATION_HINT.search(path.read_text())] == [], (
+        "remove the hint about typing markup, and give the field the editor if it needs formatting"
+    )

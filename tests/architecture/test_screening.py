@@ -135,12 +135,17 @@ def test_every_way_out_passes_the_gate_or_has_a_reason(app):
     exempt = {name for names in EXEMPT.values() for name in names.split()}
 
     assert "decisions.budget_meeting.routes:proposal_file" in ways_out
-    assert sorted(name for name in ways_out if not passes_gate(name)) == sorted(exempt | GUARDED_BY.keys())
+    assert sorted(name for name in ways_out if not passes_gate(name)) == sorted(exempt | GUARDED_BY.keys()), (
+        "pass the file to screening.queries.list_file_findings before it goes out, or list the function in GUARDED_BY "
+        "or EXEMPT with the reason. Take out one that is gone or passes the gate"
+    )
 
 
 def test_each_guard_calls_the_gate_and_its_way_out():
     for way_out, guard in GUARDED_BY.items():
-        assert {gate, load(way_out)} <= list_reached(load(guard)), guard
+        assert {gate, load(way_out)} <= list_reached(load(guard)), (
+            f"let {guard} call list_file_findings and {way_out}, or correct GUARDED_BY"
+        )
 
 
 def test_nobody_reads_scans_past_the_gate():
@@ -152,7 +157,9 @@ def test_nobody_reads_scans_past_the_gate():
         and any(INTERNALS & {getattr(node, key, "") for key in ("id", "attr")} for node in ast.walk(ast.parse(source)))
     }
 
-    assert readers == SCAN_READERS.keys()
+    assert readers == SCAN_READERS.keys(), (
+        "ask screening.queries.list_file_findings in place of the scans, or correct SCAN_READERS, with the reason"
+    )
 
 
 def careless_view(file):

@@ -64,10 +64,21 @@ def list_calls():
 def test_every_sender_is_known_to_the_gate_or_has_a_reason(app):
     calls = {(package, name) for package, name in list_calls() if not package.startswith("devtools")}
 
-    assert {package for package, _ in calls} == GATED.keys() | NOT_GATED.keys()
-    assert {subscriber.__module__ for subscriber in secret_cases} == set(GATED.values())
+    senders = {package for package, _ in calls}
+    unlisted = sorted(senders - GATED.keys() - NOT_GATED.keys())
+    assert not unlisted, (
+        f"{unlisted} send e-mail: list each in GATED in {__file__} if it can be about a confidential case, "
+        "or else in NOT_GATED with the reason"
+    )
+    silent = sorted((GATED.keys() | NOT_GATED.keys()) - senders)
+    assert not silent, f"{silent} send no e-mail: take them out of GATED or NOT_GATED"
+    assert {subscriber.__module__ for subscriber in secret_cases} == set(GATED.values()), (
+        "each module that GATED names subscribes to secret_cases, and no other: do so in wiring.py, or correct GATED"
+    )
     around = {package for package, name in calls if name == "queue_mail"}
-    assert around == {"kernel/mail", "meetings/agenda", "decisions/extracts"}
+    assert around == {"kernel/mail", "meetings/agenda", "decisions/extracts"}, (
+        "send with queue_rendered: queue_mail does not pass the gate"
+    )
 
 
 def list_values(node):
@@ -92,7 +103,10 @@ def test_an_open_text_prints_nothing_that_was_typed():
         for value in list_values(part)
     }
 
-    assert printed == OPEN_VALUES
+    assert printed == OPEN_VALUES, (
+        "open_subject and open_text may print nothing that was typed: remove the value, or list it in OPEN_VALUES "
+        "if it is a number, a day or the program's own words. Take out what is no longer printed"
+    )
 
 
 def test_every_email_that_can_be_withheld_says_what_it_is():
@@ -105,4 +119,5 @@ def test_every_email_that_can_be_withheld_says_what_it_is():
     }
 
     assert "funding/agreements/email/signed.txt" in has_subject
-    assert [name for name, has in has_subject.items() if not has] == []
+    lacking = [name for name, has in has_subject.items() if not has]
+    assert not lacking, f"set open_subject in {lacking}, or list the package in NOT_GATED in {__file__} with the reason"

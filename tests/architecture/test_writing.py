@@ -41,7 +41,9 @@ def test_every_form_with_a_version_and_a_text_has_an_owner_or_a_reason():
     class Planted(forms.EditForm):
         clauses = forms.clauses_field()
 
-    assert list(filter(forgets_wordings, [*list_form_classes(), Planted])) == [Planted]
+    assert list(filter(forgets_wordings, [*list_form_classes(), Planted])) == [Planted], (
+        "set text_owner on the form, or say why not in keeps_no_wordings (docs/development/writing.md)"
+    )
 
 
 def test_a_form_that_is_filled_with_texts_must_be_told_their_owner(app):
@@ -54,8 +56,12 @@ def test_a_form_that_is_filled_with_texts_must_be_told_their_owner(app):
 
 
 def test_the_owners_are_the_tables_that_forms_name():
-    assert {form_class.text_owner for form_class in list_form_classes()} - {""} == wordings.OWNER_TABLES
-    assert Base.metadata.tables.keys() >= wordings.OWNER_TABLES
+    assert {form_class.text_owner for form_class in list_form_classes()} - {""} == wordings.OWNER_TABLES, (
+        "list exactly the tables that forms name as text_owner in OWNER_TABLES in app/kernel/database/wordings.py"
+    )
+    assert Base.metadata.tables.keys() >= wordings.OWNER_TABLES, (
+        "name only existing tables in text_owner and OWNER_TABLES"
+    )
 
 
 def test_no_owner_is_deleted_past_the_session():
@@ -63,14 +69,20 @@ def test_no_owner_is_deleted_past_the_session():
     bulk_delete = re.compile(rf"(?<!session\.)\bdelete\((?:\w+\.)?(?:{'|'.join(owners)})\)")
     assert bulk_delete.search("session.execute(delete(models.Paragraph))")
 
-    assert [path for path in (ROOT / "app").rglob("*.py") if bulk_delete.search(path.read_text())] == []
+    assert [path for path in (ROOT / "app").rglob("*.py") if bulk_delete.search(path.read_text())] == [], (
+        "delete the rows with session.delete, so that their earlier wordings go too"
+    )
     keys = [key for table in wordings.OWNER_TABLES for key in Base.metadata.tables[table].foreign_keys]
-    assert [key for key in keys if key.ondelete == "CASCADE"] == []
+    assert [key for key in keys if key.ondelete == "CASCADE"] == [], (
+        "remove ondelete, and delete the rows with session.delete, so that their earlier wordings go too"
+    )
 
 
 def test_the_retention_table_states_the_term():
     [kind] = [kind for kind in KINDS if "earlier_wording" in kind.tables]
-    assert f" {wordings.KEPT_DAYS} dagar" in kind.fixed_term
+    assert f" {wordings.KEPT_DAYS} dagar" in kind.fixed_term, (
+        "state KEPT_DAYS in the kind's fixed_term in app/records/retention/domain/kinds.py"
+    )
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ ONLY_IN_WORD = {
     TJANSTESKRIVELSE,
 }
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
-every_page = pytest.mark.parametrize("name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD])
+every_page = pytest.mark.parametrize("name", [kind.name for kind in PAGES])
 
 
 @cache
@@ -110,6 +110,15 @@ def load_sample(name: str) -> dict[str, Any]:
 
 def extract_text(html: str) -> str:
     return text_of(html5lib.parse(html, namespaceHTMLElements=False))
+
+
+def test_every_kind_has_a_page_or_needs_none() -> None:
+    listed = [*PAGES, *LISTS, *ONLY_IN_WORD]
+
+    misplaced = [name for name, kind in KINDS.items() if listed.count(kind) != 1]
+    assert not misplaced, f"list {misplaced} in exactly one of PAGES, LISTS and ONLY_IN_WORD in {__file__}"
+    unknown = [kind.name for kind in listed if kind.name not in KINDS]
+    assert not unknown, f"add {unknown} to KINDS at the end of their module in app/documents/kinds"
 
 
 @every_page

@@ -13,6 +13,7 @@ from scripts.screenshots import HANDBOOK_PICTURES
 from tests.integration.site.handbook import labels
 
 pytestmark = pytest.mark.sqlite_only
+MAPPING = "app/site/handbook/domain/page_sections.py"
 
 
 def list_sections():
@@ -52,7 +53,9 @@ def test_every_button_menu_item_and_field_in_bold_exists(shared_app):
     sections = list(list_sections())
 
     assert sum(len(section.labels) for section in sections) > 500
-    assert find_unknown_labels(shared_app, sections) == []
+    assert find_unknown_labels(shared_app, sections) == [], (
+        "the interface has no such label: write it in docs/handbok as the page does, or without bold"
+    )
 
 
 @pytest.mark.parametrize(
@@ -81,7 +84,7 @@ def test_comments_and_docstrings_in_a_module_are_not_labels():
 
 
 def test_every_link_and_picture_exists():
-    assert find_dead_links(list_sections()) == []
+    assert find_dead_links(list_sections()) == [], "correct these links in docs/handbok"
 
 
 def test_html_in_a_chapter_is_escaped():
@@ -118,7 +121,8 @@ def test_every_picture_is_made_by_the_script_shown_with_alt_text_and_small():
 def test_every_blueprint_has_a_section(shared_app):
     blueprints = set(shared_app.blueprints) - {"style_guide"}
 
-    assert [name for name in blueprints if find_section(name) is None] == []
+    lacking = [name for name in blueprints if find_section(name) is None]
+    assert not lacking, f'map {lacking} to a "chapter#section" of docs/handbok in PAGE_SECTIONS in {MAPPING}'
 
 
 def test_the_mapping_names_only_pages_and_sections_that_exist(shared_app):
@@ -126,5 +130,9 @@ def test_the_mapping_names_only_pages_and_sections_that_exist(shared_app):
     pages = {*shared_app.blueprints, *shared_app.view_functions}
     paths = {section.path for section in list_sections()}
 
-    assert [page for page, _section in rows if page not in pages] == []
-    assert [section for _page, section in rows if chapters.build_path(section) not in paths] == []
+    assert [page for page, _section in rows if page not in pages] == [], (
+        f"these are no blueprints or endpoints: correct {MAPPING}"
+    )
+    assert [section for _page, section in rows if chapters.build_path(section) not in paths] == [], (
+        f"docs/handbok has no such headings: write the sections, or correct {MAPPING}"
+    )

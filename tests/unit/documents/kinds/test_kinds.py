@@ -44,22 +44,30 @@ def iter_unknown_names(entries: Mapping[str, Entry], data: Mapping[str, Any], pa
 
 @every_kind
 def test_the_example_data_hold_only_fields_of_the_vocabulary(kind: DocumentKind) -> None:
-    assert list(iter_unknown_names(kind.vocabulary.entries, sample(kind))) == []
+    assert list(iter_unknown_names(kind.vocabulary.entries, sample(kind))) == [], (
+        f"declare these fields in the kind, or take them out of docs_templates/{kind.sample}"
+    )
 
 
 @every_kind
 def test_the_example_data_hold_every_field_at_the_top(kind: DocumentKind) -> None:
-    assert set(kind.vocabulary.entries) == set(sample(kind))
+    assert set(kind.vocabulary.entries) == set(sample(kind)), (
+        f"give docs_templates/{kind.sample} a value for each field, and no others"
+    )
 
 
 @every_kind
 def test_required_fields_are_texts_of_the_vocabulary(kind: DocumentKind) -> None:
-    assert all(isinstance(kind.vocabulary.paths[path], Text) for path in kind.required)
+    assert all(isinstance(kind.vocabulary.paths.get(path), Text) for path in kind.required), (
+        "name only the kind's own texts in `required`; a list's text is `list.text`"
+    )
 
 
 @every_kind
 def test_every_field_is_explained_for_those_who_make_templates(kind: DocumentKind) -> None:
-    assert all(entry.help.endswith((".", "”")) for entry in kind.vocabulary.paths.values())
+    assert all(entry.help.endswith((".", "”")) for entry in kind.vocabulary.paths.values()), (
+        "describe each field in a Swedish sentence that ends in a full stop or a quoted example"
+    )
 
 
 def test_one_paragraph_is_the_same_in_minutes_and_extract() -> None:

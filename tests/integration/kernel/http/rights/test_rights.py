@@ -29,7 +29,8 @@ from tests.support.people import sign_in
 
 TODAY = datetime(2026, 12, 26, 10, 5, tzinfo=clock.STOCKHOLM)
 LOGIN, FORBIDDEN, MISSING = REFUSALS = 401, 403, 404
-TABLE = tomllib.loads((Path(__file__).parent / "table.toml").read_text())
+TABLE_FILE = Path(__file__).parent / "table.toml"
+TABLE = tomllib.loads(TABLE_FILE.read_text())
 CLOSED_BY_MARK = TABLE.pop("closed_by_mark")
 
 
@@ -40,7 +41,7 @@ def read_table():
         for who, names in rows.items():
             for name, _, method in (route.partition(":") for route in names.split()):
                 key = (name if name == blueprint == "health" else f"{blueprint}.{name}"), method
-                assert key not in words, key
+                assert key not in words, f"name {key} only once in {TABLE_FILE}"
                 words[key] = set(who.split())
     return words
 
@@ -107,7 +108,9 @@ class Trial:
         return set(filter(reads, people))
 
     def find_faults(self, endpoint, method, rule):
-        words = self.words.get((endpoint, method)) or self.words[endpoint, ""]
+        words = self.words.get((endpoint, method)) or self.words.get((endpoint, ""))
+        if not words:
+            return [f"{endpoint} {method}: is not in the table"]
         required = self.app.view_functions[endpoint].permission
         if "anyone" in words:
             return [] if required.allows(None) else [f"{endpoint} {method}: needs a login"]
@@ -183,11 +186,15 @@ def trial(tmp_path_factory, pytestconfig):
 
 def test_the_table_names_every_route_and_nothing_else(app):
     words, routes = read_table(), list_routes(app)
-    assert [key for key in routes if key not in words and (key[0], "") not in words] == []
-    assert {endpoint for endpoint, _ in words} == {key[0] for key in routes}
+    unlisted = [key for key in routes if key not in words and (key[0], "") not in words]
+    assert not unlisted, f"say who may use {unlisted}, under the blueprint's heading in {TABLE_FILE}"
+    gone = {endpoint for endpoint, _ in words} - {key[0] for key in routes}
+    assert not gone, f"there are no routes {sorted(gone)}: take them out of {TABLE_FILE}"
     known_roles = {"anyone", *INVOLVED}.union(*STRANGERS.values())
-    assert set().union(*words.values()) <= known_roles
-    assert set(CLOSED_BY_MARK["routes"].split()) <= list_endpoints(app, ())
+    assert set().union(*words.values()) <= known_roles, f"use only the words of people.py in {TABLE_FILE}"
+    assert set(CLOSED_BY_MARK["routes"].split()) <= list_endpoints(app, ()), (
+        f"take the route that is gone out of closed_by_mark in {TABLE_FILE}"
+    )
 
 
 def test_a_packages_part_of_the_table_is_its_own_routes(app):
@@ -200,7 +207,11 @@ def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypat
     routes = list_routes(trial.app)
     chosen = list_endpoints(trial.app, pytestconfig.getoption("--rights-of"))
     faults = [fault for key, rule in routes.items() if key[0] in chosen for fault in trial.find_faults(*key, rule)]
-    assert faults == [], "\n".join(faults)
+    advice = (
+        f"Correct the view's permission, or {TABLE_FILE}. If somebody who may use a route gets nowhere, "
+        "give it a real object and form in objects.py beside the table."
+    )
+    assert faults == [], "\n".join([*faults, advice])
 
     trial.mark_every_case()
     readers, others = {"administrator", "auditor", "owner"}, {"substitute", "another applicant"}
