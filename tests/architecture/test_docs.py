@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 import tomllib
+from collections import defaultdict
 from functools import cache
 from pathlib import Path
 
 import pytest
 
 from app.kernel.core import rules
+from app.kernel.database.db import Base
 from scripts import docs, offered
 from tests.architecture import shape
 
@@ -70,15 +72,17 @@ def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
 def test_every_environment_variable_is_documented():
     documented_words = set(re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8")))
 
-    assert [name for name in offered.list_environment_variables() if name not in documented_words] == []
+    assert [name for name in offered.list_environment_variables() if name not in documented_words] == [], (
+        "describe these variables in docs/operations/configuration.md"
+    )
 
 
 @pytest.mark.parametrize("rule", rules.RULES, ids=lambda rule: rule.id)
 def test_every_rule_is_cited_in_its_module_and_in_a_test(rule):
     kept_in = shape.ROOT / "app" / rule.kept_in.replace(".", "/")
 
-    assert set(rule.ids) & ids_named_in(kept_in), f"rule {rule.id} is not named in {rule.kept_in}"
-    assert set(rule.ids) & proved(), f"no test names rule {rule.id}"
+    assert set(rule.ids) & ids_named_in(kept_in), f'write "rule {rule.id}" where {rule.kept_in} enforces it'
+    assert set(rule.ids) & proved(), f"add a test named test_rule_{rule.ids[0].lower()}_…"
 
 
 def proved() -> frozenset[str]:
@@ -90,7 +94,9 @@ def proved() -> frozenset[str]:
 def test_no_file_names_a_rule_that_is_not_in_the_table():
     named = frozenset().union(*(rules.find_cited_ids(text) for text in texts(shape.ROOT / "app")))
 
-    assert named - rules.known_ids() == frozenset()
+    assert named - rules.known_ids() == frozenset(), (
+        "add these rules to app/kernel/core/rules.py, or correct the comments that cite them"
+    )
 
 
 @pytest.mark.parametrize(
@@ -119,16 +125,60 @@ def test_rule_ids_are_read_from_names():
 def test_ids_in_the_rule_table_are_unique():
     ids = [id_ for rule in rules.RULES for id_ in rule.ids]
 
-    assert len(ids) == len(set(ids))
+    assert len(ids) == len(set(ids)), "give the new rule in app/kernel/core/rules.py an id that no other has"
 
 
-def test_the_glossary_names_classes_that_exist():
-    text = "\n".join(texts(shape.ROOT / "app"))
-    defined = set(re.findall(r"^class (\w+)", text, re.MULTILINE))
-    named = set(re.findall(r"`([A-Z]\w+)`", (shape.ROOT / "docs/development/glossary.md").read_text()))
+def test_each_class_in_the_glossary_is_exactly_one_in_the_code():
+    modules_by_class = defaultdict(list)
+    for path in (shape.ROOT / "app").rglob("*.py"):
+        module = ".".join(path.relative_to(shape.ROOT).with_suffix("").parts)
+        for name in re.findall(r"^class (\w+)", path.read_text(), re.MULTILINE):
+            modules_by_class[name].append(f"{module}.")
+    glossary = (shape.ROOT / "docs/development/glossary.md").read_text()
+    matches = {
+        package + name: [module for module in modules_by_class[name] if f".{package}" in module]
+        for package, name in re.findall(r"`([a-z_.]+\.)?([A-Z]\w+)`", glossary)
+    }
 
-    assert len(named) > 40
-    assert named <= defined
+    assert len(matches) > 40
+    unknown = [name for name, modules in matches.items() if not modules]
+    assert not unknown, f"there are no classes {unknown}: correct docs/development/glossary.md"
+    shared = {name: modules for name, modules in matches.items() if len(modules) > 1}
+    assert not shared, f"write these as `package.Class` in docs/development/glossary.md: {shared}"
+
+
+def test_the_data_model_draws_tables_and_foreign_keys_that_exist(shared_app):
+    page = (shape.ROOT / "docs/development/data-model.md").read_text()
+    drawn = re.findall(r"^ +(\w+) (\S\S)--\S\S (\w+) : (\w+)$", page, re.MULTILINE)
+    keys = {
+        (key.column.table.name, "|o" if key.parent.nullable else "||", table.name, key.parent.name)
+        for table in Base.metadata.tables.values()
+        for key in table.foreign_keys
+    }
+    described = set(re.findall(r"\*\*`(\w+)`\*\*", page))
+
+    assert len(drawn) == page.count(" : ") > 15
+    assert set(drawn) - keys == set(), "correct these lines in docs/development/data-model.md: no such foreign key"
+    assert described == {table for parent, _, child, _ in drawn for table in (parent, child)}, (
+        "give each table in the diagram of docs/development/data-model.md a paragraph"
+    )
+
+
+def test_the_invariants_are_listed_in_order_and_each_has_a_check():
+    listed = re.findall(r"^\| (I\d+) \|", (shape.ROOT / "docs/reference/invariants.md").read_text(), re.MULTILINE)
+    sources = texts(shape.ROOT / "app/decisions") + texts(shape.ROOT / "tests/integration/decisions")
+    checked = {int(number) for text in sources for number in re.findall(r'"I(\d+)"', text)}
+
+    assert listed == [f"I{number}" for number in sorted(checked)], (
+        "give each invariant that the audit or the tests report a row in docs/reference/invariants.md, in order"
+    )
+
+
+def test_the_table_of_blueprints_leads_to_the_package_of_the_views(shared_app):
+    rows = docs.generate_documents(shared_app)[Path("docs/reference/blueprints.md")].splitlines()
+
+    assert "| `association/bounces` | `letters` |" in rows
+    assert "| `funding/rulings` | `applications` |" in rows  # it adds views to another package's blueprint
 
 
 def test_the_map_names_every_package_under_its_area_and_the_areas_in_order():
@@ -142,5 +192,9 @@ def test_the_map_names_every_package_under_its_area_and_the_areas_in_order():
     kernel = [f"kernel/{name}" for name in contracts["kernel"]["layers"]]
     lowest_first = [name for name in contracts["areas"]["layers"][::-1] if name in shape.areas()]
 
-    assert sorted(listed) == sorted([*shape.packages(), *kernel])
-    assert re.findall(r"^\| \*\*(\w+)\*\*", page, re.MULTILINE) == ["kernel", *lowest_first]
+    assert sorted(listed) == sorted([*shape.packages(), *kernel]), (
+        "give each package one row under its area in docs/development/architecture.md"
+    )
+    assert re.findall(r"^\| \*\*(\w+)\*\*", page, re.MULTILINE) == ["kernel", *lowest_first], (
+        "order the areas in docs/development/architecture.md as the contract `areas` in pyproject.toml, lowest first"
+    )
