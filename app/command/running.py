@@ -23,7 +23,7 @@ from flask.cli import ScriptInfo, with_appcontext
 
 from app import environment
 from app.command.errors import explain_outages
-from app.config import ROOT, data_home
+from app.config import COMMAND, ROOT, data_home
 
 _LAST_PORT = 65535
 _STOP_TIMEOUT = 30  # seconds; more than gunicorn and the worker give their own work to finish
@@ -32,7 +32,7 @@ _PORT_RELEASE_SECONDS = 5.0  # seconds that a server which was just told to stop
 
 @click.command("run")
 @click.option("--port", envvar="PORT", type=click.IntRange(1, _LAST_PORT), default=8000, show_default=True)
-@click.option("--empty", is_flag=True, help="Start without the demonstration.")
+@click.option("--empty", is_flag=True, help="Start without the demonstration; refused where it is already loaded.")
 @click.pass_context
 def run(context: click.Context, port: int, *, empty: bool) -> None:
     """Start Klubba here; the first time with a demonstration association.
@@ -68,11 +68,38 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
 @with_appcontext
 def prepare(context: click.Context, *, empty: bool) -> None:
     """Migrate the database; outside production, load the demonstration if it is empty."""
+    if empty:
+        _refuse_demonstration()
     steps = [["db", "upgrade"]]
     if not (empty or current_app.extensions["settings"].production):
         steps += [["demo", "--if-empty"], ["sealing", "init"]]
     for step in steps:
         _run_command(context, step)
+
+
+def _refuse_demonstration() -> None:
+    """Raise ClickException if the database holds the demonstration, before an upgrade changes anything."""
+    from app.association.accounts import queries as accounts  # noqa: PLC0415 -- the version must be told at once
+    from app.kernel.database import db  # noqa: PLC0415
+    from app.kernel.ops import startup  # noqa: PLC0415
+
+    database_url = current_app.extensions["settings"].database_url
+    if not startup.has_association(database_url):
+        return
+    with db.new_session(read_only=True) as session:
+        if not accounts.is_demonstration(session):
+            return
+    if os.environ.get("DATABASE_URL"):
+        place = "Databasen som DATABASE_URL anger"
+        remedy = "Ange en tom databas i DATABASE_URL och en ny mapp i KLUBBA_HOME."
+    else:
+        place = f"Mappen {data_home()}"
+        remedy = f"Välj en annan mapp:\n  KLUBBA_HOME=~/mitt-forbund {COMMAND} run --empty"
+    raise click.ClickException(
+        f"{place} innehåller demonstrationen, så --empty kan inte ge ett tomt förbund. Inget har ändrats.\n"
+        "Vill du fortsätta med det som finns där? Starta utan --empty.\n"
+        f"Vill du börja med ett eget förbund? {remedy}"
+    )
 
 
 def _run_command(context: click.Context, arguments: list[str]) -> None:

@@ -3,12 +3,13 @@
 from dataclasses import dataclass
 
 from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
 from app.association.accounts.services import strong
 from app.association.organisation.domain import PartyType
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 
-PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- the demonstration logins' password, printed at start
+PASSWORD = PUBLISHED_PASSWORD
 
 # The demonstration's authenticator app, the same for all: "flask demo-code" shows its code.
 APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105

@@ -230,7 +230,7 @@ def test_a_damaged_database_is_not_blamed_on_the_disk(tmp_path: Path):
 def test_the_preparation_for_run_takes_the_copy_too(database: Path):
     env = os.environ | {"KLUBBA_HOME": str(database.parent), "DATABASE_URL": ""}
 
-    prepared = processes.run(processes.KLUBBA, "prepare", "--empty", env=env)
+    prepared = processes.run(processes.KLUBBA, "prepare", env=env)
 
     assert prepared.returncode == 0, prepared.stderr
     (copy,) = map(database.with_name, list_copies(database))

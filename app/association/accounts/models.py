@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, exists, func, text
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, exists, func, select, text
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.domain import Purpose
+from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.domain.providers import ProviderKind
 from app.kernel.database import holds
@@ -77,6 +78,17 @@ class User(Base):
     identities: Mapped[list[OutsideIdentity]] = relationship(
         back_populates="user", order_by="OutsideIdentity.id", passive_deletes="all"
     )
+
+    @classmethod
+    def is_from_demonstration(cls) -> ColumnElement[bool]:
+        """Build the SQL condition that a login came with the demonstration."""
+        return cls.created_at == LOGINS_CREATED_AT
+
+    @classmethod
+    def is_first_from_demonstration(cls) -> ColumnElement[bool]:
+        """Build the SQL condition that the database is the demonstration: its first login came with it."""
+        first = select(cls.is_from_demonstration()).order_by(cls.id).limit(1)
+        return first.scalar_subquery().is_(True)
 
     @property
     def bindings(self) -> list[OutsideIdentity]:

@@ -109,6 +109,7 @@ class OpenSession:
     last_seen_at: datetime
     limited: bool = False
     opened_with: ProviderKind | None = None  # None: a password
+    is_demonstration_login: bool = False
 
     def is_fresh(self, now: datetime) -> bool:
         """Whether the session was opened within ``FRESH_LOGIN``."""
@@ -198,6 +199,16 @@ def get_user(session: Session, user_id: int) -> User:
     return db.or_404(session.get(User, user_id, options=[joinedload(User.person)]))
 
 
+def is_demonstration(session: Session) -> bool:
+    """Say whether the database began as the demonstration. It reads only what every release's schema has."""
+    return bool(session.scalar(select(User.is_first_from_demonstration())))
+
+
+def list_open_users_with_password(session: Session) -> Sequence[User]:
+    statement = select(User).where(User.closed_at.is_(None), User.password_hash.is_not(None))
+    return session.scalars(statement.order_by(User.id)).all()
+
+
 def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
     """Return a token's session; None if unknown, expired, revoked or its login is closed."""
     statement = _select_open_session(
@@ -219,6 +230,7 @@ def _select_open_session(*, token_hash: str, opened_after: datetime, seen_after:
             LoginSession.last_seen_at,
             LoginSession.limited,
             LoginSession.opened_with,
+            User.is_from_demonstration().label("is_demonstration_login"),
         )
         .join(User, User.id == LoginSession.user_id)
         .join(Person, Person.id == User.person_id)

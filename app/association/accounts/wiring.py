@@ -6,7 +6,7 @@ from flask_login import LoginManager
 from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES, outside
 from app.association.accounts.routes import account, answers, bindings, entry_links, people, visits
-from app.association.accounts.services import attempts, confirmations, providers, sessions, strong
+from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
@@ -28,6 +28,7 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.accounts)
     worker.periodic_tasks.subscribe(sessions.delete_expired_records)
     conditions.health_checks.subscribe(strong.check_authenticator_apps)
+    conditions.health_checks.subscribe(published_password.check_demonstration)
     secret_check.checks.subscribe(strong.check_authenticator_apps)
     _init_outside_logins(app)
     menu.add_item(

@@ -39,6 +39,7 @@ class PageHead(NamedTuple):
     hidden_features: list[str]
     shows_first_steps: bool
     disposal_review_year: int | None
+    is_demonstration: bool
 
     @property
     def hidden(self) -> frozenset[Feature]:
@@ -125,6 +126,7 @@ def _select_page_head() -> Statement:
         Association.hidden_features,
         Association.shows_first_steps,
         Association.disposal_review_year,
+        User.is_first_from_demonstration().label("is_demonstration"),
     )
 
 

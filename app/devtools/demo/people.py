@@ -1,12 +1,13 @@
 """The demonstration's association, members, bodies, seats and logins, put in as rows."""
 
 from dataclasses import dataclass
-from datetime import UTC, date, datetime
+from datetime import date
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import sort_key
+from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.models import Person, Totp, User
 from app.association.accounts.services import strong
 from app.association.organisation.domain import ROLE_WORDS, BodyKind
@@ -25,7 +26,7 @@ from app.meetings.minutes.queries import writing
 
 NAME = "Samordningsförbundet Skellefteälven"
 FIRST_TERM, TERM_YEARS = 2015, 4
-FOUNDED = datetime(2015, 4, 1, 8, 0, tzinfo=UTC)
+FOUNDED = LOGINS_CREATED_AT
 _SETTINGS = (
     ("minutes_kept_at", "Förbundets kansli, Torggatan 3, Skellefteå"),
     ("appeal_court", "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"),
@@ -84,9 +85,9 @@ def is_empty(session: Session) -> bool:
     return session.scalar(select(Association.id)) is None
 
 
-def is_demonstration(session: Session) -> bool:
-    """Say whether the database holds the demonstration association."""
-    return session.scalar(select(Association.name)) == NAME
+def replace_password(session: Session, password: str) -> None:
+    """Give the demonstration's logins another password than the published one."""
+    session.execute(update(User).where(User.is_from_demonstration()).values(password_hash=strong.hasher.hash(password)))
 
 
 def list_logins() -> list[tuple[str, str, str]]:

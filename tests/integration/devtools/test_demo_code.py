@@ -7,12 +7,12 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
-from app.association.organisation.models import Association
-from app.devtools.demo.people import NAME
+from app.devtools.demo.people import FOUNDED
 from app.devtools.seed_people import APP_SECRET
 from app.kernel.core import clock as kernel_clock
 from tests.conftest import Clock
 from tests.factories.people import create_association
+from tests.support.people import make_user
 
 
 def test_demo_code_prints_the_current_code_only_in_the_demo(app: Flask, db_session: Session, clock: Clock) -> None:
@@ -21,7 +21,7 @@ def test_demo_code_prints_the_current_code_only_in_the_demo(app: Flask, db_sessi
     refused = app.test_cli_runner().invoke(args=["demo-code"])
     assert "inte demonstrationen" in refused.output
 
-    db_session.get_one(Association, 1).name = NAME
+    make_user(db_session).created_at = FOUNDED
     db_session.commit()
     printed = app.test_cli_runner().invoke(args=["demo-code"])
     assert printed.output.strip() == strong.compute_totp_code(APP_SECRET, compute_totp_counter(kernel_clock.now()))

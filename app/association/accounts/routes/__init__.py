@@ -21,7 +21,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries, services
 from app.association.accounts.domain import LAST_SEEN_INTERVAL, KnownBrowser, sanitize_redirect_url
 from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
-from app.association.accounts.services import sessions
+from app.association.accounts.services import published_password, sessions
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -114,7 +114,7 @@ def load_session_user(token: str) -> SessionUser | None:
     now = clock.now()
     with _open_read_session() as session:
         login = queries.find_open_session(session, token, now=now)
-        if login is None:
+        if login is None or published_password.is_session_refused(session, login):
             return None
         actor = Actor(login.user_id, login.person_id, login.name)
         actor = organisation.load_seats(session, actor, clock.today())

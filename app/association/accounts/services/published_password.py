@@ -1,0 +1,56 @@
+"""Keeps the demonstration's published password out of production."""
+
+from collections.abc import Iterator
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
+from app.association.accounts.models import User
+from app.association.accounts.services import strong
+from app.config import COMMAND
+from app.kernel.core.app_state import get_state
+from app.kernel.core.settings import settings
+from app.kernel.health import conditions
+from app.kernel.health.checks import read_only_session
+from app.kernel.health.conditions import CheckResult, HealthState
+from app.kernel.text.swedish import pluralize
+
+PART = "Demonstration"
+_START_ANEW = "Ge ett riktigt förbund en tom databas och en tom mapp (docs/operations/install.md)."
+
+
+def is_session_refused(session: Session, login: queries.OpenSession) -> bool:
+    """Say whether a session rests on the published password. It may date from before production or an upgrade."""
+    if not (settings().production and login.is_demonstration_login and login.opened_with is None):
+        return False
+    return _has_published_password(queries.get_user(session, login.user_id))
+
+
+def _has_published_password(user: User) -> bool:
+    """Each hash is tried once: that is slow on purpose, and the demonstration's logins share one."""
+    verdicts: dict[str | None, bool] = get_state(__name__, dict)
+    if user.password_hash not in verdicts:
+        verdicts[user.password_hash] = strong.verify_password(user, PUBLISHED_PASSWORD)
+    return verdicts[user.password_hash]
+
+
+@conditions.component(PART)
+def check_demonstration() -> Iterator[CheckResult]:
+    """In production, report the demonstration's data and the open logins that still have its password."""
+    if not settings().production:
+        return
+    with read_only_session() as session:
+        if not queries.is_demonstration(session):
+            return
+        count = sum(map(_has_published_password, queries.list_open_users_with_password(session)))
+    sentence = "Databasen innehåller demonstrationens påhittade uppgifter."
+    if not count:
+        yield CheckResult(PART, HealthState.WARNING, sentence, _START_ANEW)
+        return
+    sentence += f" {pluralize(count, 'Ett konto', 'konton')} har dess kända lösenord, som inte gäller i skarp drift."
+    advice = (
+        f"{_START_ANEW} Ska uppgifterna vara kvar? Välj ett nytt lösenord med {COMMAND} accounts invite E-POST, "
+        "och stäng de andra kontona under Förbundet, Personer."
+    )
+    yield CheckResult(PART, HealthState.STOPPED, sentence, advice)
