@@ -222,6 +222,10 @@ class _NoRedirectHandler(HTTPRedirectHandler):
 def check_public_url() -> Iterator[CheckResult]:
     """Fetch our health page by the public URL, and check the reply, proxy and clock."""
     base_url = settings().base_url.rstrip("/")
+    if not base_url:
+        message = "KLUBBA_URL saknas, så det finns ingen adress att pröva."
+        yield CheckResult(ADDRESS, HealthState.STOPPED, message, "Ange KLUBBA_URL.")
+        return
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL
             message = "Ingen publik adress är inställd: Klubba används på den här datorn."

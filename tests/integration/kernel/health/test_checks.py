@@ -97,6 +97,8 @@ def test_unconfigured_public_url_is_not_requested(ask):
 
     assert check.state is HealthState.WARNING
     assert ask(checks.check_public_url, production=True) == []  # told among the settings
+    (unset,) = ask(checks.check_public_url, production=True, base_url="")
+    assert unset.sentence.startswith("KLUBBA_URL saknas")
 
 
 def test_unreachable_public_url_is_only_a_warning(ask, silent_port):
