@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup check test test-system test-all sure sure-static types lint lint-js format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run serve backup check test test-slow test-thorough test-system test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -16,20 +16,37 @@ install: base  ## Create .venv with the runtime dependencies
 run: base  ## Start Klubba with a demonstration association (PORT, DATABASE_URL)
 	@$(BIN)/klubba run
 
+serve: dev  ## Start a development server that reloads on every edit, with a worker beside it (PORT)
+	@sh scripts/serve.sh
+
 backup: base  ## Back up the database and files (to=DIRECTORY, default var/backup)
 	@$(BIN)/klubba backup $(to)
 
 check: dev  ## Run the linters and tests for what has changed (since=COMMIT, default main)
 	@PYTEST_WORKERS=$(PYTEST_WORKERS) $(BIN)/python -m scripts.check $(since)
 
-test: dev  ## Run the tests that need only Python
-	$(PYTEST) --tier python
+test: dev  ## Run the quick tests, which need only Python
+	$(PYTEST) --tier quick
 
-test-system: dev  ## Install PostgreSQL, a browser, LibreOffice and nginx, and run the tests that need them
+test-slow: dev  ## Run the slow tests; as root, install PostgreSQL, a browser, LibreOffice and more first
+	@sh scripts/system_packages.sh
+	$(PYTEST) --tier slow
+
+test-thorough: dev  ## Run the thorough tests, which CI leaves out; installs as test-slow does
+	@sh scripts/system_packages.sh
+	$(PYTEST) --tier thorough
+
+test-all: dev  ## Run all three tiers, as a release requires; installs as test-slow does
+	@sh scripts/system_packages.sh
+	$(PYTEST) --record-pass
+
+test-system: dev  ## Run the slow and thorough tests that need another program; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier system
 
-test-all: test test-system  ## Run every test
+slow-list: dev  ## Time the tests on a quiet machine, and write tests/slow.txt again
+	$(PYTEST) --tier quick --slow-list /dev/null --junitxml .cache/durations.xml -o junit_family=xunit1
+	$(BIN)/python -m scripts.slow_list .cache/durations.xml
 
 sure: sure-static  ## Run the static checks, then all tests on both databases with coverage
 	@sh scripts/system_packages.sh
@@ -40,10 +57,10 @@ sure: sure-static  ## Run the static checks, then all tests on both databases wi
 
 sure-static: lint types  ## Run the static checks only
 
-types: dev
+types: dev  ## Check the types with mypy
 	$(BIN)/mypy
 
-lint: dev
+lint: dev  ## Check the Python, its imports, the templates and the generated docs
 	$(BIN)/ruff format --check .
 	$(BIN)/ruff check .
 	$(BIN)/lint-imports --no-cache
@@ -56,6 +73,10 @@ lint-js:  ## Check the scripts and styles with Biome and tsc (needs Node)
 	$(JS_BIN)/biome check --error-on-warnings .
 	$(JS_BIN)/tsc --project tsconfig.json
 	$(JS_BIN)/tsc --project tsconfig.workers.json
+
+format: dev  ## Format the Python and sort its imports
+	$(BIN)/ruff check --quiet --select I --fix .
+	$(BIN)/ruff format .
 
 format-js:  ## Format the scripts and styles (needs Node)
 	@sh scripts/js_tools.sh
@@ -112,5 +133,5 @@ advisories:  ## List known vulnerabilities in the locked versions (osv.dev)
 base:
 	@sh scripts/environment.sh base
 
-dev:
+dev:  ## Create .venv with the developer's tools too
 	@sh scripts/environment.sh dev

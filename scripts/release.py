@@ -16,7 +16,7 @@ from sqlalchemy import create_engine, text
 
 from app import __version__
 from app.config import ROOT
-from scripts import offered
+from scripts import offered, tested_commit
 from tests.support import postgres
 from tests.support.database import create_postgresql
 
@@ -30,7 +30,7 @@ def main(version: str) -> None:
     """Do everything that can fail before anything in the checkout changes."""
     status = ["git", "status", "--porcelain"]
     changed = subprocess.run(status, check=True, stdout=subprocess.PIPE, text=True).stdout
-    if reason := refusal(version, __version__, changed):
+    if reason := refusal(version, __version__, changed, is_tested=tested_commit.has_passed(ROOT)):
         sys.exit(reason)
     number = following(offered.RELEASES)
     with tempfile.TemporaryDirectory(prefix="klubba-release-") as folder:
@@ -41,16 +41,18 @@ def main(version: str) -> None:
         pack(stored, offered.RELEASES / f"{number}.tar.xz")
     gather(ROOT, version, datetime.now(UTC).date())
     print(f"{version} is made, as number {number} in tests/releases. Read CHANGELOG.md, run")
-    print(f"make sure, then: git add -A && git commit -m 'Release {version}' && git tag v{version}")
+    print(f"make sure, then: git add -A && git commit -m 'Release {version}'")
 
 
-def refusal(version: str, current: str, changed: str) -> str:
+def refusal(version: str, current: str, changed: str, *, is_tested: bool) -> str:
     """Return why no release can be made, or ""; ``changed`` is the uncommitted changes."""
     major, minor, _ = _parts(current)
     if not re.fullmatch(r"\d+\.\d+\.\d+", version) or _parts(version) <= _parts(current):
         return f"Say a version after {current}: make release version={major}.{minor + 1}.0"
     if changed:
         return f"Commit or remove what is not committed, or it becomes part of it:\n{changed}"
+    if not is_tested:
+        return "Run make test-all first. It must pass on this commit, with no test skipped."
     return "" if postgres.is_available() else f"{postgres.MISSING}: a release keeps its backup too."
 
 

@@ -32,7 +32,20 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from tests.support import compiled, costs, database, oidc_provider, people, postgres, s3, snapshots, statements, tiers
+from tests.support import (
+    compiled,
+    costs,
+    database,
+    full_run,
+    oidc_provider,
+    people,
+    postgres,
+    programs,
+    s3,
+    snapshots,
+    statements,
+    tiers,
+)
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -95,13 +108,13 @@ def _get_skip_reason(report: Any) -> str:
 
 def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
     """Let a run choose its tier and its databases."""
-    pluginmanager.register(tiers)
-    pluginmanager.register(costs)
+    for plugin in (programs, tiers, costs, full_run):
+        pluginmanager.register(plugin)
     parser.addoption(
         "--databases",
         choices=("shared", "both", "sqlite", "postgresql"),
         default="shared",
-        help="where tests/integration runs; shared: all on SQLite, a quarter also on PostgreSQL",
+        help="where tests/integration runs; shared: all on SQLite, a quarter again on PostgreSQL as thorough tests",
     )
     parser.addoption(
         "--rights-of",
@@ -115,35 +128,34 @@ def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginMa
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Parametrize each test that uses a database with the database kinds it runs on."""
     if "database_kind" in metafunc.fixturenames:
-        kinds = [
-            pytest.param(kind, marks=pytest.mark.postgres) if kind == "postgresql" else kind
-            for kind in _select_databases(metafunc)
-        ]
-        metafunc.parametrize("database_kind", kinds, scope="session")
+        metafunc.parametrize("database_kind", _select_databases(metafunc), scope="session")
 
 
-def _select_databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
-    """Every test runs on SQLite. A quarter, and all about databases, also run on PostgreSQL.
+_POSTGRESQL = pytest.param("postgresql", marks=pytest.mark.postgres)
+_REPEAT_ON_POSTGRESQL = pytest.param(
+    "postgresql", marks=[pytest.mark.postgres, pytest.mark.thorough(reason="CI runs the same test on SQLite")]
+)
 
-    The quarter is chosen by name, so it is always the same. A test that needs another program is
-    slow, and runs on one of the two.
+
+def _select_databases(metafunc: pytest.Metafunc) -> list[Any]:
+    """Every test runs on SQLite, and all about databases on PostgreSQL too.
+
+    A quarter of the others are repeated there in the thorough tier. They are chosen by name, so always the same.
     """
     folders = metafunc.definition.path.relative_to(Path(__file__).parent).parts
     option = metafunc.config.getoption("--databases")
-    if "integration" not in folders or metafunc.definition.get_closest_marker("sqlite_only"):
-        return ("sqlite",)
-    if option in {"sqlite", "postgresql"}:
-        return (option,)
+    if "integration" not in folders or metafunc.definition.get_closest_marker("sqlite_only") or option == "sqlite":
+        return ["sqlite"]
+    if option == "postgresql":
+        return [_POSTGRESQL]
     uses_database_kind = "database_kind" in signature(metafunc.function).parameters
     marked = metafunc.definition.get_closest_marker("both_databases") is not None
     about_databases = folders[1] == "kernel" and folders[2] != "http"
     if option == "both" or uses_database_kind or marked or about_databases:
-        return ("sqlite", "postgresql")
-    if crc32(metafunc.function.__name__.encode()) % 4 != 1:
-        return ("sqlite",)
-    if tiers.required_markers(metafunc.definition):
-        return ("postgresql",)
-    return ("sqlite", "postgresql")
+        return ["sqlite", _POSTGRESQL]
+    if crc32(metafunc.function.__name__.encode()) % 4 == 1:
+        return ["sqlite", _REPEAT_ON_POSTGRESQL]
+    return ["sqlite"]
 
 
 @pytest.fixture(scope="session")

@@ -1,63 +1,201 @@
-"""The two tiers divide the tests between them, and the first can use no other program."""
+"""Each test is in one tier, CI keeps the tests of the promises, and an unmarked test can use no other program."""
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
 
 from app.config import ROOT
-from tests.support import postgres
+from scripts import slow_list, tested_commit
+from tests.support import postgres, releases, tiers
 
 SUITE = """
 import shutil
 import pytest
 
+@pytest.fixture
+def demonstration_app():
+    pass
+
 def test_plain():
     assert shutil.which("sh")
-
-@pytest.mark.nginx
-def test_marked():
-    assert shutil.which("nginx")
 
 def test_unmarked():
     assert shutil.which("nginx")
 
 def test_skipping():
     pytest.skip("no reason")
+
+@pytest.mark.nginx
+def test_marked():
+    assert shutil.which("nginx")
+
+@pytest.mark.slow
+def test_slow_and_unmarked():
+    assert shutil.which("nginx")
+
+class TestListed:
+    @pytest.mark.parametrize("case", [1])
+    def test_listed(self, case):
+        pass
+
+def test_demonstration(demonstration_app):
+    pass
+
+@pytest.mark.slow
+@pytest.mark.nginx
+@pytest.mark.thorough(reason="it is dear")
+def test_thorough():
+    assert shutil.which("nginx")
 """
+QUICK = {"test_plain": "passed", "test_unmarked": "failure", "test_skipping": "failure"}
+SLOW_IN_PYTHON = {"test_slow_and_unmarked": "failure", "test_listed[1]": "passed", "test_demonstration": "passed"}
+LISTED = "test_suite.py::TestListed::test_listed"
 
 
-def run_suite(folder: Path, tier: str) -> dict[str, str]:
-    """Run SUITE on a machine that has a program called nginx, and return each test's outcome."""
-    (folder / "test_suite.py").write_text(SUITE)
-    (folder / "nginx").touch(mode=0o755)
-    variables = {
-        "PATH": f"{folder}:{os.defpath}",
-        "PYTHONPATH": str(ROOT),
-        "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-        postgres.RUN_DIRECTORY: str(folder),
-    }
-    options = ["-p", "tests.support.tiers", "--tier", tier, "--junitxml", "report.xml"]
-    command = [sys.executable, "-m", "pytest", *options]
-    subprocess.run(command, cwd=folder, env=variables, capture_output=True, check=False)
+def run_suite(folder: Path, *options: str, suite: str = SUITE) -> dict[str, str]:
+    """Run a suite on a machine that has a program called nginx, and return each test's outcome."""
+    (folder / "test_suite.py").write_text(suite)
+    with tempfile.TemporaryDirectory() as name:
+        machine = Path(name)
+        (machine / "nginx").touch(mode=0o755)
+        (machine / "slow.txt").write_text(f"# A heading\n{LISTED}\n")
+        variables = {
+            "PATH": f"{machine}:{os.defpath}",
+            "PYTHONPATH": str(ROOT),
+            "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+            "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.full_run",
+            postgres.RUN_DIRECTORY: str(machine),
+        }
+        command = [sys.executable, "-m", "pytest", f"--slow-list={machine}/slow.txt", "--junitxml=report.xml", *options]
+        subprocess.run(command, cwd=folder, env=variables, capture_output=True, check=False)
     cases = ET.parse(folder / "report.xml").iter("testcase")
     return {case.get("name"): case[0].tag if len(case) else "passed" for case in cases}
 
 
 @pytest.mark.slow
-def test_the_python_tier_fails_a_test_that_skips_or_uses_another_program(tmp_path):
-    assert run_suite(tmp_path, "python") == {
-        "test_plain": "passed",
-        "test_unmarked": "failure",
-        "test_skipping": "failure",
-    }
+@pytest.mark.parametrize(
+    ("options", "outcomes"),
+    [
+        ("--tier=quick", QUICK),
+        ("--tier=slow", {**SLOW_IN_PYTHON, "test_marked": "passed"}),
+        ("--tier=thorough", {"test_thorough": "passed"}),
+        ("--tier=system", {"test_marked": "passed", "test_thorough": "passed"}),
+        ("--tier=quick --also=test_suite.py", QUICK | SLOW_IN_PYTHON),
+    ],
+)
+def test_a_run_takes_its_tier_and_fails_an_unmarked_test_that_skips_or_uses_a_program(tmp_path, options, outcomes):
+    assert run_suite(tmp_path, *options.split()) == outcomes
+
+
+COLLECT = """
+import json, pathlib, sys, pytest
+from tests.support import tiers
+
+class Lister:
+    def pytest_collection_finish(self, session):
+        found = {item.nodeid: [t for t in tiers.TIERS if tiers.is_selected(item, t)] for item in session.items}
+        pathlib.Path(sys.argv[1]).write_text(json.dumps(found))
+
+sys.exit(pytest.main(["--collect-only", "-qq", "-p", "no:cacheprovider"], plugins=[Lister()]))
+"""
+NEWEST = re.escape(releases.ALL[-1].name)
+KEPT_IN_CI = {
+    "the rights table": r"tests/integration/kernel/http/rights/(?!.*postgresql)",
+    "erasure's markers on SQLite": r"tests/integration/records/erasure/markers/(?!.*postgresql)",
+    "the whole year": r"tests/server/whole_year/",
+    "the first release through every migration": r"tests/releases/test_upgrade\.py",
+    "the newest release on PostgreSQL": rf"tests/releases/test_stored\.py::test_backup.*\[(?=.*{NEWEST}).*postgresql",
+    "every page in a browser": r"tests/browser/test_every_page\.py",
+}
 
 
 @pytest.mark.slow
-def test_the_system_tier_runs_the_rest(tmp_path):
-    assert run_suite(tmp_path, "system") == {"test_marked": "passed"}
+def test_each_test_is_in_one_tier_and_ci_keeps_those_of_the_promises(tmp_path):
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
+    command = [sys.executable, "-c", COLLECT, tmp_path / "tiers.json"]
+    collection = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    assert collection.returncode == 0, collection.stdout + collection.stderr
+    tiers_by_test = json.loads((tmp_path / "tiers.json").read_text())
+
+    astray = {test: found for test, found in tiers_by_test.items() if len(found) != 1}
+    assert not astray, "find_tier in tests/support/tiers.py must give each test one tier"
+    files = {str(file.relative_to(ROOT)) for file in (ROOT / "tests").rglob("test_*.py")}
+    uncollected = files - {test.partition("::")[0] for test in tiers_by_test}
+    assert not uncollected, "no tier runs these files: give them a test, or another name"
+    for promise, pattern in KEPT_IN_CI.items():
+        found = {tier for test, (tier,) in tiers_by_test.items() if re.match(pattern, test)}
+        assert found, f"no test matches {pattern}: correct the pattern for {promise}"
+        assert "thorough" not in found, f"{promise} must stay in CI: move other tests to the thorough tier"
+
+
+def test_ci_and_the_thorough_target_run_each_tier_once():
+    makefile = (ROOT / "Makefile").read_text("utf-8")
+    tier_by_target = dict(
+        re.findall(r"^(test[\w-]*):.*\n(?:\t@.*\n)*\t\$\(PYTEST\) --tier (\w+)$", makefile, re.MULTILINE)
+    )
+    in_ci = re.findall(r"make (test[\w-]*)", (ROOT / ".ci/run").read_text("utf-8"))
+
+    assert tuple(tier_by_target[target] for target in [*in_ci, "test-thorough"]) == tiers.TIERS
+
+
+def test_the_slow_list_names_only_tests_that_exist():
+    names_by_file = {}
+    gone = []
+    for function in sorted(tiers.read_slow_list(tiers.SLOW_LIST)):
+        file, *_, name = function.split("::")
+        if file not in names_by_file:
+            source = (ROOT / file).read_text("utf-8") if (ROOT / file).exists() else ""
+            names_by_file[file] = set(re.findall(r"def (test\w*)\(", source))
+        if name not in names_by_file[file]:
+            gone.append(function)
+
+    assert not gone, "correct or remove these lines in tests/slow.txt"
+
+
+def test_the_slow_list_keeps_the_functions_with_the_quickest_cases():
+    durations = {"many_small": [0.5] * 4, "small": [1.0], "middle": [2.0], "large": [5.0]}
+
+    assert slow_list.choose_slow(durations, quick_share=0.3) == ["large", "middle"]
+    assert slow_list.choose_slow(durations, quick_share=0.5) == ["large"]
+
+
+@pytest.mark.slow
+def test_the_slow_list_names_functions_as_the_tiers_look_them_up(tmp_path):
+    run_suite(tmp_path, "-k", "listed or plain", "-o", "junit_family=xunit1")
+
+    assert slow_list.read_durations(tmp_path / "report.xml").keys() == {LISTED, "test_suite.py::test_plain"}
+
+
+@pytest.mark.slow
+def test_only_a_whole_run_on_a_clean_commit_counts_for_a_release(tmp_path):
+    passing = "def test_one(): pass\ndef test_two(): pass\n"
+    skipping = "import pytest\n@pytest.mark.tesseract\ndef test_one(): pytest.skip('missing')\n"
+
+    def commit(suite):
+        (tmp_path / "test_suite.py").write_text(suite)
+        git = "git init -q && git add . && git -c user.name=Test -c user.email=test@example.org commit -qm next"
+        subprocess.run(["sh", "-ec", git], cwd=tmp_path, check=True)
+
+    def counts(suite, *options):
+        run_suite(tmp_path, "--record-pass", *options, suite=suite)
+        return tested_commit.has_passed(tmp_path)
+
+    (tmp_path / ".gitignore").write_text(".*cache\n__pycache__\nreport.xml\n")
+    commit(skipping)
+    assert not counts(skipping)
+    assert not counts(passing)  # not committed
+    commit(passing)
+    assert not counts(passing, "-k", "one")
+    assert counts(passing)
+    commit("def test_one(): assert False\n")
+    assert not tested_commit.has_passed(tmp_path)
+    assert not counts("def test_one(): assert False\n")

@@ -43,7 +43,7 @@ from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
 from tests.support.installations import empty_app, run
 
-pytestmark = pytest.mark.slow
+pytestmark = releases.OLDER
 ARCHIVE = Path(__file__).parent / "decisions" / "2.tar.xz"
 LATER = datetime(2027, 3, 3, 9, tzinfo=UTC)
 AT_THE_MEETING = datetime(2027, 1, 5, 12, tzinfo=UTC)

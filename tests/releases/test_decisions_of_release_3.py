@@ -40,7 +40,7 @@ from tests.releases.test_decisions import FINDINGS, SIGNED, Installation, list_l
 from tests.support import releases
 from tests.support.installations import run
 
-pytestmark = pytest.mark.slow
+pytestmark = releases.OLDER
 ARCHIVE = Path(__file__).parent / "decisions" / "3.tar.xz"
 LATER = datetime(2017, 3, 3, 9, tzinfo=UTC)
 WRONG = {

@@ -19,7 +19,7 @@ from app.records.erasure.domain import Ground, GroundKind
 from tests.support import people, releases, traces
 from tests.support.installations import empty_app, run
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="CI erases in today's data, with the markers")
 GROUND = Ground(GroundKind.DECISION, "§ 1")
 ANNEX = "Sammanträdesplan för nästa år"  # also an item's heading, and annex 1 in signed minutes
 RECORD = "Förlängning av insatsen Lugn start"  # also the heading of its case

@@ -189,7 +189,9 @@ def test_every_released_command_still_takes_its_flags_and_arguments(release, pro
         assert set(demanded) <= {o.lstrip("-") for o in released["options"]} | {"day"}, name
 
 
-def test_every_released_make_target_still_works(release):
+def test_every_released_make_target_still_works(release, monkeypatch):
+    for name in ("MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES"):  # they carry the variables of a make that runs the tests
+        monkeypatch.delenv(name, raising=False)
     for target in release["make"]:
         variable, expected_output = FILLED.get(target, ("unused=1", ""))
         command = ["make", "-n", target, variable]

@@ -48,11 +48,15 @@ WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 WAYS = [  # where a backup was taken, and where it is put back
     pytest.param(("sqlite", "sqlite"), id="sqlite"),
     pytest.param(("postgresql", "postgresql"), id="postgresql", marks=pytest.mark.postgres),
-    pytest.param(("sqlite", "postgresql"), id="moved", marks=pytest.mark.postgres),
+    pytest.param(
+        ("sqlite", "postgresql"),
+        id="moved",
+        marks=[pytest.mark.postgres, pytest.mark.thorough(reason="CI tries the move on a small backup")],
+    ),
 ]
 
 
-@pytest.fixture(params=releases.ALL, ids=lambda path: path.name)
+@pytest.fixture(params=releases.EACH)
 def unpacked(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     """What a release stored."""
     return releases.unpack(request.param, tmp_path / "release")
@@ -182,15 +186,14 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
     audited = run(app, "audit", "decisions")
     assert (audited.exit_code, audited.output) == (0, "")
 
-    if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
-        assert_corrections_and_delegations_print_as_stored(app, unpacked)
-        responses = opened(app)
-        assert [path for path, response in responses.items() if response.status_code >= 500] == []
-        ok_responses = [response for response in responses.values() if response.status_code == 200]
-        assert len(ok_responses) > len(responses) / 2  # the others are of another state, or taken down
-        documents = [response for response in ok_responses if response.mimetype == WORD]
-        assert len(documents) > 50
-        assert all(Document(io.BytesIO(response.data)).element.body is not None for response in documents)
+    assert_corrections_and_delegations_print_as_stored(app, unpacked)
+    responses = opened(app)
+    assert [path for path, response in responses.items() if response.status_code >= 500] == []
+    ok_responses = [response for response in responses.values() if response.status_code == 200]
+    assert len(ok_responses) > len(responses) / 2  # the others are of another state, or taken down
+    documents = [response for response in ok_responses if response.mimetype == WORD]
+    assert len(documents) > 50
+    assert all(Document(io.BytesIO(response.data)).element.body is not None for response in documents)
 
 
 def assert_corrections_and_delegations_print_as_stored(app: Flask, unpacked: Path) -> None:

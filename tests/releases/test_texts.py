@@ -93,7 +93,7 @@ def read_texts(release: Path, folder: Path) -> Iterator[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name)
+@pytest.mark.parametrize("release", releases.EACH)
 def test_the_texts_of_every_release_keep_their_reading(release: Path, tmp_path: Path):
     texts = set(read_texts(release, tmp_path))
 

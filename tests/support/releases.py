@@ -5,7 +5,13 @@ from __future__ import annotations
 import tarfile
 from pathlib import Path
 
+import pytest
+
 ALL = sorted((Path(__file__).parents[1] / "releases").glob("*.tar.xz"), key=lambda p: int(p.name.split(".")[0]))
+
+OLDER = pytest.mark.thorough(reason="CI opens only the newest release, so that a new one does not lengthen it")
+EACH = [pytest.param(path, id=path.name, marks=() if path == ALL[-1] else OLDER) for path in ALL]
+"""Parameters for a test of every release."""
 
 
 def unpack(release: Path, folder: Path) -> Path:

@@ -1,113 +1,77 @@
-"""The two tiers of tests: those that need only Python, and those that need another program.
-
-A test that needs a program carries its marker. ``--tier python`` runs the others with those
-programs hidden, so a missing marker fails on every machine, and not only on one without them.
-"""
+"""Puts each test in one of three tiers, and lets a run choose its tests (docs/development/testing.md)."""
 
 from __future__ import annotations
 
-import os
-import shutil
+from functools import cache
 from pathlib import Path
 
 import pytest
 
-from tests.support import browser, dovecot, oidc_provider, postgres, s3
+from tests.support import programs
 
-JS_TOOLS_INSTALLED = Path(__file__).parents[2] / ".cache/js-tools/installed"
+TIERS = ("quick", "slow", "thorough")
+SLOW_LIST = Path(__file__).parents[1] / "slow.txt"
 LONGEST = ("tests/releases/", "tests/server/")  # run first, or the other workers would wait for them at the end
-PROGRAMS = {  # by marker; any one of the programs will do
-    "browser": browser.LIGHT,
-    "bubblewrap": ("bwrap",),
-    "dovecot": ("dovecot",),
-    "libreoffice": ("soffice", "libreoffice"),
-    "nginx": ("nginx",),
-    "node": ("node",),
-    "oidc": ("node",),
-    "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
-    "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
-    "s3": ("weed",),
-    "tesseract": ("tesseract",),
-    "systemd": ("systemd-analyze",),
-}
+_DEMONSTRATION_FIXTURE = "demonstration_app"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--tier",
-        choices=("python", "system", "all"),
+        choices=(*TIERS, "python", "system", "all"),
         default="all",
-        help="python: tests that need no other program; system: the rest",
+        help="one tier; or, of all tiers, python: the tests that need no other program, system: the rest",
     )
+    parser.addoption(
+        "--also",
+        action="append",
+        default=[],
+        metavar="PATH",
+        help="add to the tier every test in this file or folder that needs no other program",
+    )
+    parser.addoption("--slow-list", type=Path, default=SLOW_LIST, help="the file that lists slow test functions")
 
 
-@pytest.hookimpl(tryfirst=True)  # before xdist starts its workers
-def pytest_sessionstart(session: pytest.Session) -> None:
-    is_worker = hasattr(session.config, "workerinput")  # a worker inherits the environment
-    if session.config.getoption("--tier") == "python" and not is_worker:
-        _hide_programs(Path(os.environ[postgres.RUN_DIRECTORY]) / "bin")
+@cache
+def read_slow_list(file: Path) -> frozenset[str]:
+    return frozenset(line for line in file.read_text("utf-8").splitlines() if line and not line.startswith("#"))
 
 
-def _hide_programs(folder: Path) -> None:
-    """Replace PATH with a folder of links to everything on it except ``PROGRAMS``."""
-    hidden = {name for names in PROGRAMS.values() for name in names}
-    programs = {
-        path.name: path.absolute() for directory in reversed(os.get_exec_path()) for path in Path(directory).glob("*")
-    }
-    folder.mkdir()
-    for name in programs.keys() - hidden:
-        (folder / name).symlink_to(programs[name])
-    os.environ["PATH"] = str(folder)
-    os.environ[postgres.PATH_ONLY] = "1"
+def find_tier(item: pytest.Item) -> str:
+    if marker := item.get_closest_marker("thorough"):
+        if not marker.kwargs.get("reason"):
+            raise pytest.UsageError(f'{item.nodeid}: say why CI can do without it: thorough(reason="…")')
+        return "thorough"
+    is_slow = (
+        item.get_closest_marker("slow")
+        or programs.required_markers(item)
+        or _DEMONSTRATION_FIXTURE in item.fixturenames
+        or item.nodeid.partition("[")[0] in read_slow_list(item.config.getoption("--slow-list"))
+    )
+    return "slow" if is_slow else "quick"
+
+
+def is_selected(item: pytest.Item, choice: str) -> bool:
+    """Say whether ``--tier choice`` runs a test."""
+    if choice in TIERS:
+        return find_tier(item) == choice
+    return choice in {"all", "system" if programs.required_markers(item) else "python"}
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """All of tests/browser is in the second tier, so the first need not import it."""
+    """All of tests/browser needs chromium, so a run without it need not import the folder."""
     is_browser = collection_path == config.rootpath / "tests" / "browser"
-    return True if is_browser and config.getoption("--tier") == "python" else None
-
-
-def required_markers(node: pytest.Item) -> set[str]:
-    return {marker.name for marker in node.iter_markers()} & PROGRAMS.keys()
+    return True if is_browser and config.getoption("--tier") in {"quick", "python"} else None
 
 
 @pytest.hookimpl(trylast=True)  # after tests/browser/conftest.py has marked its tests
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    items.sort(key=lambda item: not item.nodeid.startswith(LONGEST))
-    if (tier := config.getoption("--tier")) == "all":
-        return
-    by_tier = {"python": [], "system": []}
+    choice = config.getoption("--tier")
+    added_paths = [config.rootpath / path for path in config.getoption("--also")]
+    selected = []
+    deselected = []
     for item in items:
-        by_tier["system" if required_markers(item) else "python"].append(item)
-    items[:] = by_tier.pop(tier)
-    config.hook.pytest_deselected(items=by_tier.popitem()[1])
-
-
-@pytest.hookimpl(tryfirst=True)  # before any fixture starts the program
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    for marker in sorted(required_markers(item)):
-        if not _is_installed(marker):
-            pytest.skip(f"{marker}: not installed on this machine")
-
-
-def _is_installed(marker: str) -> bool:
-    if marker == "postgres":
-        return postgres.is_available()
-    if marker == "dovecot":
-        return dovecot.find_program() is not None
-    if marker == "s3":
-        return s3.find_program() is not None
-    if marker == "oidc" and not oidc_provider.is_installed():
-        return False
-    if marker == "node" and not JS_TOOLS_INSTALLED.exists():
-        return False
-    return any(map(shutil.which, PROGRAMS[marker]))
-
-
-@pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport(item: pytest.Item):
-    report = yield
-    if report.skipped and item.config.getoption("--tier") == "python":
-        report.outcome = "failed"
-        report.longrepr = f"The python tier skips nothing; mark the test. {report.longrepr}"
-    return report
+        is_added = any(map(item.path.is_relative_to, added_paths)) and is_selected(item, "python")
+        (selected if is_added or is_selected(item, choice) else deselected).append(item)
+    items[:] = sorted(selected, key=lambda item: not item.nodeid.startswith(LONGEST))
+    config.hook.pytest_deselected(items=deselected)

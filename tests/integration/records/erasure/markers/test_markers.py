@@ -153,9 +153,10 @@ def erase_and_search(app, fields: dict[str, str]) -> tuple[set[str], set[str]]:
     return places, formats
 
 
-@pytest.mark.parametrize(
-    "kind", ["sqlite", pytest.param("postgresql", marks=[pytest.mark.postgres, pytest.mark.s3], id="postgresql-s3")]
-)
+ON_SERVERS = [pytest.mark.postgres, pytest.mark.s3, pytest.mark.thorough(reason="CI runs the same test on SQLite")]
+
+
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgresql", marks=ON_SERVERS, id="postgresql-s3")])
 def test_only_what_is_declared_to_stay_is_left(marked, kind, tmp_path, monkeypatch):
     with empty_app(kind, tmp_path) as app:
         if kind == "postgresql":

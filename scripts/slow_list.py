@@ -1,0 +1,51 @@
+"""Writes tests/slow.txt from a timed run: slow_list.py JUNIT_FILE. `make slow-list` makes that run first.
+
+The quick tier gets a share of the time and not a number of seconds, so a slow machine writes the same list.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from statistics import mean
+from xml.etree import ElementTree as ET
+
+ROOT = Path(__file__).resolve().parents[1]
+QUICK_SHARE = 0.24
+_HEADING = "# Test functions that `make test` leaves to the slow tier. `make slow-list` writes this file.\n"
+
+
+def read_durations(report: Path) -> dict[str, list[float]]:
+    """Map the id of each test function to the seconds of its cases. The report is of the family xunit1."""
+    durations = defaultdict(list)
+    for case in ET.parse(report).iter("testcase"):  # noqa: S314 -- pytest has just written it
+        file = case.attrib["file"]
+        module = file.removesuffix(".py").replace("/", ".")
+        classes = case.attrib["classname"].removeprefix(module).split(".")[1:]
+        function = case.attrib["name"].partition("[")[0]
+        durations["::".join([file, *classes, function])].append(float(case.attrib["time"]))
+    return dict(durations)
+
+
+def choose_slow(durations: Mapping[str, Sequence[float]], quick_share: float) -> list[str]:
+    """Keep the functions with the quickest cases until they fill the share of the time, and return the others."""
+    room = quick_share * sum(map(sum, durations.values()))
+    slow = []
+    for function in sorted(durations, key=lambda function: mean(durations[function])):
+        room -= sum(durations[function])
+        if room < 0:
+            slow.append(function)
+    return sorted(slow)
+
+
+def main(report: Path) -> None:
+    durations = read_durations(report)
+    slow = choose_slow(durations, QUICK_SHARE)
+    (ROOT / "tests/slow.txt").write_text(_HEADING + "".join(f"{function}\n" for function in slow), "utf-8")
+    print(f"{len(slow)} of {len(durations)} test functions are listed in tests/slow.txt.")
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]))
