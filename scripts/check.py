@@ -1,6 +1,7 @@
 """Runs the linters and the tests for what has changed: check.py [COMMIT], by default since main.
 
-Tests are chosen by folder, which anyone can predict. A file that no rule knows runs them all.
+Tests are chosen by folder, which anyone can predict. A file that all packages share, or that no rule knows, adds
+the quick tier.
 """
 
 from __future__ import annotations
@@ -16,15 +17,23 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from scripts import assignments
+
 ROOT = Path(__file__).resolve().parents[1]
 BIN = Path(sys.executable).parent
-EVERYTHING = "tests"
+QUICK_TIER = "the quick tier"
 RIGHTS = "tests/integration/kernel/http/rights/test_rights.py"
 # They test the checks themselves, with planted faults, and run when tests/architecture changes.
 _TESTS_OF_CHECKS = {"test_gates.py", "test_tiers.py"}
 _AREAS = "association|decisions|documents|finance|funding|imports|meetings|records|reporting|site"
 _PACKAGE = re.compile(rf"(?:app|templates)/((?:{_AREAS})/\w+)/")
+_KERNEL_FOLDER = re.compile(r"app/(kernel/\w+)/")
 _TESTS_BY_PREFIX = {
+    # Lists that a new package, rule or citation adds a row to. The architecture tests read them.
+    "app/factory.py": ("tests/integration/site/handbook", "tests/releases/test_offered.py"),
+    "app/kernel/core/rules.py": (),
+    "app/kernel/core/statutes.py": (),
+    "tests/slow.txt": ("tests/architecture/test_tiers.py",),
     "app/command/": ("tests/server",),
     "app/fleet/": ("tests/unit/fleet", "tests/integration/fleet"),
     "app/devtools/": ("tests/integration/devtools",),
@@ -51,6 +60,7 @@ class Selection:
 
     tests: set[str] = field(default_factory=set)
     packages: set[str] = field(default_factory=set)
+    has_quick_tier: bool = False
 
 
 def select_tests(changed: Iterable[str]) -> Selection:
@@ -63,6 +73,7 @@ def select_tests(changed: Iterable[str]) -> Selection:
             selection.tests.update(_list_tests_of_package(match[1]))
         else:
             selection.tests.update(_list_tests_of_file(path))
+    selection.has_quick_tier = QUICK_TIER in selection.tests
     existing = {path for path in selection.tests if (ROOT / path).exists()}
     selection.tests = {path for path in existing if existing.isdisjoint(map(str, Path(path).parents))}
     if any(Path(RIGHTS).is_relative_to(path) for path in selection.tests):
@@ -77,14 +88,20 @@ def _list_tests_of_package(package: str) -> list[str]:
 
 
 def _list_tests_of_file(path: str) -> Sequence[str]:
+    for prefix, tests in _TESTS_BY_PREFIX.items():
+        if path.startswith(prefix):
+            return tests
     file = Path(path)
     if file.parts[0] == "tests" and file.name.startswith("test_"):
         return [path]
-    if file.parts[0] == "tests" and file.parts[1] not in {"support", "factories", "data"}:
-        return [str(file.parent), *_list_importers(path.removesuffix(".py"))]
+    if file.parts[0] == "tests" and file.parts[1] not in {"support", "factories", "data", "conftest.py"}:
+        importers = _list_importers(path.removesuffix(".py"))
+        return importers if file.parent.name == "tests" else [str(file.parent), *importers]
     if len(file.parts) == 1 and file.suffix == ".md":
         return []
-    return next((tests for prefix, tests in _TESTS_BY_PREFIX.items() if path.startswith(prefix)), [EVERYTHING])
+    if match := _KERNEL_FOLDER.match(path):
+        return [QUICK_TIER, f"tests/unit/{match[1]}", f"tests/integration/{match[1]}"]
+    return [QUICK_TIER]
 
 
 def _list_importers(module: str, folder: str = "") -> list[str]:
@@ -100,8 +117,12 @@ def list_changed_paths(since: str) -> list[str]:
     return sorted({*changed, *_ask_git("ls-files", "--others", "--exclude-standard", "-z")})
 
 
+def _run_git(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(["git", *arguments], check=False, capture_output=True, text=True)  # noqa: S607
+
+
 def _ask_git(*arguments: str) -> list[str]:
-    process = subprocess.run(["git", *arguments], check=False, capture_output=True, text=True)  # noqa: S607
+    process = _run_git(*arguments)
     if process.returncode:
         sys.exit(f"{process.stderr.strip()}\nName a commit or a branch to compare with: make check since=origin/main")
     return process.stdout.split("\0")[:-1]
@@ -119,11 +140,23 @@ def list_linters(changed: Sequence[str]) -> list[list[str]]:
     return commands
 
 
+def list_new_tuple_assignments(changed: Sequence[str], since: str) -> list[str]:
+    paths = [path for path in changed if path.endswith(".py") and not path.startswith("migrations/versions/")]
+    base = _run_git("merge-base", since, "HEAD").stdout.strip()
+    earlier_sources = [_run_git("show", f"{base}:{path}").stdout for path in paths]  # empty for a new file
+    sources = {path: Path(path).read_text("utf-8") for path in paths if Path(path).exists()}
+    return assignments.list_added(sources, earlier_sources)
+
+
 def build_pytest_command(selection: Selection) -> list[str]:
-    rights = [RIGHTS, *(f"--rights-of={package}" for package in sorted(selection.packages))]
-    workers = os.environ.get("PYTEST_WORKERS", "2")
-    options = ["-n", workers, "--dist", "worksteal", "--tier", "python"]
-    return [f"{BIN}/pytest", *options, *(rights if selection.packages else []), *sorted(selection.tests)]
+    command = [f"{BIN}/pytest", "-n", os.environ.get("PYTEST_WORKERS", "2"), "--dist", "worksteal"]
+    paths = sorted(selection.tests)
+    if selection.packages:
+        command += [f"--rights-of={package}" for package in sorted(selection.packages)]
+        paths.insert(0, RIGHTS)
+    if selection.has_quick_tier:
+        return [*command, "--tier", "quick", *(f"--also={path}" for path in paths)]
+    return [*command, "--tier", "python", *paths]
 
 
 def _run_quietly(command: list[str]) -> str:
@@ -142,12 +175,14 @@ def main(since: str) -> int:
         return 0
     selection = select_tests(changed)
     tests = sorted(path for path in selection.tests if not path.startswith("tests/architecture/"))
+    if selection.has_quick_tier:
+        tests.insert(0, QUICK_TIER)
     rights = [f"the rights of {package}" for package in sorted(selection.packages)]
     print(f"Changed files: {len(changed)}. Testing", ", ".join(["the architecture", *tests, *rights]), flush=True)
     with ThreadPoolExecutor(1) as linters:
         outputs = linters.map(_run_quietly, list_linters(changed))
         have_tests_failed = subprocess.run(build_pytest_command(selection), check=False).returncode != 0
-        failures = list(filter(None, outputs))
+        failures = [*filter(None, outputs), *list_new_tuple_assignments(changed, since)]
     verdict = "FAILED" if failures or have_tests_failed else "Passed"
     print(*failures, f"{verdict} in {time.monotonic() - began:.0f} s.", sep="\n")
     return int(verdict != "Passed")

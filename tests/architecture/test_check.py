@@ -21,6 +21,8 @@ PAYMENTS = {"tests/unit/funding/payments", "tests/integration/funding/payments"}
         (["tests/unit/funding/payments/test_removed.py", "README.md", "docs/README.md"], set(), set()),
         (["tests/integration/funding/payments/conftest.py"], {"tests/integration/funding/payments"}, set()),
         (["migrations/versions/099_new.py"], {"tests/migrations", "tests/releases"}, set()),
+        (["app/kernel/core/rules.py", "app/kernel/core/statutes.py"], set(), set()),
+        (["app/factory.py"], {"tests/integration/site/handbook", "tests/releases/test_offered.py"}, set()),
     ],
 )
 def test_a_change_selects_its_own_tests(changed, tests, packages):
@@ -30,8 +32,7 @@ def test_a_change_selects_its_own_tests(changed, tests, packages):
 @pytest.mark.parametrize(
     "path",
     [
-        "app/kernel/core/money.py",
-        "app/factory.py",
+        "app/config.py",
         "templates/layouts/base.html",
         "tests/support/people.py",
         "tests/factories/cycle.py",
@@ -40,8 +41,22 @@ def test_a_change_selects_its_own_tests(changed, tests, packages):
         "something/new.txt",
     ],
 )
-def test_shared_and_unknown_files_select_everything(path):
-    assert check.select_tests([path, "app/funding/payments/routes.py"]) == check.Selection({"tests"})
+def test_shared_and_unknown_files_add_the_quick_tier_to_the_changed_packages(path):
+    selection = check.select_tests([path, "app/funding/payments/routes.py"])
+
+    assert selection == check.Selection(ALWAYS | PAYMENTS, {"funding/payments"}, has_quick_tier=True)
+    command = check.build_pytest_command(selection)
+    assert command[command.index("--tier") + 1] == "quick"
+    assert {f"--also={path}" for path in (*PAYMENTS, check.RIGHTS)} <= set(command)
+
+
+def test_the_kernel_adds_its_own_folders_to_the_quick_tier():
+    folders = {"tests/unit/kernel/text", "tests/integration/kernel/mail", "tests/unit/kernel/mail"}
+
+    selection = check.select_tests(["app/kernel/text/swedish.py", "app/kernel/mail/outbox.py"])
+
+    assert selection.has_quick_tier
+    assert selection.tests - ALWAYS == folders
 
 
 @pytest.mark.parametrize("package", shape.packages())
@@ -74,3 +89,18 @@ def test_a_failing_linter_fails_the_check(monkeypatch, capsys):
 
     assert check.main("main") == 1
     assert "sh failed:\nline 7" in capsys.readouterr().out
+
+
+def test_only_a_new_tuple_assignment_is_refused(tmp_path, monkeypatch):
+    script = """
+        git init -q -b main && git config user.name Test && git config user.email test@example.org
+        echo 'a, b = f(), g()' > old.py && git add . && git commit -qm first
+        git mv old.py moved.py && printf '%s\\n' 'a, b = b, a' 'a, b = 0, -1' 'a, b = pair' 'c, d = f(), 1' >> moved.py
+        echo 'a, b = f(), g()' > new.py
+    """
+    subprocess.run(["sh", "-ec", script], cwd=tmp_path, check=True)
+    monkeypatch.chdir(tmp_path)
+
+    faults = check.list_new_tuple_assignments(check.list_changed_paths("main"), "main")
+
+    assert [fault.partition(": ")[0] for fault in faults] == ["moved.py:5", "new.py:1"]
