@@ -175,7 +175,9 @@ def test_file_formats_are_compatible_with_every_release(app, release, form):
     schemas = {archive: json.loads(written(f"{form.key}.schema.json", archive)) for archive in releases.ALL}
     following = max(map(newest, schemas.values())) + 1
 
-    assert "\n".join(advice(form, schemas[release], following)) == ""
+    fixes = list(advice(form, schemas[release], following))
+
+    assert not fixes, "\n".join(fixes)
 
 
 def test_a_form_that_the_newest_release_lacks_is_exported_in_a_version_that_it_refuses():
