@@ -11,6 +11,7 @@ from app.funding.applications.domain import OpinionState, Stance, budget, form
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.swedish import pluralize
 
 
 class OpinionEvent(StrEnum):
@@ -117,10 +118,25 @@ SENTENCES = {
     "group.changed_by_others": (
         "Någon annan har ändrat ett ställningstagande sedan du öppnade sidan. Läs igenom förslagen och försök igen."
     ),
-    "group.position_moved": "Ställningstagandet skrivs numera på gruppens möte. Kopiera texten och öppna mötet.",
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
     "group.in_future": "Mötet är den {day} och har inte varit ännu. Skapa rapporten efter mötet.",
+    "old_post.refused": "Formuläret kunde inte sparas.",
+    "old_post.remedy": (
+        "Formuläret kommer från en tidigare version av Klubba. Rätta det och skicka det igen, eller öppna gruppens "
+        "möte och skriv uppgifterna där."
+    ),
+    "old_post.amount_alone": "Ett belopp gäller bara vid delvis tillstyrkan. Välj det, eller ta bort beloppet.",
+    "old_post.changed": "Något annat har sparats om {name} sedan du öppnade sidan. Läs det innan du sparar igen.",
+    "old_post.version_missing": (
+        "Formuläret anger inte vilken version av uppgifterna om {name} som det ändrar. Skicka med fältet "
+        "{field_name} från mötets sida."
+    ),
+    "old_post.two_positions": (
+        "Formuläret har både ett ställningstagande och ändrade belopp per år för {name}. Skicka bara det ena."
+    ),
+    "old_post.round_gone": "Formuläret har uppgifter om en ansökan som inte bereds på det här mötet längre.",
+    "old_post.no_agenda": "Formuläret kan inte lägga förslagen på en dagordning. Spara mötet först.",
 }
 """What is said when something about the preparation is refused."""
 
@@ -156,6 +172,11 @@ def validate_stance(stance: Stance | None, ore: int | None, text: str, applied_o
     if stance is not Stance.GRANT and not text.strip():
         raise DomainError("opinion.text_missing", field="text")
     return ore if stance is Stance.GRANT_IN_PART else None
+
+
+def describe_notified(count: int) -> str:
+    """Say how many in a group are e-mailed about a moved meeting; "" if nobody is."""
+    return f"{pluralize(count, 'En person', 'personer')} i gruppen får besked med e-post." if count else ""
 
 
 def validate_due_date(due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False) -> None:

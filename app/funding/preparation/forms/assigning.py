@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Self
 from wtforms import BooleanField, RadioField
 from wtforms.validators import Optional
 
+from app.funding.preparation.domain import describe_notified
 from app.kernel.core.money import format_kronor
 from app.kernel.http import ui
 from app.kernel.http.forms import DateField, Form, InlineConflictForm, MultiCheckboxField, OwnLinesField
@@ -91,6 +92,13 @@ class AssignForm(MeetingChoiceForm):
 
 class TimesForm(MeetingChoiceForm, InlineConflictForm):
     """When the group meets, and by when the members answer."""
+
+    def warn_of_move(self, recipients: int) -> None:
+        """Say beside the date that the meeting itself moves, and that the group is told."""
+        warning = "Mötet gäller bara den här ansökan, så det flyttas om du anger en dag då gruppen inte redan möts."
+        if recipients:
+            warning += f" {describe_notified(recipients)} Ingen får det om dagen har passerat."
+        self.meets_on.description = f"{warning} {self.meets_on.description}"
 
     @property
     def service_kwargs(self) -> dict[str, Any]:

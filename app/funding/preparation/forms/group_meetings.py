@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Self, cast
 
 from flask import request
+from sqlalchemy.orm import Session
 from wtforms import BooleanField, SelectField
 from wtforms.validators import InputRequired, Optional
 
 from app.funding.applications.domain import STANCE_WORDS, Stance
 from app.funding.applications.domain.shares import Share, get_year_field_name
 from app.funding.applications.forms import NumbersForm
+from app.funding.applications.notifications import get_screening_place
 from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT
 from app.funding.preparation.forms import STANCE_BY_WORD
+from app.funding.preparation.services import meetings, positions
 from app.kernel.core.errors import DomainError
+from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import (
     DateField,
     EditForm,
@@ -55,7 +59,7 @@ class PositionForm(NumbersForm, InlineConflictForm):
     notes = ProseField("Anteckningar", limit=20_000, description="Står i gruppens rapport.")
 
     @classmethod
-    def for_column(cls, column: Column) -> PositionForm:
+    def for_column(cls, column: Column, formdata: Any = None) -> PositionForm:
         round_, share = column.round, column.share
         stored: dict[str, Any] = {"text": round_.position_text, "notes": round_.notes}
         fields: dict[str, Any] = {}
@@ -72,7 +76,7 @@ class PositionForm(NumbersForm, InlineConflictForm):
         prefix = f"round{round_.id}"
         form = cls.with_fields(
             fields,
-            formdata=request.form if f"{prefix}-version" in request.form else None,
+            formdata=request.form if f"{prefix}-version" in request.form else formdata,
             prefix=prefix,
             data=stored,
             version=round_.version_id,
@@ -103,6 +107,10 @@ class PositionForm(NumbersForm, InlineConflictForm):
             return False
         return super().validate(extra_validators)
 
+    @property
+    def round(self) -> Preparation:
+        return self.column.round
+
     def amount_field(self, year: int) -> MoneyField:
         return cast("MoneyField", self[get_year_field_name(year)])
 
@@ -122,6 +130,10 @@ class PositionForm(NumbersForm, InlineConflictForm):
             "text": self.text.data or "",
             "notes": self.notes.data or "",
         }
+
+    def save(self, session: Session, *, is_final: bool = False) -> None:
+        save = self.with_number_explanation(get_screening_place(self.column.application), positions.save_share)
+        save(session, actor=require_actor(), is_final=is_final, **self.service_kwargs)
 
 
 class MoveMeetingForm(Form):
@@ -205,7 +217,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         ]
 
     @classmethod
-    def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
+    def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow], **options: Any) -> Self:
         """Build the form from a meeting; with no attendance recorded, everyone is ticked."""
         names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
         recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
@@ -218,7 +230,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         untouched = not present and not meeting.absent
         seated = names if untouched else [name for name in names if name in present]
         others = "\n".join(line for line in present if line not in names)
-        form = cls(obj=meeting, data={"seated": seated, "others": others})
+        form = cls(obj=meeting, data={"seated": seated, "others": others}, **options)
         form.seated.choices = {name: name for name in names}
         return form
 
@@ -235,6 +247,11 @@ class GroupMeetingForm(NumbersForm, EditForm):
             "absent": "\n".join(name for name in choices if name not in chosen),
             "other_points": self.other_points.data or "",
         }
+
+    def save(self, session: Session, meeting: GroupMeeting) -> None:
+        """Save the meeting's own fields, without the positions."""
+        save = self.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
+        save(session, actor=require_actor(), meeting_id=meeting.id, **self.service_kwargs)
 
 
 def _format_attendee(seat: SeatRow) -> str:

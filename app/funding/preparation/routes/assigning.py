@@ -11,11 +11,13 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries
+from app.funding.preparation.domain import describe_notified
 from app.funding.preparation.forms.assigning import AssignForm, TimesForm
-from app.funding.preparation.services import rounds
+from app.funding.preparation.routes import old_posts
+from app.funding.preparation.services import meetings, rounds
 from app.funding.preparation.services.links import check_request
 from app.kernel.core import clock
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
@@ -82,10 +84,18 @@ def preparation_times(application_id: int) -> ViewResponse:
     """Choose another meeting for the application, or change the due date for opinions."""
     round_ = _get_open_round_or_404(application_id)
     form = TimesForm(obj=round_)
-    meetings = queries.list_meetings_since(db.session(), [round_.body_id], clock.today() - _RECENT)
-    form.offer_meetings([meeting for meeting in meetings if meeting.id != round_.meeting_id])
-    if form.run_on_submit(rounds.reschedule_round, application_id=application_id):
-        return _redirect_to_round(round_, "Tiden är sparad.")
+    session = db.session()
+    recent = queries.list_meetings_since(session, [round_.body_id], clock.today() - _RECENT)
+    form.offer_meetings([meeting for meeting in recent if meeting.id != round_.meeting_id])
+    if meetings.find_meeting_that_follows(session, round_):
+        form.warn_of_move(len(meetings.map_group_recipients(session, round_.body_id)))
+    if form.validate_on_submit():
+        notified = form.run_for_result(
+            rounds.reschedule_round, actor=require_actor(), application_id=application_id, **form.service_kwargs
+        )
+        if not form.summary_errors:
+            move = "" if notified is None else f"Gruppens möte är flyttat. {describe_notified(notified)}"
+            return _redirect_to_round(round_, f"Tiden är sparad. {move}".strip())
     return form.render("funding/preparation/preparation_times.html", application=round_.application, round_=round_)
 
 
@@ -95,8 +105,8 @@ def position(application_id: int) -> ViewResponse:
     """Lead to the application's place at the group's meeting, or first to the choice of a meeting."""
     routes.get_application_or_404(application_id, HANDLE_APPLICATION)
     round_ = db.or_404(queries.find_latest_round(db.session(), application_id))
-    if request.method == "POST":  # from a page of an earlier release; the error page hands back the text
-        raise DomainError("group.position_moved")
+    if request.method == "POST":
+        return old_posts.save_position(round_)
     if round_.meeting_id:
         return redirect_to("applications.group_meeting", meeting_id=round_.meeting_id, _anchor=f"ansokan-{round_.id}")
     if not round_.open or round_.application.state is not ApplicationState.IN_PREPARATION:

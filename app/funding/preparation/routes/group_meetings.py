@@ -11,18 +11,14 @@ from app.association.organisation import queries as organisation
 from app.funding.applications import routes
 from app.funding.applications.domain import OFFICE_WORDS
 from app.funding.applications.models import GroupMeeting
-from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_group_report_context, describe_excess, is_report_current
-from app.funding.preparation.forms.group_meetings import (
-    GroupMeetingForm,
-    MatterForm,
-    MoveMeetingForm,
-    NewMeetingForm,
-    PositionForm,
-)
-from app.funding.preparation.services import handover, meetings, positions
+from app.funding.preparation.domain import describe_notified
+from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, MoveMeetingForm, NewMeetingForm
+from app.funding.preparation.forms.old_posts import is_old_meeting_post
+from app.funding.preparation.routes import old_posts
+from app.funding.preparation.services import handover, meetings
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
@@ -108,6 +104,8 @@ def group_meeting(meeting_id: int) -> ViewResponse:
     meeting = _get_meeting_or_404(meeting_id)
     if request.method == "POST" and not require_actor().may(KEEP_GROUPS):
         raise NotFound
+    if request.method == "POST" and is_old_meeting_post():
+        return old_posts.save_meeting(meeting)
     sheet, form = _load_sheet_and_form(meeting)
     if form.is_submitted() and wants_json():
         return _autosave(meeting, form)
@@ -157,22 +155,12 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
     )
 
 
-def _save_notes(session: Session, form: GroupMeetingForm, meeting: GroupMeeting) -> None:
-    save = form.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
-    save(session, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs)
-
-
-def _save_position(session: Session, part: PositionForm, *, is_final: bool = False) -> None:
-    save = part.with_number_explanation(get_screening_place(part.column.application), positions.save_share)
-    save(session, actor=require_actor(), is_final=is_final, **part.service_kwargs)
-
-
 def _save_meeting(session: Session, form: GroupMeetingForm, meeting: GroupMeeting, *, is_final: bool = False) -> None:
     """Save the meeting and each posted position; raise if any of them is invalid."""
-    _save_notes(session, form, meeting)
+    form.save(session, meeting)
     for part in form.submitted_positions:
         with part.catch_domain_errors():
-            _save_position(session, part, is_final=is_final)
+            part.save(session, is_final=is_final)
     if form.summary_errors:
         raise DomainError("group.nothing_saved")
 
@@ -198,11 +186,11 @@ def _autosave(meeting: GroupMeeting, form: GroupMeetingForm) -> ViewResponse:
     if form.general_errors or any(part.has_conflict for part in form.submitted_positions):
         raise EditConflict((), version=meeting.version_id)  # the script then submits the form, which says what it is
     is_valid = form.validate_on_submit()
-    if not (is_valid and any(form.run_service(_save_notes, form, meeting) for _ in form.save_attempts())):
+    if not (is_valid and any(form.run_service(form.save, meeting) for _ in form.save_attempts())):
         return autosave_failed(form)
     versions = {}
     for part in form.submitted_positions:
-        if part.validate() and part.run_service(_save_position, part):
+        if part.validate() and part.run_service(part.save):
             versions[part.version.name] = part.next_version(part.column.round.version_id)
             form.has_new_wordings |= part.has_new_wordings
         form.skipped_fields += list_invalid_fields(part)
@@ -242,8 +230,7 @@ def group_meeting_move(meeting_id: int) -> ViewResponse:
             meetings.move_meeting, actor=require_actor(), meeting_id=meeting_id, **form.service_kwargs
         )
         if count is not None:
-            notice = f" {pluralize(count, 'En person', 'personer')} i gruppen får besked med e-post." if count else ""
-            flash(f"Datumet är sparat.{notice}", "success")
+            flash(f"Datumet är sparat. {describe_notified(count)}".strip(), "success")
     form.flash_errors()
     return redirect_to(".group_meeting", meeting_id=meeting_id)
 

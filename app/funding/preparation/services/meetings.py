@@ -60,20 +60,21 @@ def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: da
     return meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
 
 
-def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: date | None) -> None:
-    """Move a round to the group's meeting on a date; a meeting only for it moves along."""
-    old_meeting = round_.meeting
-    if (
-        old_meeting
-        and day
-        and old_meeting.held_on > clock.today()
-        and not (old_meeting.place or old_meeting.present or old_meeting.other_points)
-        and queries.list_meeting_rounds(session, old_meeting.id) == (round_,)
-        and not queries.find_group_meeting_on(session, body_id=old_meeting.body_id, held_on=day)
-    ):
-        move_meeting(session, actor=actor, meeting_id=old_meeting.id, held_on=day)
-    else:
-        round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
+def find_meeting_that_follows(session: Session, round_: Preparation) -> GroupMeeting | None:
+    """Return the round's meeting if it moves along to a free date: a coming one with nothing but this round."""
+    meeting = round_.meeting
+    if meeting is None or meeting.held_on <= clock.today() or meeting.place or meeting.present or meeting.other_points:
+        return None
+    return meeting if queries.list_meeting_rounds(session, meeting.id) == (round_,) else None
+
+
+def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: date | None) -> int | None:
+    """Move a round to the group's meeting on a date. If its meeting moves along, return how many are e-mailed."""
+    meeting = find_meeting_that_follows(session, round_)
+    if meeting and day and not queries.find_group_meeting_on(session, body_id=meeting.body_id, held_on=day):
+        return move_meeting(session, actor=actor, meeting_id=meeting.id, held_on=day)
+    round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
+    return None
 
 
 def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: date) -> int:
@@ -118,10 +119,15 @@ def _build_url(meeting: GroupMeeting) -> str:
     return absolute_url(f"/ansokningar/grupper/{meeting.id}")
 
 
+def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
+    """Return the names of those who have a seat in a group today, by e-mail address."""
+    seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
+    return {seat.email.lower(): seat.name for seat in seats if seat.email}
+
+
 def _notify_group(session: Session, meeting: GroupMeeting, email: Email) -> int:
-    """E-mail those who have a seat in the group today, and return how many. The text must name no application."""
-    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
-    names = {seat.email.lower(): seat.name for seat in seats if seat.email}
+    """E-mail the group, and return to how many. The text must name no application."""
+    names = map_group_recipients(session, meeting.body_id)
     sender = get_sender_name(session)
     for address, name in names.items():
         queue_rendered(

@@ -183,8 +183,10 @@ def _enter_preparation(session: Session, actor: Actor, application: Application,
 
 def reschedule_round(
     session: Session, *, actor: Actor, application_id: int, meets_on: date | None, due_on: date | None
-) -> Preparation:
+) -> int | None:
     """Change a round's due date for opinions, and the date of its group meeting.
+
+    If the meeting itself moves, return how many in the group are e-mailed.
 
     Raises:
         DomainError: on ``due_on``; ``preparation.none_open``.
@@ -192,11 +194,11 @@ def reschedule_round(
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if due_on != round_.due_on or (due_on and meets_on and due_on > meets_on):  # one that has passed may stay
         domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
-    meetings.move_round_to_day(session, actor, round_, meets_on)
+    notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
     record_audit(session, actor, round_.application, "reschedule", f"ändrade tiden för yttrandena: {due_text}")
-    return round_
+    return notified
 
 
 _LABELS = {"stance": "Ställningstagande", "ore": "Belopp", "text": "Skäl", "notes": "Anteckningar"}

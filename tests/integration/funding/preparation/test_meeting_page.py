@@ -426,7 +426,8 @@ def test_the_old_position_address_leads_to_the_meeting_and_asks_for_one_first(cl
     assert client.post(times, data=client.get(times).form() | {"chosen_meeting": "1"}).location == URL
     assert client.get(old).location == f"{URL}#ansokan-4"
     typed = "Skrivet på den gamla sidan, före uppgraderingen av Klubba."
-    assert typed in client.post(old, data={"text": typed}).text
+    assert client.post(old, data={"text": typed}).status_code == 303
+    assert get_latest_round(db_session, application).position_text == typed
 
 
 def test_a_registered_application_is_taken_up_without_mail(client, db_session, applications, outbox):
@@ -533,3 +534,22 @@ def test_nobody_is_told_of_a_move_to_a_day_that_has_passed(client, db_session, a
 
     db_session.expire_all()
     assert (db_session.get_one(GroupMeeting, 1).held_on, outbox()) == (date(2017, 2, 14), [])
+
+
+@pytest.mark.parametrize(("place", "count"), [("", 5), ("Älvby", 0)])
+def test_the_times_page_says_before_and_after_that_the_meeting_moves(
+    client, db_session, world, applications, outbox, place, count
+):
+    alone = assign(db_session, world, create_competing_application(db_session, "Sen", {2017: 1}), date(2017, 3, 1))
+    get_latest_round(db_session, alone).meeting.place = place
+    url = f"/ansokningar/{alone.id}/beredning/tid"
+    notice = "5 personer i gruppen får besked med e-post."
+
+    page = client.get(url)
+    answer = client.post(url, data=page.form() | {"meets_on": "2017-03-08"}, follow_redirects=True)
+
+    db_session.expire_all()
+    assert db_session.get_one(GroupMeeting, 2).held_on == (date(2017, 3, 8) if count else date(2017, 3, 1))
+    assert len(outbox()) == count
+    assert (notice in page.words) is bool(count)
+    assert (f"Tiden är sparad. Gruppens möte är flyttat. {notice}" in answer.words) is bool(count)
