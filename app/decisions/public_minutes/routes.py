@@ -331,6 +331,8 @@ def _render_publishing(
         hand=hand,
         hand_open=bool(hand.summary_errors),
         published=published,
+        version_tag=domain.choose_version_tag,
+        masking_tag=domain.choose_masking_tag,
         exports={latest.id: queries.find_public_pdf(session, latest) for latest in published[:1]},
         immediate=minutes.list_immediate_versions(session, meeting.id),
         newest_is_same=_is_already_published(published, treatment),

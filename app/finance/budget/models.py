@@ -12,7 +12,7 @@ from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.finance.budget.domain.consulting import Answer, Stance
+from app.finance.budget.domain.consulting import Answer, Stance, choose_answer_tag
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
 from app.finance.budget.domain.sharing import ENTRY_LABELS, Basis, EntryKind
 from app.kernel.database import holds
@@ -94,6 +94,10 @@ class Budget(Base):
     def tag(self) -> tuple[str, str]:
         """The style and label of the state tag."""
         return STATE_TAGS[self.state]
+
+    def choose_tag(self, in_force: Budget | None) -> tuple[str, str]:
+        """Return the state tag, or that a later version has been adopted."""
+        return ("skipped", "Ersatt") if self.decided_on and self is not in_force else self.tag
 
     @property
     def cited(self) -> DecisionCited:
@@ -271,6 +275,11 @@ class MemberView(Base):
         if self.stance is None or self.answered_on is None:
             return None
         return Answer(self.stance, self.text, self.answered_by, self.answered_on)
+
+    def tag(self, today: date) -> tuple[str, str]:
+        """Return the style and label of the answer's tag."""
+        consultation = self.consultation
+        return choose_answer_tag(self.stance, due_on=consultation.due_on, closed_on=consultation.closed_on, today=today)
 
 
 append_only(ContributionEntry, mutable=("struck_on",))

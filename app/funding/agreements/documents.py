@@ -74,7 +74,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
             for payment in terms.payments
         ]
         or [no_funds_row],
-        "utbetalningar_summa": money.format_kronor(sum(payment.ore for payment in terms.payments)),
+        "utbetalningar_summa": money.format_kronor(terms.planned_ore),
         "villkor": join_with_terms(drafts.get_conditions(session, application), terms.terms),
         "underskrifter": [
             {"part": header["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},

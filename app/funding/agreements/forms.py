@@ -61,6 +61,10 @@ class AgreementForm(NumbersForm, forms.EditForm):
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
 
+    @property
+    def granted_ore(self) -> int:
+        return sum(self.granted.values())
+
     def add_row(self, action: str) -> bool:
         """Add an empty row for an action such as "add:costs"; False for other actions."""
         verb, _, name = action.partition(":")

@@ -128,6 +128,10 @@ class LinesForm(StepForm):
         """The entered non-zero amounts, by line."""
         return {line.key: ore for line in self.lines if (ore := self[line.key.field].data)}
 
+    @property
+    def total_ore(self) -> int:
+        return sum(self.amounts.values())
+
     def add_errors_and_check(self, errors: Iterable[DomainError]) -> bool:
         """Add the errors to the form, and return whether the form is free of errors."""
         for error in errors:

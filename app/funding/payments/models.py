@@ -190,6 +190,24 @@ class PaymentList(Base):
         """The payments that are neither paid nor voided."""
         return [payment for payment in self.payments if not (payment.paid_on or payment.struck_on)]
 
+    @property
+    def gross_ore(self) -> int:
+        """The öre of the payments that are not voided, including moms."""
+        return _sum_gross([payment for payment in self.payments if not payment.struck_on])
+
+    @property
+    def unpaid_gross_ore(self) -> int:
+        return _sum_gross(self.unpaid)
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        """The style and label of the state tag."""
+        return ("current", "Att betala") if self.unpaid else ("done", "Klar")
+
+
+def _sum_gross(payments: list[Payment]) -> int:
+    return sum(payment.request.gross_ore for payment in payments if payment.request)
+
 
 class Payment(Base):
     """A payment to the owner, from its approval; negative for a repayment."""

@@ -216,6 +216,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
         last=last_page,
         context=context,
         is_withheld=is_withheld,
+        minutes_tag=drafts.choose_minutes_tag,
     )
 
 
@@ -281,6 +282,7 @@ def _build_row_view(
     """Build the template data for a row and its children."""
     group = kind.by_name[row.group]
     texts_by_field = format_row_fields(group, row)
+    is_unsure = drafts.needs_review(row)
     if question:
         texts_by_field[question.field] = question.choices.get(texts_by_field[question.field], "")
     return {
@@ -290,7 +292,8 @@ def _build_row_view(
         "group": group,
         "row": row,
         "known": duplicate_note,
-        "marked": drafts.needs_review(row),
+        "marked": is_unsure,
+        "tag": drafts.choose_row_tag(group, row, exists=bool(duplicate_note), is_unsure=is_unsure),
         "list": row.extra.get("list", ""),
         "asked_of_all": drafts.list_shared_questions(group, row),
         "facts": [

@@ -111,8 +111,7 @@ def _build_day_row(day: PlannedMeeting, charter: Charter, today: date) -> dict[s
         "place": meeting.place if meeting else day.place,
         "href": url_for("meetings.workspace", day=held_on) if meeting else "",
         "state": STATE_WORDS[meeting.state] if meeting else "I planen",
-        "cancelled": day.cancelled,
-        "past": held_on < today,
+        "mark": domain.choose_day_mark(held_on, today, cancelled=day.cancelled, has_meeting=meeting is not None),
         "deadlines": {str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)},
     }
 

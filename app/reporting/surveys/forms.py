@@ -234,6 +234,10 @@ class BundleForm(InlineConflictForm):
         """Return the fields of one row."""
         return [field for field in self if field.name.rpartition("-")[0] == f"{gender}-{key}"]
 
+    def list_row_errors(self, gender: str, key: str) -> list[str]:
+        """Return the errors of one row's fields, each once."""
+        return list(dict.fromkeys(error for field in self.cells(gender, key) for error in field.errors))
+
     @property
     def counts(self) -> Counts:
         """The entered counts; an empty field counts as 0."""

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
-from app.reporting.surveys.domain.counting import max_web_answers
+from app.reporting.surveys.domain.counting import count_forms, max_web_answers
 
 _OWNED = "all, delete-orphan"
 
@@ -114,6 +114,11 @@ class SurveyInvitation(Base):
     @property
     def max_web_answers(self) -> int:
         return max_web_answers(self.asked_by_office)
+
+    @property
+    def paper_forms(self) -> int:
+        """The number of forms in its bundles."""
+        return sum(count_forms(bundle.counts) for bundle in self.bundles)
 
     @property
     def label(self) -> str:

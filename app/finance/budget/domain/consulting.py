@@ -49,6 +49,15 @@ class Answer:
         return f"{heading}\n\n{self.text}".strip()
 
 
+def choose_answer_tag(stance: Stance | None, *, due_on: date, closed_on: date | None, today: date) -> tuple[str, str]:
+    """Return the style and label of a member's answer, or of the lack of one."""
+    if stance:
+        return "rejected" if stance is Stance.OBJECTS else "done", STANCE_LABELS[stance]
+    if closed_on:
+        return "skipped", "Svarade inte"
+    return "late" if today > due_on else "coming", "Har inte svarat"
+
+
 def summarize_answers(answers: Sequence[Answer | None]) -> str:
     """Describe in Swedish how many members have answered, and with which stances."""
     stances = [answer.stance for answer in answers if answer]

@@ -279,6 +279,10 @@ class BudgetPlan:
         rows = ((item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES)
         return sum(ore for item, ore in rows if item.is_granted or item.name not in self.reserved)
 
+    def outside_frame(self) -> int:
+        """Return what the budget year has for initiatives that nobody applies for."""
+        return self.for_initiatives() - self.frame()
+
     def contributions(self, year: int | None = None) -> int:
         """Return the total of the members' budgeted contributions."""
         return sum(ore for item, ore in self._iter_year_amounts(year) if is_contribution(item.line))

@@ -208,6 +208,27 @@ class MemberShare:
 
 
 @dataclass(frozen=True, slots=True)
+class ShareTotals:
+    """All members' contributions of one year. What one has paid too much does not lessen what others owe."""
+
+    decided: int
+    requested: int
+    received: int
+    to_request: int
+    to_receive: int
+
+
+def sum_shares(shares: Sequence[MemberShare]) -> ShareTotals:
+    return ShareTotals(
+        decided=sum(share.decided for share in shares),
+        requested=sum(share.requested for share in shares),
+        received=sum(share.received for share in shares),
+        to_request=sum(share.to_request for share in shares),
+        to_receive=sum(share.to_receive for share in shares),
+    )
+
+
+@dataclass(frozen=True, slots=True)
 class Request:
     """A payment request to the members; ``by_member`` maps member id to (öre, e-mail address)."""
 
@@ -238,8 +259,9 @@ def build_contributions_table(year: int, shares: Sequence[MemberShare], *, money
         Row(f"member-{share.member_id}", share.name, (Cell(share.share), *map(kronor_cell, amounts[:amount_count])))
         for share, amounts in zip(shares, amount_rows, strict=True)
     ]
-    sums = [kronor_cell(sum(amounts[column] for amounts in amount_rows)) for column in range(amount_count)]
-    rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
+    totals = sum_shares(shares)
+    sums = (totals.decided, totals.requested, totals.received, totals.to_receive)
+    rows.append(Row("total", "Summa", (Cell(""), *map(kronor_cell, sums[:amount_count])), RowWeight.SUM))
     remark = " ".join(
         f"{share.name} har beslutat om ett annat belopp än nyckelns {format_kronor(share.by_key)}."
         for share in shares

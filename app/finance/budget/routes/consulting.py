@@ -42,7 +42,6 @@ def year(year: int) -> ViewResponse:
         year=year,
         consultation=consultation,
         summary=summarize_answers([view.answer for view in consultation.views]),
-        words=STANCE_LABELS,
         changed=queries.describe_changes_since_consultation(session, consultation),
         decided=queries.find_adopted_version(session, year),
         day=clock.today(),

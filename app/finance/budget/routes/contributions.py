@@ -41,10 +41,12 @@ def year(year: int) -> ViewResponse:
     """Show each member's decided, requested and received contribution for a year."""
     session, year_context = db.session(), routes.build_year_context("contributions.year", year)
     contribution_year = queries.find_contribution_year(session, year)
+    shares = queries.list_member_shares(contribution_year)
     return render_template(
         "finance/budget/contributions.html",
         contribution_year=contribution_year,
-        shares=queries.list_member_shares(contribution_year),
+        shares=shares,
+        totals=sharing.sum_shares(shares),
         day=clock.today(),
         events=audit_log.list_entries(session, contribution_year) if contribution_year else (),
         **year_context,

@@ -140,6 +140,11 @@ class Terms:
     owner_signatory: str = ""
     our_signatory: str = ""
 
+    @property
+    def planned_ore(self) -> int:
+        """The sum of the payment plan."""
+        return sum(payment.ore for payment in self.payments)
+
 
 @dataclass(frozen=True, slots=True)
 class SignedAgreement:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, replace
 
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import AMOUNTS
 from app.funding.applications.domain.differences import format_section_answers
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, Content, DisplayAnswer, FieldType, Section
@@ -31,6 +32,7 @@ class Reading:
 
     chapters: tuple[Chapter, ...]
     about_applicant: tuple[Chapter, ...]
+    applied_ore: int
 
 
 def arrange_for_reading(form: TailoredForm, content: Content) -> Reading:
@@ -40,6 +42,7 @@ def arrange_for_reading(form: TailoredForm, content: Content) -> Reading:
     return Reading(
         tuple(chapter for chapter in chapters if chapter.key not in _ABOUT_APPLICANT),
         tuple(chapter for chapter in chapters if chapter.key in _ABOUT_APPLICANT),
+        applied_ore=read_budget(content.get(BUDGET)).total_applied,
     )
 
 

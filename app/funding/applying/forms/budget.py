@@ -29,6 +29,10 @@ class CostRow(RowForm):
     financier = TextField("Betalas av", limit=MAX_TEXT_LENGTH)
     amounts = FieldList(MoneyField("Belopp"), "Belopp")
 
+    @property
+    def total_ore(self) -> int:
+        return sum(ore or 0 for ore in self.amounts.data)
+
 
 class PayerRow(RowForm):
     """One row of financing from another financier."""

@@ -244,11 +244,13 @@ def _render_section_page(page: Section, navigation: FormNavigation, form: Sectio
     context = navigation.build_page_context(page.key)
     if page.key == AMOUNTS and (change := navigation.application.form.change):
         current = in_force.find_in_force_in_chain(db.session(), navigation.application)
+        ore_by_year = _sum_visible_years(change, navigation.application, form)
         context |= {
             "change": change,
             "now": current,
             "paid": {**current.released, **current.paid} if current else {},
-            "years": _sum_visible_years(change, navigation.application, form),
+            "years": list(ore_by_year),
+            "total": sum(ore_by_year.values()),
         }
     if not isinstance(form, BudgetForm):
         return form.render("funding/applying/section.html", page=page, **context)

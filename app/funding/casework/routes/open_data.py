@@ -10,7 +10,7 @@ from app.association.register.services import decisions_published
 from app.funding.applications import policies
 from app.funding.casework.queries import lists
 from app.funding.initiatives import routes as initiative_routes
-from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, build_csv_row
+from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, build_csv_row, sum_grants
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.database import db
 from app.kernel.http.authz import requires
@@ -38,6 +38,7 @@ def granted() -> str:
         "funding/casework/granted.html",
         earlier=lists.has_imported_grants(session),
         rows=rows,
+        totals=sum_grants(rows),
         year=year,
         years=years,
         pages=published,

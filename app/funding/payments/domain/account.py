@@ -83,6 +83,11 @@ class LineAccount:
         """The amount that was never paid and can no longer be requested."""
         return max(self.free - self.left, 0)
 
+    @property
+    def overspent(self) -> int:
+        """The amount that the final report shows as used beyond what was granted."""
+        return max((self.used or 0) - self.granted, 0)
+
 
 class GrantedPart(NamedTuple):
     """An amount on one line that comes from the § about one application."""
@@ -128,6 +133,15 @@ class Account:
         return min(self.compute_room(year), sum(line.left for line in self.list_year_lines(year)))
 
     @property
+    def lowered_years(self) -> list[int]:
+        """The years in which the decisions leave less than the lines do."""
+        return [
+            year
+            for year in self.years
+            if self.compute_room(year) < sum(line.left for line in self.list_year_lines(year))
+        ]
+
+    @property
     def left(self) -> int:
         """The total öre that can be requested."""
         return sum(map(self.compute_requestable, self.years))
@@ -141,6 +155,11 @@ class Account:
     def owed(self) -> int:
         """The öre that the owner must pay back (rule BACK)."""
         return sum(line.owed for line in self.lines)
+
+    @property
+    def spare(self) -> int:
+        """The öre that were never paid and can no longer be requested."""
+        return sum(line.spare for line in self.lines)
 
     @property
     def net_left(self) -> int:
@@ -164,6 +183,10 @@ class Account:
         return sum(
             ore for (grant_application_id, _), ore in self.grants.items() if grant_application_id == application_id
         )
+
+    def sum_taken_from(self, application_id: int) -> int:
+        """Return the öre of one decision that are paid or approved, net of repayments."""
+        return sum(part.ore for part in self.parts if part.application_id == application_id)
 
     @property
     def unknown(self) -> bool:

@@ -161,6 +161,16 @@ class Sheet:
         return self.year + (self.period.ends_on == date(self.year, 12, 31))
 
     @property
+    def agreed_ore(self) -> int:
+        """The öre agreed for the lines to report on."""
+        return sum(line.ore for line in self.lines.values())
+
+    @property
+    def forecast_year_ore(self) -> int:
+        """The öre agreed for the year of the forecast."""
+        return sum(line.ore for line in self.granted if line.year == self.forecast_year)
+
+    @property
     def texts(self) -> Mapping[str, Question]:
         """The free-text questions by field name, for a final or a progress report."""
         return _FINAL if self.period.final else _PROGRESS

@@ -3,6 +3,8 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from app.kernel.core.money import format_kronor
+
 SENTENCES = {
     "frame.year": "Skriv ett år mellan 2004 och 2100.",
     "frame.budgeted": (
@@ -60,6 +62,20 @@ class FrameYear:
             return "Överskriden"
         lowest = min(ore for ore in (self.if_agenda, self.if_here, 0) if ore is not None)
         return "Räcker inte" if lowest < 0 else ""
+
+    def describe_shortfall(self, *, with_here: bool) -> str:
+        """Explain a ``warning``. ``with_here``: the page shows an application, which is counted too."""
+        if self.room is None or self.if_agenda is None or self.if_here is None:
+            return "ingen ram är registrerad."
+        if self.room < 0:
+            return f"{format_kronor(-self.room)} mer är beslutat och reserverat än ramen."
+        if with_here and self.if_here < 0:
+            return f"{format_kronor(-self.if_here)} saknas om allt på dagordningen och det här beviljas."
+        return f"{format_kronor(-self.if_agenda)} saknas om allt på dagordningen beviljas."
+
+    def compute_returned(self, granted: Iterable[int]) -> int:
+        """Return the öre, as a negative amount, that have come back to the frame of what the decisions granted."""
+        return self.decided - sum(granted)
 
 
 def compute_frame_years(facts: FrameFacts, *, first: int, years: Iterable[int] = ()) -> list[FrameYear]:

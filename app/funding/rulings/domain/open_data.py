@@ -1,7 +1,7 @@
 """What has been granted, as open data with the names of the 360Giving standard. Pure."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
@@ -66,6 +66,29 @@ class PublicGrant:
     def direction_word(self) -> str:
         """Return the direction in a word, or nothing."""
         return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
+
+
+@dataclass(frozen=True, slots=True)
+class GrantTotals:
+    """What some decisions have granted and taken back, as far as the public may know."""
+
+    granted_ore: int
+    initiatives: int  # that got new money
+    returned_ore: int
+    has_hidden_amounts: bool
+
+
+def sum_grants(grants: Sequence[PublicGrant]) -> GrantTotals:
+    """Sum the amounts that are public. If any grant is a change, initiatives are counted by name."""
+    amounts = [grant.granted_ore for grant in grants if grant.granted_ore is not None]
+    granting = [grant for grant in grants if (grant.granted_ore or 0) > 0]
+    names = [grant.name.lower() for grant in granting]
+    return GrantTotals(
+        granted_ore=sum(ore for ore in amounts if ore > 0),
+        initiatives=len(set(names)) if any(grant.topic for grant in granting) else len(names),
+        returned_ore=-sum(ore for ore in amounts if ore < 0),
+        has_hidden_amounts=len(amounts) < len(grants),
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -202,6 +202,26 @@ def needs_review(row: ImportRow) -> bool:
     return bool(row.faults or row.doubts) and not row.left_out
 
 
+def choose_row_tag(group: Group, row: ImportRow, *, exists: bool, is_unsure: bool) -> tuple[str, str] | None:
+    """Return the style and label of a row's state tag, or None if there is nothing to say."""
+    if not group.saved or row.left_out:
+        return "skipped", "Tas inte med"
+    if row.faults:
+        return "late", "Måste rättas"
+    if exists:
+        return "done", "Finns redan"
+    return ("warning", "Osäkert") if is_unsure else None
+
+
+def choose_minutes_tag(row: ImportRow) -> tuple[str, str]:
+    """Return the style and label of a file of minutes, which must be confirmed."""
+    if row.left_out:
+        return "skipped", "Tas inte med"
+    if row.faults:
+        return "late", "Måste rättas"
+    return ("done", "Bekräftat") if row["confirmed"] else ("draft", "Inte bekräftat")
+
+
 def describe_outcome(saved_count: int, existing_count: int) -> str:
     """Describe in Swedish how many rows were new and how many already existed."""
     new_text = {0: "Inget nytt", 1: "1 ny"}.get(saved_count, f"{saved_count} nya")

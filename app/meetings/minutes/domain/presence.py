@@ -124,6 +124,11 @@ class Quorum:
         return 2 * self.serving > self.seats
 
     @property
+    def mark(self) -> str:
+        """The style of the tag that shows ``text``."""
+        return "done" if self.reached else "late"
+
+    @property
     def text(self) -> str:
         """Return "7 av 8, beslutsför"."""
         word = "beslutsför" if self.reached else "inte beslutsför"

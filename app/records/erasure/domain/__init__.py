@@ -89,6 +89,13 @@ class Fate(StrEnum):
     STAY = "stay"
 
 
+def choose_fate_tag(fate: Fate, *, in_longer_word: bool) -> tuple[str, str]:
+    """Return the style and label that say why a place is not blanked."""
+    if fate is Fate.PART or in_longer_word:
+        return "skipped", "Del av ett ord"
+    return "warning", "Bevaras" if fate is Fate.STAY else "Gallras inte här"
+
+
 def is_within_bookkeeping_term(created_on: date, today: date) -> bool:
     return today.year <= created_on.year + BOOKKEEPING_YEARS
 

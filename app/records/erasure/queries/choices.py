@@ -44,6 +44,10 @@ class Choice:
     def folded_copies(self) -> list[tuple[Hit, int]]:
         return fold(self.copies)
 
+    def count_copies_after(self, shown: int) -> int:
+        """Count the copies that the first rows of ``folded_copies`` leave out."""
+        return sum(count for _, count in self.folded_copies[shown:])
+
 
 def list_choices(hits: Sequence[Hit]) -> list[Choice]:
     """Give each copy to the texts that share its nearest owner. Those without any are one choice together."""

@@ -21,7 +21,7 @@ from app.kernel.database.holds import Erased, Holding
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, MinutesVersion, Paragraph
-from app.records.erasure.domain import Fate
+from app.records.erasure.domain import Fate, choose_fate_tag
 from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
@@ -78,6 +78,10 @@ class Hit:
     def description(self) -> str:
         """The kind of text and its matter, for a refusal."""
         return f"”{self.label}” ({self.place.number})" if self.place else f"”{self.label}”"
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        return choose_fate_tag(self.fate, in_longer_word=bool(self.excerpt and self.excerpt.longer_word))
 
     def find_owner(self, table: str) -> Ref | None:
         return _find_owner(self.owners, table)

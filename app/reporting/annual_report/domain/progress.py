@@ -98,3 +98,21 @@ def _next_step_after_adoption(status: DocumentProgress) -> NextStep:
         return NextStep(Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka")
     text = f"Väntar på beslut från {join_words(status.unanswered)}."
     return NextStep(Stage.DISCHARGE, text, "Registrera medlemmarnas beslut", "ansvarsfrihet")
+
+
+def choose_disclosure_tag(*, stops: bool, answered: bool, outdated: bool) -> tuple[str, str]:
+    """Return the style and label of a disclosure. ``outdated``: its figures have changed since the answer."""
+    return _choose_answer_tag("Lämnad", "Bör lämnas", stops=stops, answered=answered, outdated=outdated)
+
+
+def choose_check_tag(*, stops: bool, answered: bool, outdated: bool) -> tuple[str, str]:
+    """Return the style and label of a failed check, whose answer is an explanation."""
+    return _choose_answer_tag("Förklarad", "Bör ses över", stops=stops, answered=answered, outdated=outdated)
+
+
+def _choose_answer_tag(done: str, advised: str, *, stops: bool, answered: bool, outdated: bool) -> tuple[str, str]:
+    if outdated:
+        return "warning", "Nya siffror"
+    if answered:
+        return "done", done
+    return ("missing", "Hindrar låsning") if stops else ("warning", advised)

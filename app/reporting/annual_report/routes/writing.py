@@ -10,7 +10,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, routes, services
-from app.reporting.annual_report.domain import WRITE_DOCUMENT, outline
+from app.reporting.annual_report.domain import WRITE_DOCUMENT, outline, progress
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents
 from app.reporting.annual_report.routes import (
@@ -216,6 +216,8 @@ def checks(year: int, name: str) -> ViewResponse:
             for number, disclosure in enumerate(draft.disclosures, len(draft.checks))
         ],
         offered=offered,
+        check_tag=progress.choose_check_tag,
+        disclosure_tag=progress.choose_disclosure_tag,
     )
 
 

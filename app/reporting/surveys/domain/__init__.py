@@ -152,6 +152,16 @@ STATE_TAGS = {
 }
 
 
+def list_steps(state: SurveyState) -> list[dict[str, str]]:
+    """Return the steps of the stepper. The last is done as soon as it is reached."""
+    labels = [label for _, label in STATE_TAGS.values()]
+    done = len(labels) if state is SurveyState.PUBLISHED else list(STATE_TAGS).index(state)
+    return [
+        {"label": label, "state": "done" if index < done else "current" if index == done else "coming"}
+        for index, label in enumerate(labels)
+    ]
+
+
 @dataclass(frozen=True, slots=True)
 class Readiness:
     """The facts that decide whether a survey can be opened."""

@@ -16,7 +16,7 @@ from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
 from app.reporting.surveys import domain, forms, queries, services
-from app.reporting.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState, counting
+from app.reporting.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState
 from app.reporting.surveys.domain.wording import LANGUAGES, list_page_texts, list_question_texts
 from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import designing
@@ -122,6 +122,7 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         "reporting/surveys/survey.html",
         survey=current_survey,
         tags=domain.STATE_TAGS,
+        steps=domain.list_steps(current_survey.state),
         stops=[domain.SENTENCES[code] for code in blocking_codes],
         overdue=facts.overdue,
         unreached=[
@@ -131,7 +132,6 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         overused=queries.list_overused_links(session, current_survey)
         if current_survey.state is not SurveyState.DRAFT
         else [],
-        sheets_in=counting.count_forms,
         languages=LANGUAGES,
         texts={*list_page_texts(current_survey.intro), *list_question_texts(current_survey.questions)},
         links=sorted(current_survey.invitations, key=lambda link: list(current_survey.groups).index(link.group)),

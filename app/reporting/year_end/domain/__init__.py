@@ -216,6 +216,18 @@ def find_current_step(year_steps: Sequence[Step]) -> Step | None:
     return next((step for step in year_steps if step.state == "current"), None)
 
 
+def choose_year_tag(year_steps: Sequence[Step], today: date) -> tuple[str, str]:
+    """Return the style and label of the year's state tag."""
+    if step := find_current_step(year_steps):
+        if step.day is not None and step.day < today:
+            return "late", f"{step.label}: försenat"
+        return "coming" if step.opens_on > today else "current", step.label
+    last = year_steps[-1]
+    if last.state != "done":
+        return "skipped", "Inget att göra"
+    return ("warning", "Avslutat: alla har inte beviljat ansvarsfrihet") if last.note else ("done", "Avslutat")
+
+
 def find_most_urgent_year(years: Sequence[Facts], today: date) -> int:
     """Return the year that has something to do, by the nearest last day; else this year."""
     deadlines = [

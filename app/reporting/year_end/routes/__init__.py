@@ -93,7 +93,7 @@ def show(year: int) -> ViewResponse:
         steps=year_steps,
         now=current_step,
         early=is_early,
-        late=current_step is not None and current_step.day is not None and current_step.day < facts.today,
+        tag=domain.choose_year_tag(year_steps, facts.today),
         first=step_items[0] if step_items and may_handle else None,
         meanwhile=meanwhile if may_handle else None,
         missing=missing if may_handle else [replace(missing_item, href="") for missing_item in missing],

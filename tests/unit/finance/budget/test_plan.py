@@ -173,6 +173,7 @@ def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
     draft = rules.BudgetPlan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"])
 
     assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
+    assert draft.outside_frame() == 900_00
     over, lacking = (text for _, text in analysis.list_grant_warnings(draft, granted))
     assert ("ram är 300" in over, "ingen egen rad" in lacking) == (True, True)
     assert not [*analysis.list_grant_warnings(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)]

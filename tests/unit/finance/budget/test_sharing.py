@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from app.association.organisation.domain import PartyType
 from app.finance.budget.domain import sharing
-from app.finance.budget.domain.sharing import Basis, Member, MemberShare
+from app.finance.budget.domain.sharing import Basis, Member, MemberShare, ShareTotals, sum_shares
 from app.kernel.core.errors import DomainError
 from app.kernel.text.parsing import ParseError
 
@@ -84,3 +84,14 @@ def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
     tags = [replace(share, received=ore).tag(today)[1] for ore in (24_900, 25_000, 100_300)]
     assert tags == ["Försenat", "Begärt", "Betalt"]
     assert replace(share, requests=(), received=100).tag(today)[1] == "Delvis betalt"
+
+
+def test_what_one_member_has_overpaid_does_not_lessen_what_remains():
+    shares = [
+        MemberShare(1, "Älvby", "", by_key=100, decided=100, received=130, line=""),
+        MemberShare(
+            2, "Regionen", "", by_key=500, decided=400, received=50, line="", requests=((date(2026, 3, 1), 200),)
+        ),
+    ]
+
+    assert sum_shares(shares) == ShareTotals(decided=500, requested=200, received=180, to_request=200, to_receive=350)

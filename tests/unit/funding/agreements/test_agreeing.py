@@ -78,3 +78,9 @@ def test_a_budget_that_the_office_has_changed_does_not_follow_a_new_ruling():
     after = replace(WHOLE, budget=_budget(y2017=200), payments=(PlannedPayment(STARTS, 200),))
 
     assert follow_ruling(draft, WHOLE, after) == replace(draft, payments=after.payments)
+
+
+def test_the_payment_plan_is_summed():
+    payments = (PlannedPayment(date(2017, 3, 1), 300), PlannedPayment(date(2017, 9, 1), 50))
+
+    assert Terms(ApplicationBudget(), payments=payments).planned_ore == 350

@@ -25,3 +25,9 @@ def test_a_calls_own_question_about_the_contacts_is_read_with_them():
     contacts = arrange_for_reading(form, full_answers(contacts={question.name: "Birger"})).about_applicant[-1]
 
     assert (contacts.passages, contacts.facts) == ((), (("Vem svarar i juli?", "Birger"),))
+
+
+def test_the_amount_applied_for_is_summed_over_the_years():
+    answers = {"budget": {"applied": {"2017": 300_00, "2018": 50_00}}}
+
+    assert arrange_for_reading(TailoredForm(), answers).applied_ore == 350_00

@@ -215,3 +215,12 @@ def test_only_a_report_that_is_owed_gets_a_later_deadline():
     assert validate_extension(replace(SPRING, state=ReportState.RETURNED), day, today) == day
     with pytest.raises(DomainError, match=r"report\.closed"):
         validate_extension(replace(SPRING, state=ReportState.ACCEPTED), day, today)
+
+
+def test_the_agreed_sums_are_those_of_the_lines_so_far_and_of_the_forecasts_year():
+    granted = [GrantedLine("Lokal", 2024, 500), GrantedLine("Personal", 2024, 30), GrantedLine("Lokal", 2025, 7)]
+    spring = build_sheet({}, granted=granted)
+    autumn = replace(spring, period=replace(SPRING, ends_on=date(2024, 12, 31)))
+
+    assert (spring.agreed_ore, spring.forecast_year_ore) == (530, 530)
+    assert (autumn.agreed_ore, autumn.forecast_year_ore) == (530, 7)

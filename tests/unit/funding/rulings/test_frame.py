@@ -62,3 +62,24 @@ def test_rule_frame_warns_in_a_word(facts, word):
 @pytest.mark.parametrize(("before", "word"), [(None, "Ram saknas"), (-1, "Överskriden"), (0, "Räcker inte"), (5, "")])
 def test_a_brief_warns_of_what_is_left_before_the_application(before, word):
     assert FrameImpact(2017, frame=100, before=before, applied=10, proposed=5).warning == word
+
+
+@pytest.mark.parametrize(
+    ("frames", "with_here", "expected"),
+    [
+        ({}, True, "ingen ram är registrerad."),
+        ({2017: 250_00}, True, "50\xa0kr mer är beslutat och reserverat än ramen."),
+        ({2017: 300_00}, True, "120\xa0kr saknas om allt på dagordningen och det här beviljas."),
+        ({2017: 300_00}, False, "80\xa0kr saknas om allt på dagordningen beviljas."),
+    ],
+)
+def test_a_shortfall_is_explained_with_its_amount(frames, with_here, expected):
+    facts = FrameFacts(frames=frames, decided={2017: 300_00}, on_agenda={2017: 80_00}, here={2017: 40_00})
+
+    assert compute_frame_years(facts, first=2017)[0].describe_shortfall(with_here=with_here) == expected
+
+
+def test_what_the_decisions_granted_beyond_the_years_sum_has_been_returned():
+    year = compute_frame_years(FrameFacts(decided={2017: 300}), first=2017)[0]
+
+    assert year.compute_returned([250, 100, -20]) == -30

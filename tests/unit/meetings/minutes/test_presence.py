@@ -90,6 +90,7 @@ def test_quorum_is_more_than_half_of_the_seats_f13_k11() -> None:
     assert Quorum(3, 5).reached
     assert not Quorum(2, 5).reached
     assert not Quorum(4, 8).reached
+    assert (Quorum(5, 8).mark, Quorum(4, 8).mark) == ("done", "late")
     assert Quorum(7, 8).text == "7 av 8, beslutsför"
     assert Quorum(2, 5).text == "2 av 5, inte beslutsför"
 

@@ -5,7 +5,7 @@ import pytest
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256
 from app.kernel.core.errors import DomainError
 from app.records.erasure import domain
-from app.records.erasure.domain import Ground, GroundKind, redact_passages
+from app.records.erasure.domain import Fate, Ground, GroundKind, choose_fate_tag, redact_passages
 
 FILE = domain.FileIdentity("a" * 64, "intyg.pdf", frozenset({"Intyg"}), frozenset({"Kopia"}))
 
@@ -58,3 +58,16 @@ def test_short_text_is_blanked_only_as_a_whole_line_or_after_a_colon():
 def test_a_ground_needs_a_reference_and_a_kind_that_a_person_may_choose(kind, reference):
     with pytest.raises(DomainError, match="reference_missing"):
         domain.require_valid_ground(Ground(kind, reference))
+
+
+@pytest.mark.parametrize(
+    ("fate", "in_longer_word", "tag"),
+    [
+        (Fate.PART, False, ("skipped", "Del av ett ord")),
+        (Fate.FILE, True, ("skipped", "Del av ett ord")),
+        (Fate.FILE, False, ("warning", "Gallras inte här")),
+        (Fate.STAY, False, ("warning", "Bevaras")),
+    ],
+)
+def test_a_place_that_is_not_blanked_says_why(fate, in_longer_word, tag):
+    assert choose_fate_tag(fate, in_longer_word=in_longer_word) == tag

@@ -8,6 +8,7 @@ from app.finance.statements.domain import PaperKind, Statements
 from app.funding.figures.domain.exhibits import Caption, Cell, Row, Table
 from app.reporting.annual_report.domain.disclosures import list_disclosures
 from app.reporting.annual_report.domain.outline import Draft, DraftSection
+from app.reporting.annual_report.domain.progress import choose_check_tag, choose_disclosure_tag
 
 
 def build_statements(rows, kind=PaperKind.ANNUAL):
@@ -83,3 +84,17 @@ def test_an_unknown_field_in_an_answer_stops_the_lock_and_a_typed_amount_does_no
 
     assert (flaw.stops, flaw.check) == (True, True)
     assert flaw.text.startswith("Årets underskott: Fältet {{snart}} finns inte.")
+
+
+@pytest.mark.parametrize(
+    ("stops", "answered", "outdated", "mark", "of_disclosure", "of_check"),
+    [
+        (True, True, True, "warning", "Nya siffror", "Nya siffror"),
+        (True, True, False, "done", "Lämnad", "Förklarad"),
+        (True, False, False, "missing", "Hindrar låsning", "Hindrar låsning"),
+        (False, False, False, "warning", "Bör lämnas", "Bör ses över"),
+    ],
+)
+def test_an_answer_is_done_until_its_figures_change(stops, answered, outdated, mark, of_disclosure, of_check):
+    assert choose_disclosure_tag(stops=stops, answered=answered, outdated=outdated) == (mark, of_disclosure)
+    assert choose_check_tag(stops=stops, answered=answered, outdated=outdated) == (mark, of_check)

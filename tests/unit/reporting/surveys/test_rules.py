@@ -13,9 +13,11 @@ from app.reporting.surveys.domain import (
     SurveyState,
     catalogue,
     counting,
+    list_steps,
     require_valid_question,
     wording,
 )
+from app.reporting.surveys.models import SurveyBundle, SurveyInvitation
 
 FIRST, SECOND = catalogue.QUESTIONS[:2]
 
@@ -97,3 +99,23 @@ def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():
 
     assert [language.code for language in wording.list_offered_languages(translations, [FIRST])] == ["sv", "ar"]
     assert [language.code for language in wording.list_offered_languages(translations, [SECOND])] == ["sv"]
+
+
+@pytest.mark.parametrize(
+    ("state", "marks"),
+    [
+        (SurveyState.DRAFT, ["current", "coming", "coming", "coming"]),
+        (SurveyState.CLOSED, ["done", "done", "current", "coming"]),
+        (SurveyState.PUBLISHED, ["done", "done", "done", "done"]),
+    ],
+)
+def test_the_steps_before_the_state_are_done(state, marks):
+    labels = ["Utkast", "Öppen", "Stängd", "Publicerad"]
+
+    assert [(step["label"], step["state"]) for step in list_steps(state)] == list(zip(labels, marks, strict=True))
+
+
+def test_a_links_paper_forms_are_those_of_all_its_bundles():
+    bundles = [SurveyBundle(counts={"women": {"sheets": [number]}}) for number in (7, 5)]
+
+    assert SurveyInvitation(bundles=bundles).paper_forms == 12

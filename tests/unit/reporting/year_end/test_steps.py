@@ -11,7 +11,7 @@ from app.finance.statements.domain import PaperKind
 from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain import DocumentState as State
 from app.reporting.year_end import domain
-from app.reporting.year_end.domain import DocumentStatus, Facts, Stage
+from app.reporting.year_end.domain import DocumentStatus, Facts, Stage, Step, choose_year_tag
 from tests.factories.statements import build_outcome, get_row_texts
 
 DAY = date(2025, 11, 20)
@@ -131,3 +131,20 @@ def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan(
     assert not list(
         domain.list_missing_items(build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
     )
+
+
+@pytest.mark.parametrize(
+    ("step", "tag"),
+    [
+        (Step(Stage.AUDIT, "current", day=date(2017, 3, 9)), ("late", "Revision: försenat")),
+        (Step(Stage.AUDIT, "current", day=date(2017, 3, 10), opens_on=date(2017, 3, 10)), ("current", "Revision")),
+        (Step(Stage.AUDIT, "current", opens_on=date(2017, 3, 11)), ("coming", "Revision")),
+        (Step(Stage.DISCHARGE, "done"), ("done", "Avslutat")),
+        (Step(Stage.DISCHARGE, "done", note="Nekad"), ("warning", "Avslutat: alla har inte beviljat ansvarsfrihet")),
+        (Step(Stage.DISCHARGE, "skipped"), ("skipped", "Inget att göra")),
+    ],
+)
+def test_the_years_tag_follows_the_current_step_or_else_the_last(step, tag):
+    earlier = [Step(Stage.PLAN, "done"), Step(Stage.BUDGET, "coming")]
+
+    assert choose_year_tag([*earlier, step], date(2017, 3, 10)) == tag

@@ -1,0 +1,15 @@
+"""The sums in the tables of an initiative's money. Pure, in öre."""
+
+from collections.abc import Sequence
+
+from app.funding.payments.domain.account import LineAccount
+from app.funding.payments.domain.years import YearAccount
+
+_DEPEND_ON_EARLIER_PAYMENTS = {"paid", "free"}
+
+
+def sum_column(lines: Sequence[LineAccount | YearAccount], column: str) -> int | None:
+    """Return None while earlier payments are unknown, so that the page prints "Okänt" and not 0."""
+    if column in _DEPEND_ON_EARLIER_PAYMENTS and any(line.unknown for line in lines):
+        return None
+    return sum(getattr(line, column) or 0 for line in lines)
