@@ -35,6 +35,7 @@ MAY_IMPORT = {"queries": _READING, "policies": _READING, "models": {"models", "d
 CODED_ERRORS = ("DomainError", "ConversionError", "RetryableError", "ServiceUnavailableError")
 MANY_LINES = 600
 MANY_LINES_OF_SCRIPT = 150
+MANY_LINES_OF_INIT = 200
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
 _ADDRESS = re.compile(r"https?://\S+/(simple|packages)/|\"resolved\":|/home/\w+/")
 _INLINE = re.compile(r"\sstyle=|\son[a-z]+=\"|<style|<script(?![^>]*\ssrc=)|\|\s*safe\b")
@@ -138,6 +139,13 @@ def long_files(root: Path = ROOT) -> list[str]:
     ]
 
 
+def long_inits(root: Path = ROOT) -> list[str]:
+    """Return the ``__init__.py`` files that are more than a front page, longest first: a hint."""
+    lengths = {path: len(path.read_text().splitlines()) for path in sorted((root / "app").rglob("__init__.py"))}
+    long_paths = [path for path, lines in lengths.items() if lines > MANY_LINES_OF_INIT]
+    return [str(path.relative_to(root)) for path in sorted(long_paths, key=lambda path: -lengths[path])]
+
+
 def other_committers(root: Path = ROOT) -> list[str]:
     """List commit and rollback calls outside the kernel's db.py."""
     return [
@@ -216,6 +224,18 @@ def import_cycles(root: Path = ROOT) -> list[str]:
             if target.split(".")[2] != module.split(".")[2] and module in _reachable(graph, target)
         ]
     return cycles
+
+
+def mutual_imports(root: Path = ROOT) -> set[tuple[str, str]]:
+    """Return the pairs of packages that import each other, each pair in alphabetical order."""
+    imports = {
+        (name, "/".join(module.split(".")[1:3]))
+        for name in packages(root)
+        for path in (root / "app" / name).rglob("*.py")
+        for _, module in _imports(path)
+        if module.startswith("app.")
+    }
+    return {(first, second) for first, second in imports if first < second and (second, first) in imports}
 
 
 def _import_graph(root: Path, area: str) -> dict[str, set[str]]:
@@ -406,3 +426,8 @@ RULES: tuple[Callable[[Path], list[str]], ...] = (
 if __name__ == "__main__":
     for file in long_files():
         sys.stdout.write(f"hint: {file}. Does it still have one job?\n")
+    if inits := long_inits():
+        sys.stdout.write(
+            f"hint: {len(inits)} __init__.py files are over {MANY_LINES_OF_INIT} lines, {inits[0]} the longest. "
+            "When you change one, move its code to modules named after what they do.\n"
+        )

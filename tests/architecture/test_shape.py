@@ -63,6 +63,25 @@ VIOLATIONS = {
     "inline": ("templates/meetings/agenda/page.html", '<p style="color: red">\n', "templates/meetings"),
 }
 
+# What to do about each rule's findings.
+REMEDIES = {
+    "strange_template_folders": "Move these to templates/AREA/PACKAGE/, or to one of shape.SHARED_TEMPLATES",
+    "strange_test_folders": "Move these to the folder AREA/PACKAGE/ of the package that they test",
+    "loose_modules": "An area holds only packages. Move these into one, or into app/kernel if several areas need them",
+    "strange_modules": "Give these a name from shape.MODULES, or move them into such a folder, as domain/NAME.py",
+    "foreign_templates": "Move the template to the package that renders it, or call a function of its owner",
+    "other_committers": "Remove the call. A route or a form commits, with db.transaction()",
+    "committing_services": "Let the service take the session, and open db.transaction() in its caller",
+    "trespassers": "Use the owner's queries or services. For an annotation, import under `if TYPE_CHECKING`",
+    "upward_layers": "Move what is imported down to domain or queries, or its caller up to services",
+    "import_cycles": "Move what both need to the package that the other already imports, and drop the import back",
+    "users_of_devtools": "Only app/factory.py may import app.devtools. Move what is needed out of it",
+    "read_by_place": "Read the row's columns by name, and give computed ones a name with .label()",
+    "left_behind": "Finish the work or remove the comment",
+    "addresses": "Remove the download address or the machine's path; name a package and its version instead",
+    "inline": "Move styles to static/css and scripts to static/js. Replace |safe with a macro or Markup made in Python",
+}
+
 
 def plant(root: Path, name: str, content: str) -> None:
     (root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -82,7 +101,11 @@ def fake(tmp_path: Path) -> Path:
 
 @pytest.mark.parametrize("rule", shape.RULES, ids=lambda rule: rule.__name__)
 def test_repository_passes_every_layout_check(rule: Callable[[Path], list[str]]):
-    assert rule(shape.ROOT) == [], rule.__doc__
+    remedy = REMEDIES[rule.__name__]
+
+    found = rule(shape.ROOT)
+
+    assert found == [], "\n".join([f"{remedy}:", *found])
 
 
 @pytest.mark.parametrize("rule", shape.RULES, ids=lambda rule: rule.__name__)
@@ -97,8 +120,12 @@ def test_a_clean_tree_passes_and_a_violation_is_found(rule: Callable[[Path], lis
 
 def test_the_rules_look_at_every_registered_package():
     registered = {package.__package__.removeprefix("app.") for package in PACKAGES}
+    folders = {name.replace("/", ".") for name in {*shape.packages()} - shape.LIBRARIES}
 
-    assert {name.replace("/", ".") for name in {*shape.packages()} - shape.LIBRARIES} == registered
+    assert folders == registered, (
+        f"Make PACKAGES in app/__init__.py agree with the folders about {sorted(folders ^ registered)}. "
+        "A package without pages or tables goes in shape.LIBRARIES instead."
+    )
 
 
 @pytest.mark.parametrize(
@@ -142,6 +169,14 @@ def test_a_long_file_is_pointed_out_and_not_refused(fake: Path):
     (fake / "app/meetings/agenda/services.py").write_text("x = 1\n" * 600)
 
     assert shape.long_files(fake) == ["app/meetings/agenda/domain.py: 601 lines"]
+    assert not any(rule(fake) for rule in shape.RULES)
+
+
+def test_a_long_init_is_pointed_out_and_not_refused(fake: Path):
+    for name, lines in (("kernel", 200), ("meetings/agenda", 201), ("meetings/minutes", 300)):
+        plant(fake, f"app/{name}/__init__.py", "x = 1\n" * lines)
+
+    assert shape.long_inits(fake) == ["app/meetings/minutes/__init__.py", "app/meetings/agenda/__init__.py"]
     assert not any(rule(fake) for rule in shape.RULES)
 
 

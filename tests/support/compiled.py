@@ -15,6 +15,7 @@ from sqlalchemy.util import LRUCache
 from app.config import ROOT
 from app.kernel.database.db import RetryingFlask
 from app.kernel.http import warm_up
+from tests.support.undefined import UnprintableUndefined
 
 
 class _SqliteStatements:
@@ -32,7 +33,12 @@ class _SqliteStatements:
 
 def share() -> None:
     templates = warm_up.create_template_cache(Flask("app", template_folder=str(ROOT / "templates")))
-    RetryingFlask.jinja_options = {**RetryingFlask.jinja_options, "bytecode_cache": templates, "cache_size": -1}
+    RetryingFlask.jinja_options = {
+        **RetryingFlask.jinja_options,
+        "bytecode_cache": templates,
+        "cache_size": -1,
+        "undefined": UnprintableUndefined,
+    }
     statements = _SqliteStatements()
 
     @event.listens_for(Engine, "engine_connect")
