@@ -4,6 +4,8 @@ import ctypes
 
 _M_TRIM_THRESHOLD = -1  # from glibc's malloc.h
 _M_MMAP_THRESHOLD = -3
+_M_ARENA_MAX = -8
+_ARENAS = 2  # Python runs one thread at a time, and each arena keeps what it has freed for itself
 
 
 def release_freed_blocks(min_bytes: int) -> None:
@@ -15,3 +17,4 @@ def release_freed_blocks(min_bytes: int) -> None:
     if mallopt := getattr(ctypes.CDLL(None), "mallopt", None):
         mallopt(_M_MMAP_THRESHOLD, min_bytes)
         mallopt(_M_TRIM_THRESHOLD, min_bytes)
+        mallopt(_M_ARENA_MAX, _ARENAS)
