@@ -173,17 +173,8 @@ def _migrate(engine: Engine, revision: str, on_applied: Callable[[], None] | Non
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
         message = "Databasen gick inte att uppgradera och är som den var"
-        if problem := _find_disk_problem(engine, error):
+        file = db.sqlite_path(engine)
+        paths = [file.parent, file] if file else []
+        if problem := storage.diagnose_error(error, *paths):
             raise click.ClickException(f"{message}. {problem.sentence} {problem.advice}") from error
         raise click.ClickException(f"{message}: {outages.first_line(error)}") from error
-
-
-def _find_disk_problem(engine: Engine, error: BaseException | None) -> storage.DiskProblem | None:
-    """Also look at earlier errors: Alembic tidies up after a failed table copy, and that fails in its turn."""
-    file = db.sqlite_path(engine)
-    paths = [file.parent, file] if file else []
-    while error is not None:
-        if problem := storage.diagnose_error(error, *paths):
-            return problem
-        error = error.__context__
-    return None
