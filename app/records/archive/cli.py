@@ -8,6 +8,7 @@ from flask.cli import AppGroup
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.settings import get_home
 from app.kernel.database import db
+from app.kernel.ops.progress import show_progress
 from app.kernel.text.swedish import pluralize
 from app.records.archive import services
 
@@ -24,7 +25,9 @@ commands = AppGroup("archive", help="Export and verify archive packages.")
 @click.option("--incomplete", is_flag=True, help="Write it even if PDFs are missing, and note that in it.")
 def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Write the archive package for YEAR, creating missing PDFs first."""
-    pdf_count = services.generate_missing_pdfs(year)
+    with show_progress() as progress:
+        pdf_count = services.generate_missing_pdfs(year, progress)
+        progress("Skriver och kontrollerar arkivpaketet")
     if pdf_count:
         click.echo(f"Gjorde {pdf_count} arkivexemplar.")
     try:

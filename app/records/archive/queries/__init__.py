@@ -1,7 +1,7 @@
 """Queries for a year's attested documents and its register, in a deterministic order."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 
 from sqlalchemy import extract, select
@@ -9,6 +9,8 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
+from app.documents.sealing.models import PdfExport
+from app.kernel.core.state_machine import JobState
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.legacy_minutes.models import EarlierMinutes
@@ -35,6 +37,11 @@ def list_attested_versions(session: Session, year: int) -> list[MinutesVersion]:
         )
     ).all()
     return [version for version in versions if len(version.attestations) >= len(version.signers)]
+
+
+def list_pdf_states(session: Session, export_ids: Collection[int]) -> list[JobState]:
+    """List the states of these PDF jobs."""
+    return list(session.scalars(select(PdfExport.state).where(PdfExport.id.in_(export_ids)).order_by(PdfExport.id)))
 
 
 def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]:

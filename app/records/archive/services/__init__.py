@@ -3,7 +3,7 @@
 import hashlib
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -13,11 +13,14 @@ from lxml import etree
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.config import COMMAND
 from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState
 from app.kernel.database import audit_log, db
+from app.kernel.ops.progress import Progress, ignore_progress
 from app.meetings.minutes import services as minutes
 from app.meetings.signing import services as signing
 from app.meetings.signing.queries import find_attested_document
@@ -25,10 +28,10 @@ from app.records.archive import documents as texts
 from app.records.archive import queries
 from app.records.archive.domain import FileFacts, PackageFacts, RecordKind, format_xml_datetime
 from app.records.archive.services.holdings import add_holdings
-from app.records.archive.services.papers import Paper, build_package_facts, find_archival_pdf, list_bundles
+from app.records.archive.services.papers import build_package_facts, find_archival_pdf, list_bundles
 
 
-def generate_missing_pdfs(year: int) -> int:
+def generate_missing_pdfs(year: int, progress: Progress = ignore_progress) -> int:
     """Request and generate the year's missing archival PDFs; return how many were made.
 
     The worker generates PDFs too, but never the same one. A PDF that cannot be generated is
@@ -42,31 +45,36 @@ def generate_missing_pdfs(year: int) -> int:
         papers = [paper for bundle in list_bundles(session, year) for paper in bundle.papers]
         papers = [paper for paper in papers if paper.kind is not RecordKind.EARLIER]
         pending_papers = [paper for paper in papers if find_archival_pdf(session, paper) is None]
-        for paper in pending_papers:
-            sealing.request_pdf(session, source=paper.source, sealed=paper.sealed)
-    return _run_pdf_exports(pending_papers)
+        # As awaited, they need not wait for the backlog of other years.
+        exports = [
+            sealing.request_pdf(session, source=paper.source, sealed=paper.sealed, is_awaited=True)
+            for paper in pending_papers
+        ]
+        export_ids = {export.id for export in exports if export.state in ACTIVE_JOB_STATES}
+    return _run_pdf_exports(export_ids, progress) if export_ids else 0
 
 
-def _run_pdf_exports(pending_papers: list[Paper]) -> int:
-    """Run queued PDF jobs until the papers have PDFs or none is left; count the jobs."""
+def _run_pdf_exports(export_ids: Collection[int], progress: Progress) -> int:
+    """Run PDF jobs until these have ended or none is due; return how many of them have their PDF."""
     # Only the worker and this make PDFs; the libraries take memory that pages do without.
     from app.documents.sealing.services.export_job import run_next_export  # noqa: PLC0415
 
-    export_count = 0
-    while any(_is_pdf_missing(paper) for paper in pending_papers) and run_next_export():
-        export_count += 1
-    return export_count
-
-
-def _is_pdf_missing(paper: Paper) -> bool:
-    with db.new_session(read_only=True) as session:
-        return find_archival_pdf(session, paper) is None
+    while True:
+        with db.new_session(read_only=True) as session:
+            states = queries.list_pdf_states(session, export_ids)
+        made = states.count(JobState.DONE)
+        progress("Skapar arkivexemplar (PDF)", made, len(export_ids))
+        is_waiting = any(state in ACTIVE_JOB_STATES for state in states)
+        if not is_waiting or not run_next_export(is_awaited=True):
+            return made
 
 
 SCHEMAS = Path(__file__).parents[1] / "schemas"
 ERMS_PATH = "metadata/descriptive/erms.xml"
 REPRESENTATION = "representations/rep1"
 _REPRESENTATION_METS_PATH = f"{REPRESENTATION}/METS.xml"
+# Up to 0.3.0 each record had this as "digital". ERMS 2.1.2 spells the value "digitial", and refuses any other spelling.
+_REFUSED_ATTRIBUTE = "recordPhysicalOrDigital"
 _FILE_ENTRY_TAGS = f"{{{texts.METS}}}file", f"{{{texts.METS}}}mdRef"
 
 
@@ -106,6 +114,12 @@ def _check_against_schema(root: Path, path: str) -> Iterator[str]:
     except (OSError, etree.XMLSyntaxError) as error:
         yield f"{path} går inte att läsa: {error}"
         return
+    if document.xpath(f"//@{_REFUSED_ATTRIBUTE}"):
+        yield (
+            f"{path} har attributet {_REFUSED_ATTRIBUTE}, med ett värde som ERMS-schemat inte godtar. Paketet är "
+            f"skapat av Klubba 0.3.0 eller tidigare. Exportera året igen med {COMMAND} archive export ÅR."
+        )
+        etree.strip_attributes(document, _REFUSED_ATTRIBUTE)  # or the schema repeats it for each record
     schema = _load_schema(Path(path).name)
     if not schema.validate(document):
         yield from (f"{path} rad {fault.line}: {fault.message}" for fault in schema.error_log)

@@ -5,19 +5,23 @@ from __future__ import annotations
 import hashlib
 import os
 import shutil
+from datetime import date
 from pathlib import Path
 
 import eark_validator
 import pytest
 from lxml import etree
+from sqlalchemy import delete
 
 from app.association.register.models import Case
-from app.documents.sealing.services import check_seal
+from app.documents.sealing.models import PdfExport
+from app.documents.sealing.services import check_seal, request_pdf
 from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_log
 from app.records.archive import services
 from app.records.archive.services.papers import list_bundles
-from tests.integration.records.archive.conftest import make_pdfs
+from tests.integration.records.archive.conftest import make_pdfs, register_delegated_decision
 from tests.support import page_lint
 from tests.support.snapshots import snapshot
 
@@ -297,6 +301,23 @@ def test_verification_names_the_damage_in_a_package(ready, tmp_path, harm):
     assert any(expected_fault in fault for fault in services.verify_package(exported.path))
 
 
+def test_a_package_of_an_earlier_release_is_to_be_exported_again(app, ready, tmp_path):
+    path = export(ready, tmp_path).path
+    erms = path / services.ERMS_PATH
+    before = erms.read_bytes()
+    _replace(erms, "<record ", '<record recordPhysicalOrDigital="digital" ')
+    after = erms.read_bytes()
+    _replace(path / "METS.xml", hashlib.sha256(before).hexdigest(), hashlib.sha256(after).hexdigest())
+    _replace(path / "METS.xml", f'SIZE="{len(before)}"', f'SIZE="{len(after)}"')
+
+    verify_run = app.test_cli_runner().invoke(args=["archive", "verify", str(path)])
+
+    assert verify_run.exit_code == 1
+    [fault] = verify_run.stdout.splitlines()
+    assert fault.startswith("FEL metadata/descriptive/erms.xml har attributet recordPhysicalOrDigital,")
+    assert fault.endswith("klubba archive export ÅR.")
+
+
 def test_index_page_works_offline(ready, year, tmp_path):
     exported = export(ready, tmp_path)
     page = (exported.path / "index.html").read_text()
@@ -340,15 +361,30 @@ def test_command_reports_a_pdf_that_cannot_be_generated(app, db_session, year, t
 
     assert export_run.exit_code == 0, export_run.output
     assert "saknar arkivexemplar" in export_run.output
+    assert export_run.stderr.splitlines()[0] == "Skapar arkivexemplar (PDF): 0 av 3"
+    assert "Gjorde" not in export_run.stdout
 
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-def test_command_generates_missing_pdfs(app, db_session, year, tmp_path):
+def test_command_generates_missing_pdfs(app, db_session, world, year, tmp_path, clock):
+    clock.stop("2017-01-10T12:00")
+    register_delegated_decision(db_session, world, date(2017, 1, 9))
+    db_session.execute(delete(PdfExport))
+    [other_year] = list_bundles(db_session, 2017)
+    backlog = request_pdf(db_session, source=other_year.papers[0].source, sealed=False)
+    db_session.commit()
+
     export_run = app.test_cli_runner().invoke(args=["archive", "export", "2016", "--out", str(tmp_path)])
 
     assert export_run.exit_code == 0, export_run.output
-    assert "Gjorde 3 arkivexemplar." in export_run.output
+    assert export_run.stdout.splitlines()[0] == "Gjorde 3 arkivexemplar."
+    assert export_run.stderr.splitlines() == [
+        *(f"Skapar arkivexemplar (PDF): {done} av 3" for done in range(4)),
+        "Skriver och kontrollerar arkivpaketet …",
+    ]
+    db_session.refresh(backlog)
+    assert backlog.state is JobState.QUEUED
     [path] = [child for child in tmp_path.iterdir() if child.is_dir()]
     assert services.verify_package(path) == []
     [minutes] = path.glob("representations/rep1/data/*/*/01-protokoll/arkivexemplar.pdf")
