@@ -1,4 +1,4 @@
-"""Work that a server does once before it forks, so that no first request has to wait for it."""
+"""Work that a server does once before it forks, so that its processes share the result."""
 
 import gc
 import gzip
@@ -12,7 +12,7 @@ from pathlib import Path
 from types import CodeType
 
 from flask import Flask
-from jinja2 import Environment, FileSystemBytecodeCache, TemplateSyntaxError
+from jinja2 import Environment, FileSystemBytecodeCache
 from jinja2.bccache import Bucket
 from sqlalchemy.orm import configure_mappers
 
@@ -43,7 +43,7 @@ def configure_models() -> None:
 
 @freeze_loaded_objects()
 def load_shared(app: Flask) -> None:
-    """Load the mappers, templates and search dictionary, once per application."""
+    """Load the mappers, compiled templates and search dictionary, once per application."""
     if app.extensions.get(_LOADED):
         return
     app.extensions[_LOADED] = True
@@ -62,12 +62,12 @@ def share_templates(apps: Sequence[Flask]) -> None:
     compiled = create_template_cache(apps[0])
     for app in apps:
         app.jinja_env.cache, app.jinja_env.bytecode_cache = {}, compiled
-    _load_all(apps[0].jinja_env)
+    _load_compiled(apps[0].jinja_env, compiled)
 
 
 def create_template_cache(app: Flask) -> FileSystemBytecodeCache:
     """Return a cache of compiled templates, on disk and in memory, that several applications may use."""
-    return _SharedTemplates(_get_cache_dir() / "templates", _fingerprint_compiler(app))
+    return _CompiledTemplates(_get_cache_dir() / "templates", _fingerprint_compiler(app))
 
 
 def load_dictionary(cache_dir: Path) -> None:
@@ -83,18 +83,22 @@ def load_dictionary(cache_dir: Path) -> None:
 
 
 def load_templates(app: Flask, cache_dir: Path) -> None:
-    """Load every template. Compiling them takes seconds, so the code is kept in ``cache_dir``."""
-    environment = app.jinja_env
-    environment.cache = {}  # the default holds fewer than there are
-    environment.bytecode_cache = _CompiledTemplates(cache_dir, _fingerprint_compiler(app))
-    _load_all(environment)
-    environment.bytecode_cache = None
+    """Load the templates whose code is in ``cache_dir``. Another is compiled and saved there at its first use.
+
+    Compiling all of them takes seconds, which the first start of each version would have to wait for.
+    """
+    compiled = _CompiledTemplates(cache_dir, _fingerprint_compiler(app))
+    app.jinja_env.cache = {}  # the default holds fewer than there are
+    app.jinja_env.bytecode_cache = compiled
+    _load_compiled(app.jinja_env, compiled)
 
 
-def _load_all(environment: Environment) -> None:
-    """Compile every HTML template, skipping those with a syntax error."""
-    for name in sorted(environment.list_templates(extensions=["html"])):
-        with suppress(TemplateSyntaxError):  # the archive's page has filters of its own
+def _load_compiled(environment: Environment, compiled: FileSystemBytecodeCache) -> None:
+    loader = environment.loader
+    assert loader is not None  # noqa: S101 -- Flask always gives one
+    for name in environment.list_templates(extensions=["html"]):
+        source, filename, _ = loader.get_source(environment, name)
+        if compiled.get_bucket(environment, name, filename, source).code is not None:
             environment.get_template(name)
 
 
@@ -112,40 +116,30 @@ def _fingerprint_compiler(app: Flask) -> str:
 
 
 class _CompiledTemplates(FileSystemBytecodeCache):
-    """A cache that may be missing, damaged or impossible to write: then the start is slower."""
+    """Keeps code in memory and on disk. It holds no values, so associations may share it.
+
+    The folder may be missing, damaged or impossible to write: then a page's first view is slower.
+    """
 
     def __init__(self, directory: Path, fingerprint: str) -> None:
         super().__init__(str(directory))
         self._fingerprint = fingerprint
+        self._code: dict[tuple[str, str], CodeType | None] = {}
 
     def get_source_checksum(self, source: str) -> str:
         return super().get_source_checksum(self._fingerprint + source)
 
     def load_bytecode(self, bucket: Bucket) -> None:
-        with suppress(Exception):  # pickle raises all kinds at a damaged file
-            super().load_bytecode(bucket)
+        bucket.code = self._code.get((bucket.key, bucket.checksum))
+        if bucket.code is None:
+            with suppress(Exception):  # pickle raises all kinds at a damaged file
+                super().load_bytecode(bucket)
+            self._code[bucket.key, bucket.checksum] = bucket.code
 
     def dump_bytecode(self, bucket: Bucket) -> None:
+        self._code[bucket.key, bucket.checksum] = bucket.code
         with suppress(OSError):
             folder = Path(self.directory)
             for path in (folder.parent, folder):  # not the data folder, which has its own rules
                 path.mkdir(exist_ok=True)
             super().dump_bytecode(bucket)
-
-
-class _SharedTemplates(_CompiledTemplates):
-    """Also keeps the code in memory. It holds no values, so associations may share it."""
-
-    def __init__(self, directory: Path, fingerprint: str) -> None:
-        super().__init__(directory, fingerprint)
-        self._code: dict[tuple[str, str], CodeType | None] = {}
-
-    def load_bytecode(self, bucket: Bucket) -> None:
-        bucket.code = self._code.get((bucket.key, bucket.checksum))
-        if bucket.code is None:
-            super().load_bytecode(bucket)
-            self._code[bucket.key, bucket.checksum] = bucket.code
-
-    def dump_bytecode(self, bucket: Bucket) -> None:
-        self._code[bucket.key, bucket.checksum] = bucket.code
-        super().dump_bytecode(bucket)

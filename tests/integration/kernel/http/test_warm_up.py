@@ -21,6 +21,12 @@ def folder(tmp_path):
 
 def start_and_render(folder, cache):
     """Return what the page says after a start, and which templates were compiled."""
+    app, compiled = start(folder, cache)
+    return app.jinja_env.get_template("page.html").render(), sorted(compiled)
+
+
+def start(folder, cache):
+    """Return a started application, and a list that gets the name of each template that it compiles."""
     app = Flask("start", template_folder=folder)
     app.jinja_env.add_extension(ComponentsExtension)
     compiled, compile_template = [], app.jinja_env.compile
@@ -31,7 +37,20 @@ def start_and_render(folder, cache):
 
     app.jinja_env.compile = record
     warm_up.load_templates(app, cache)
-    return app.jinja_env.get_template("page.html").render(), compiled
+    return app, compiled
+
+
+def test_a_start_compiles_nothing_and_loads_what_has_been_used(folder, tmp_path):
+    (folder / "unused.html").write_text("3")
+    cache = tmp_path / "cache"
+
+    first, compiled = start(folder, cache)
+    assert (compiled, len(first.jinja_env.cache)) == ([], 0)
+    first.jinja_env.get_template("page.html").render()
+
+    second, compiled = start(folder, cache)
+    assert compiled == []
+    assert sorted(template.name for template in second.jinja_env.cache.values()) == ["components/a.html", "page.html"]
 
 
 def test_only_what_has_changed_is_compiled_again(folder, tmp_path):
