@@ -283,10 +283,12 @@ class Window:
     """In-memory monitoring state of the board, shared by the web processes.
 
     It is created before the server forks, so that all its processes share the memory.
+    Unless ``is_shared``, each fork gets a copy instead.
     """
 
-    def __init__(self) -> None:
-        self._moments = memoryview(mmap.mmap(-1, mmap.PAGESIZE)).cast("d")
+    def __init__(self, *, is_shared: bool = True) -> None:
+        flags = mmap.MAP_SHARED if is_shared else mmap.MAP_PRIVATE
+        self._moments = memoryview(mmap.mmap(-1, mmap.PAGESIZE, flags=flags)).cast("d")
 
     def _read_slot(self, slot: int) -> datetime | None:
         timestamp = self._moments[slot]

@@ -4,10 +4,20 @@ from __future__ import annotations
 
 import pytest
 
+from app.decisions.notice_board.services.proving import Window
 from tests.factories.people import create_notice_board
 from tests.integration.after_the_meeting import own_board_world as world
 
 __all__ = ["world"]
+
+
+@pytest.fixture(autouse=True)
+def own_window(app):
+    """Keep what a test notes of the board from other tests, and from the forks that finish it with a mutant."""
+    before = app.extensions["notice_board"]
+    app.extensions["notice_board"] = Window(is_shared=False)
+    yield
+    app.extensions["notice_board"] = before
 
 
 @pytest.fixture

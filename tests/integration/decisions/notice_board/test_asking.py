@@ -9,7 +9,6 @@ import pytest
 from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries, services
 from app.decisions.notice_board.models import BoardWatch
-from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.routes.public import get_window
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import clock_jumps
@@ -25,12 +24,6 @@ BOARD = "/sammantraden/2016-11-18/efter"
 NOTICES = "/sammantraden/2016-11-18/anslag"
 QUESTION = "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
 FORM_LABEL = "Visades anslaget under den tiden?"
-
-
-@pytest.fixture(autouse=True)
-def reset_board_monitor(app):
-    """Reset the board's monitoring state left by other tests, as a server start does."""
-    public.init_app(app)
 
 
 @pytest.fixture

@@ -50,7 +50,6 @@ def served(app, db_session, world, monkeypatch):
     """``served(base_url)``: the application with a notice up, answering; also gives its socket."""
     cycle.create_attested_minutes(db_session, world)
     db_session.commit()
-    monkeypatch.setitem(app.extensions, "notice_board", proving.Window())
     with serve_wsgi(app) as server:
 
         def configure(base_url=f"http://127.0.0.1:{server.server_port}"):
