@@ -111,7 +111,7 @@ def whole_page(page: str) -> str:
         examples=style_examples,
         form=_build_filled_form(),
         strong=ReauthForm(formdata=None, prefix="stark-", meta={"csrf": False}),
-        actor=SimpleNamespace(name="Karin Öberg"),
+        actor=SimpleNamespace(name="Karin Öberg", user_id=0),
         conflict=style_examples.CONFLICT,
     )
 
