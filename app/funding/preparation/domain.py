@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import OpinionState, Stance, budget, form
+from app.funding.applications.domain import STANCE_WORDS, ApplicationState, OpinionState, Stance, budget, form
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
@@ -172,6 +172,23 @@ def validate_stance(stance: Stance | None, ore: int | None, text: str, applied_o
     if stance is not Stance.GRANT and not text.strip():
         raise DomainError("opinion.text_missing", field="text")
     return ore if stance is Stance.GRANT_IN_PART else None
+
+
+def choose_opinion_tag(state: OpinionState, stance: Stance | None, *, is_round_open: bool) -> tuple[str, str]:
+    """Return the style and label of an opinion's state tag."""
+    if state is OpinionState.RECUSED:
+        return "skipped", "Jäv"
+    if state is OpinionState.OPEN or stance is None:
+        return ("coming", "Väntar") if is_round_open else ("skipped", "Inte lämnat")
+    return {Stance.GRANT: "done", Stance.REJECT: "rejected"}.get(stance, "warning"), STANCE_WORDS[stance]
+
+
+def choose_application_mark(state: ApplicationState) -> str:
+    """Return the style of the state tag of an application that a group's meeting has finished with."""
+    if state in {ApplicationState.IN_PREPARATION, ApplicationState.READY_FOR_BOARD}:
+        return "coming"
+    has_reached_board = state in {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
+    return "done" if has_reached_board else "skipped"
 
 
 def describe_notified(count: int) -> str:

@@ -22,7 +22,12 @@ from app.meetings.agenda.services import annex_offers, marked_documents, matter_
 def init_app(app: Flask) -> None:
     secret_cases.subscribe(queries.find_secret_case)
     errors.register_messages(domain.SENTENCES)
-    app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=domain.GROUND_WORDS)
+    app.jinja_env.globals.update(
+        stance_words=STANCE_WORDS,
+        ground_words=domain.GROUND_WORDS,
+        opinion_tag=domain.choose_opinion_tag,
+        application_mark=domain.choose_application_mark,
+    )
     app.register_blueprint(by_link.pages)
     register.matter_of_case.subscribe(find_application_matter)
     register.matters_waiting.subscribe(agenda_services.list_waiting_matters)
