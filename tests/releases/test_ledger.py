@@ -20,8 +20,6 @@ from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
 
-import pytest
-
 from app import create_app
 from app.finance.activities.queries import list_projects
 from app.finance.books.queries import find_outcome
@@ -31,9 +29,10 @@ from app.funding.ledger.domain import Measure
 from app.kernel.core import clock
 from app.kernel.database import db
 from tests.conftest import build_settings, prepare_app
+from tests.support import releases
 from tests.support.installations import run
 
-pytestmark = pytest.mark.slow
+pytestmark = releases.OLDER
 DUMP = Path(__file__).with_name("ledger-2.sql.xz")
 
 

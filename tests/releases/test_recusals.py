@@ -27,7 +27,7 @@ from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.installations import run
 
-pytestmark = pytest.mark.slow
+pytestmark = releases.OLDER
 ARCHIVE = Path(__file__).parent / "decisions" / "grounds-3.tar.xz"
 MINUTES = "/sammantraden/2016-11-18/protokoll"
 STORED = ["party", "represents", "supervision", "assists", "other"]

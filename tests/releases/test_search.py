@@ -7,7 +7,6 @@ import sqlite3
 from contextlib import closing
 from pathlib import Path
 
-import pytest
 from sqlalchemy import select
 
 from app import create_app
@@ -18,7 +17,7 @@ from tests.conftest import build_settings
 from tests.support import releases
 from tests.support.installations import run
 
-pytestmark = pytest.mark.slow
+pytestmark = releases.OLDER
 # The release's worker had not run when its data was recorded.
 AFTER_THE_WORKER = """
     INSERT OR REPLACE INTO search_filling SELECT DISTINCT kind, 1000000, 1 FROM search_entry;

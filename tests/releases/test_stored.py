@@ -45,14 +45,11 @@ from tests.support.installations import empty_app, run
 
 pytestmark = pytest.mark.slow
 WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+OTHER_WAY = pytest.mark.thorough(reason="CI opens the same pages on PostgreSQL, and upgrades SQLite in test_upgrade.py")
 WAYS = [  # where a backup was taken, and where it is put back
-    pytest.param(("sqlite", "sqlite"), id="sqlite"),
+    pytest.param(("sqlite", "sqlite"), id="sqlite", marks=OTHER_WAY),
     pytest.param(("postgresql", "postgresql"), id="postgresql", marks=pytest.mark.postgres),
-    pytest.param(
-        ("sqlite", "postgresql"),
-        id="moved",
-        marks=[pytest.mark.postgres, pytest.mark.thorough(reason="CI tries the move on a small backup")],
-    ),
+    pytest.param(("sqlite", "postgresql"), id="moved", marks=[pytest.mark.postgres, OTHER_WAY]),
 ]
 
 

@@ -35,7 +35,11 @@ NAMES = ("alvbygden", "kustlandet")
 INSTALLING = ("apt ", "useradd ", "python3 -m venv ", "/opt/klubba/bin/pip ", "install -m 755 ")
 OWNER = 65534 if os.geteuid() == 0 else os.geteuid()  # stands in for the user klubba
 
-pytestmark = [pytest.mark.slow, pytest.mark.postgres, pytest.mark.bubblewrap]
+pytestmark = [
+    pytest.mark.thorough(reason="it installs whole fleets; CI has tests/integration/fleet"),
+    pytest.mark.postgres,
+    pytest.mark.bubblewrap,
+]
 
 
 def read_blocks():

@@ -6,7 +6,7 @@ import pytest
 
 from tests.kills.__main__ import run
 
-pytestmark = [pytest.mark.slow, pytest.mark.libreoffice]
+pytestmark = [pytest.mark.thorough(reason="it kills processes under load"), pytest.mark.libreoffice]
 
 
 def test_nothing_is_lost_when_processes_are_killed():

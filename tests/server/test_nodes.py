@@ -27,7 +27,12 @@ from tests.kills.nodes import Node, Uploads, wait_until
 from tests.support import s3, second_factor, standby
 from tests.support.installations import run
 
-pytestmark = [pytest.mark.slow, pytest.mark.s3, pytest.mark.postgres, pytest.mark.libreoffice]
+pytestmark = [
+    pytest.mark.thorough(reason="failover between nodes changes seldom"),
+    pytest.mark.s3,
+    pytest.mark.postgres,
+    pytest.mark.libreoffice,
+]
 
 RANDOM_KILLS = int(os.environ.get("NODE_KILLS", "0"))
 
