@@ -235,7 +235,8 @@ class FleetWorker:
             delay = index * self.pause / 5
             threading.Thread(target=loop.run, args=(delay,), daemon=True).start()
         threading.Thread(target=self._listen, daemon=True).start()
-        self.stop.wait()
+        while not self.stop.wait(1):  # a signal that another thread took is handled only when this one wakes
+            pass
         self._wait_for([task for loop in self._loops for task in loop.tasks])
         for loop in self._loops:
             loop.mailer.stop()

@@ -224,7 +224,8 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
         *(start_job(job, is_awaited=False, delay=index * pause / 5) for index, job in enumerate(long_jobs)),
     ]
     threading.Thread(target=_wake_at_bell, args=(listener, awaited, stop), daemon=True).start()
-    stop.wait()
+    while not stop.wait(1):  # a signal that another thread took is handled only when this one wakes
+        pass
     for loop in loops:
         loop.wake()
     join_all((loop.thread for loop in loops), SHUTDOWN_GRACE)
