@@ -30,7 +30,7 @@ def run_demo(*, if_empty: bool, in_production: bool) -> None:
                 "Demonstrationen är påhittad och går inte att ta bort, så den läses inte in i skarp drift. "
                 "Är det ett prov? Lägg till --in-production."
             )
-        click.echo("Läser in demonstrationsförbundet. Det kan ta en minut.")
+        click.echo("Läser in demonstrationsförbundet. Det kan ta ett par minuter.")
         from app.devtools.demo import loading  # noqa: PLC0415 -- reads files that no worker needs
 
         password = secrets.token_urlsafe(15) if settings().production else seed_people.PASSWORD

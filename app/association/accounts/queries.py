@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts import domain, models
+from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import (
     Invitation,
@@ -207,6 +208,12 @@ def is_demonstration(session: Session) -> bool:
 def list_open_users_with_password(session: Session) -> Sequence[User]:
     statement = select(User).where(User.closed_at.is_(None), User.password_hash.is_not(None))
     return session.scalars(statement.order_by(User.id)).all()
+
+
+def list_logins_with_published_app(session: Session) -> list[str]:
+    """List the addresses of the open logins that still have the demonstration's authenticator app."""
+    statement = select(User.email).join(Totp, Totp.user_id == User.id).order_by(User.email)
+    return list(session.scalars(statement.where(Totp.created_at == LOGINS_CREATED_AT, User.closed_at.is_(None))))
 
 
 def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:

@@ -23,7 +23,7 @@ def test_the_printed_password_opens_it_and_no_login_has_the_published_one(make_a
     assert "klubbslag" not in loaded.output + run(app, "demo", "--if-empty").output
     password = re.search(r"Lösenordet är (\S+) för alla", loaded.stdout)[1]
     with app.app_context():
-        assert [result.state for result in published_password.check_demonstration()] == [HealthState.WARNING]
+        assert {result.state for result in published_password.check_demonstration()} == {HealthState.WARNING}
         with db.new_transaction() as session:
             login = sessions.login(session, email="karin@klubba.example", password=password, address="", user_agent="")
     assert isinstance(login, sessions.SignedInAs)

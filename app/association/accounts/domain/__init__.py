@@ -67,10 +67,11 @@ SENTENCES = {
         "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
     ),
     "accounts.wrong_password": ("Lösenordet stämmer inte. Skriv samma lösenord som när du loggar in."),
-    "accounts.published_password": (
+    "accounts.published_login": (
         "Demonstrationens lösenord är känt av alla och gäller inte i skarp drift. "
         "Har ditt konto det lösenordet? Be den som sköter driften om en ny inbjudan."
     ),
+    "accounts.password_published": "Demonstrationens lösenord är känt av alla. Välj ett annat.",
     "accounts.password_short": "Lösenordet är för kort. Välj minst 12 tecken.",
     "accounts.password_common": ("Lösenordet är lätt att gissa. Välj till exempel fyra ord som inte hör ihop."),
     "accounts.password_own_name": (

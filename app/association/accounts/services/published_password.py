@@ -37,20 +37,32 @@ def _has_published_password(user: User) -> bool:
 
 @conditions.component(PART)
 def check_demonstration() -> Iterator[CheckResult]:
-    """In production, report the demonstration's data and the open logins that still have its password."""
+    """In production, report the demonstration's data, and the open logins that still have its password or app."""
     if not settings().production:
         return
     with read_only_session() as session:
         if not queries.is_demonstration(session):
             return
-        count = sum(map(_has_published_password, queries.list_open_users_with_password(session)))
-    sentence = "Databasen innehåller demonstrationens påhittade uppgifter."
-    if not count:
-        yield CheckResult(PART, HealthState.WARNING, sentence, _START_ANEW)
-        return
-    sentence += f" {pluralize(count, 'Ett konto', 'konton')} har dess kända lösenord, som inte gäller i skarp drift."
-    advice = (
-        f"{_START_ANEW} Ska uppgifterna vara kvar? Välj ett nytt lösenord med {COMMAND} accounts invite E-POST, "
-        "och stäng de andra kontona under Förbundet, Personer."
+        users = queries.list_open_users_with_password(session)
+        with_password = [user.email for user in users if _has_published_password(user)]
+        with_app = queries.list_logins_with_published_app(session)
+    if with_password:
+        sentence = (
+            f"Demonstrationens lösenord gäller inte i skarp drift, men finns kvar för {_name_some(with_password)}."
+        )
+        advice = (
+            f"Välj ett nytt med {COMMAND} accounts invite E-POST, och stäng de andra kontona under Förbundet, Personer."
+        )
+        yield CheckResult(PART, HealthState.STOPPED, sentence, advice)
+    if with_app:
+        sentence = f"Vem som helst kan räkna ut koden vid underskrift för {_name_some(with_app)}."
+        advice = f"Stäng kontot, eller kör {COMMAND} accounts reset-second-factor E-POST."
+        yield CheckResult(PART, HealthState.WARNING, sentence, advice)
+    yield CheckResult(
+        PART, HealthState.WARNING, "Databasen innehåller demonstrationens påhittade uppgifter.", _START_ANEW
     )
-    yield CheckResult(PART, HealthState.STOPPED, sentence, advice)
+
+
+def _name_some(emails: list[str]) -> str:
+    first, *others = emails
+    return f"{first} och {pluralize(len(others), 'ett konto', 'konton')} till" if others else first

@@ -58,9 +58,10 @@ def login(
     Raises:
         DomainError: ``accounts.wrong_login``, the same for an unknown, closed or not yet used
             login; ``accounts.too_many_failures`` after 5 tries per login or 20 per address, in a
-            browser that the login has been opened with after 5 there; ``accounts.published_password``.
+            browser that the login has been opened with after 5 there; ``accounts.published_login``.
     """
-    strong.refuse_published_password(password)
+    if strong.is_barred(password):
+        raise DomainError("accounts.published_login", field="password")
     user = queries.find_user_by_email(session, email)
     limits = strong.build_login_limits(domain.normalize_email(email), address, user, browser)
     strong.require_below_failure_limit(session, limits)

@@ -41,15 +41,15 @@ allocator.release_freed_blocks(16 * 1024 * 1024)  # less than one hash takes
 _DUMMY_HASH = hasher.hash("ingen har det här lösenordet")
 
 
-def refuse_published_password(password: str) -> None:
+def is_barred(password: str) -> bool:
     """In production, nobody logs in with the demonstration's password or chooses it, whatever the account."""
-    if password == PUBLISHED_PASSWORD and settings().production:
-        raise DomainError("accounts.published_password", field="password")
+    return password == PUBLISHED_PASSWORD and settings().production
 
 
 def hash_new_password(password: str, person: Person, email: str) -> str:
     """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
-    refuse_published_password(password)
+    if is_barred(password):
+        raise DomainError("accounts.password_published", field="password")
     own_words = (person.given_name, person.family_name, email)
     if weakness := domain.find_password_weakness(password, own_words):
         raise DomainError(weakness, field="password")
@@ -348,9 +348,10 @@ _ADVICE = (
 
 @conditions.component(PART)
 def check_authenticator_apps() -> Iterator[conditions.CheckResult]:
-    """Report TOTP secrets that a changed SECRET_KEY has made unreadable."""
+    """Report the open logins' TOTP secrets that a changed SECRET_KEY has made unreadable."""
     with read_only_session() as session:
-        secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
+        statement = select(Totp.secret).join(User, User.id == Totp.user_id)
+        secrets = session.scalars(statement.where(Totp.confirmed_at.is_not(None), User.closed_at.is_(None))).all()
     unreadable_count = sum(not _can_decrypt(secret) for secret in secrets)
     if not unreadable_count:
         yield conditions.CheckResult(PART, conditions.HealthState.OK, "Koderna kan kontrolleras.")

@@ -9,7 +9,7 @@ from sqlalchemy import select, update
 
 from app.association.accounts import queries, services
 from app.association.accounts.models import LoginSession, User
-from app.association.accounts.services import published_password
+from app.association.accounts.services import factors, published_password, strong
 from app.association.organisation.models import Association
 from app.devtools.demo import people as demonstration
 from app.kernel.core.errors import DomainError
@@ -98,7 +98,7 @@ def test_an_invitation_is_the_way_in_but_not_with_the_same_password(cast, db_ses
     go_into_production()
     token = invite(db_session, cast)
 
-    with pytest.raises(DomainError, match=r"accounts\.published_password"):
+    with pytest.raises(DomainError, match=r"accounts\.password_published"):
         services.use_invitation(db_session, token=token, password=PUBLISHED, user_agent="")
     services.use_invitation(db_session, token=token, password=OWN, user_agent="")
     log_in(client, OWN)
@@ -110,14 +110,31 @@ def test_the_check_stops_until_no_open_login_has_the_password(cast, db_session, 
     assert published_password.check_demonstration in list(conditions.health_checks)
     assert list_states(db_session) == []
     go_into_production()
-    assert list_states(db_session) == [HealthState.STOPPED]
+    assert list_states(db_session) == [HealthState.STOPPED, HealthState.WARNING, HealthState.WARNING]
 
     services.use_invitation(db_session, token=invite(db_session, cast), password=OWN, user_agent="")
     last, *others = db_session.scalars(select(User).where(User.email != HELENA))
     for user in others:
         services.close_user(db_session, actor=cast.director, person_id=user.person_id)
-    assert list_states(db_session) == [HealthState.STOPPED]
+    assert list_states(db_session) == [HealthState.STOPPED, HealthState.WARNING, HealthState.WARNING]
 
     services.close_user(db_session, actor=cast.director, person_id=last.person_id)
+    assert list_states(db_session) == [HealthState.WARNING, HealthState.WARNING]
+    assert queries.list_logins_with_published_app(db_session) == [HELENA]
+
+    factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
     assert list_states(db_session) == [HealthState.WARNING]
     assert queries.is_demonstration(db_session)
+
+
+def test_a_closed_logins_app_is_no_fault_under_a_new_secret_key(cast, app, db_session, monkeypatch):
+    for user in db_session.scalars(select(User).where(User.email != HELENA)).all():
+        services.close_user(db_session, actor=cast.director, person_id=user.person_id)
+    monkeypatch.setitem(app.extensions, "settings", replace(app.extensions["settings"], secret_key="en annan " * 6))
+    db_session.commit()
+    assert [result.state for result in strong.check_authenticator_apps()] == [HealthState.STOPPED]
+
+    factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
+    db_session.commit()
+
+    assert [result.state for result in strong.check_authenticator_apps()] == [HealthState.OK]
