@@ -44,7 +44,10 @@ _ROUND_FIELD = re.compile(r"round(\d{1,9})-")
 
 def is_old_meeting_post() -> bool:
     """Tell whether the post to a meeting's page has anything that only an earlier form sent."""
-    return "held_on" in request.form or any(map(_is_old_part, _list_posted_round_ids()))
+    round_ids = _list_posted_round_ids()
+    # Today's form would skip a part that has no version. Here it is refused with the reason.
+    lacks_version = any(f"round{round_id}-version" not in request.form for round_id in round_ids)
+    return "held_on" in request.form or lacks_version or any(map(_is_old_part, round_ids))
 
 
 def _list_posted_round_ids() -> set[int]:

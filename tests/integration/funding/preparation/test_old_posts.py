@@ -217,3 +217,15 @@ def test_an_opinion_with_the_old_word_for_a_partial_grant(new_client, sign_in, d
 
     opinion = snapshot_opinion(db_session, applications[0], 0)
     assert (opinion.stance, opinion.ore, opinion.text) == (Stance.GRANT_IN_PART, 1_000_00, "Dyr.")
+
+
+def test_notes_without_their_version_are_stored_or_refused_but_never_dropped(client, db_session, applications):
+    page = {"version": "1", "do": "save"}
+    assert client.post(URL, data=page | {"round1-notes": "Första"}).status_code == 303
+
+    page["version"] = str(read_meeting(db_session).version_id)
+    second = client.post(URL, data=page | {"round1-notes": "Andra"})
+
+    assert second.status_code == 422
+    assert "Skicka med fältet round1-version" in second.words
+    assert read_position(db_session, applications[0]) == (None, None, "", "Första")
