@@ -68,8 +68,7 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
     if before:
         report(f"Databasen har uppgraderats från schema {before} till {after}.")
         if after == schema.head_revision():
-            progress("Kontrollerar tidigare uppgifter")
-            _run_follow_ups()
+            _run_follow_ups(progress)
     else:
         report(f"Databasen har skapats med schema {after}.")
 
@@ -89,8 +88,11 @@ def _start_count(progress: Progress, total: int) -> Callable[[], None]:
     return on_applied
 
 
-def _run_follow_ups() -> None:
-    for subscriber in upgraded:
+def _run_follow_ups(progress: Progress) -> None:
+    step = "Kontrollerar tidigare uppgifter"
+    subscribers = list(upgraded)
+    progress(step, 0, len(subscribers))
+    for done, subscriber in enumerate(subscribers, start=1):
         try:
             subscriber()
         except Exception as error:  # the upgrade is committed, and the servers must still start
@@ -99,6 +101,7 @@ def _run_follow_ups() -> None:
                 log.warning("%s %s %s", message, problem.sentence, problem.advice)
             else:
                 log.exception(message)
+        progress(step, done, len(subscribers))
 
 
 def _read_revision(engine: Engine) -> str:
