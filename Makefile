@@ -9,14 +9,14 @@ JS_BIN := .cache/js-tools/node_modules/.bin
 PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20
 
 help:  ## List the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 24
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 26
 
 install: base  ## Create .venv with the runtime dependencies
 
 run: base  ## Start Klubba with a demonstration association (PORT, DATABASE_URL)
 	@$(BIN)/klubba run
 
-serve: dev  ## Start a development server that reloads on every edit, with a worker beside it (PORT)
+serve: dev  ## Start a web server that reloads on every edit, and a worker that does not (PORT)
 	@sh scripts/serve.sh
 
 backup: base  ## Back up the database and files (to=DIRECTORY, default var/backup)

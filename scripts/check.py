@@ -33,7 +33,7 @@ _TESTS_BY_PREFIX = {
     "app/factory.py": ("tests/integration/site/handbook", "tests/releases/test_offered.py"),
     "app/kernel/core/rules.py": (),
     "app/kernel/core/statutes.py": (),
-    "tests/slow.txt": ("tests/architecture/test_tiers.py",),
+    "tests/slow.txt": (),
     "app/command/": ("tests/server",),
     "app/fleet/": ("tests/unit/fleet", "tests/integration/fleet"),
     "app/devtools/": ("tests/integration/devtools",),

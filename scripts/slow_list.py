@@ -13,7 +13,7 @@ from statistics import mean
 from xml.etree import ElementTree as ET
 
 ROOT = Path(__file__).resolve().parents[1]
-QUICK_SHARE = 0.24
+QUICK_SHARE = 0.18
 _HEADING = "# Test functions that `make test` leaves to the slow tier. `make slow-list` writes this file.\n"
 
 

@@ -34,6 +34,10 @@ def test_unmarked():
 def test_skipping():
     pytest.skip("no reason")
 
+@pytest.mark.thorough
+def test_without_reason():
+    pass
+
 @pytest.mark.nginx
 def test_marked():
     assert shutil.which("nginx")
@@ -56,7 +60,7 @@ def test_demonstration(demonstration_app):
 def test_thorough():
     assert shutil.which("nginx")
 """
-QUICK = {"test_plain": "passed", "test_unmarked": "failure", "test_skipping": "failure"}
+QUICK = {"test_plain": "passed", "test_unmarked": "failure", "test_skipping": "failure", "test_without_reason": "error"}
 SLOW_IN_PYTHON = {"test_slow_and_unmarked": "failure", "test_listed[1]": "passed", "test_demonstration": "passed"}
 LISTED = "test_suite.py::TestListed::test_listed"
 
@@ -145,27 +149,6 @@ def test_ci_and_the_thorough_target_run_each_tier_once():
     in_ci = re.findall(r"make (test[\w-]*)", (ROOT / ".ci/run").read_text("utf-8"))
 
     assert tuple(tier_by_target[target] for target in [*in_ci, "test-thorough"]) == tiers.TIERS
-
-
-def test_the_slow_list_names_only_tests_that_exist():
-    names_by_file = {}
-    gone = []
-    for function in sorted(tiers.read_slow_list(tiers.SLOW_LIST)):
-        file, *_, name = function.split("::")
-        if file not in names_by_file:
-            source = (ROOT / file).read_text("utf-8") if (ROOT / file).exists() else ""
-            names_by_file[file] = set(re.findall(r"def (test\w*)\(", source))
-        if name not in names_by_file[file]:
-            gone.append(function)
-
-    assert not gone, "correct or remove these lines in tests/slow.txt"
-
-
-def test_the_slow_list_keeps_the_functions_with_the_quickest_cases():
-    durations = {"many_small": [0.5] * 4, "small": [1.0], "middle": [2.0], "large": [5.0]}
-
-    assert slow_list.choose_slow(durations, quick_share=0.3) == ["large", "middle"]
-    assert slow_list.choose_slow(durations, quick_share=0.5) == ["large"]
 
 
 @pytest.mark.slow

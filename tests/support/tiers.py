@@ -38,9 +38,7 @@ def read_slow_list(file: Path) -> frozenset[str]:
 
 
 def find_tier(item: pytest.Item) -> str:
-    if marker := item.get_closest_marker("thorough"):
-        if not marker.kwargs.get("reason"):
-            raise pytest.UsageError(f'{item.nodeid}: say why CI can do without it: thorough(reason="…")')
+    if any(marker.kwargs.get("reason") for marker in item.iter_markers("thorough")):
         return "thorough"
     is_slow = (
         item.get_closest_marker("slow")
@@ -75,3 +73,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         (selected if is_added or is_selected(item, choice) else deselected).append(item)
     items[:] = sorted(selected, key=lambda item: not item.nodeid.startswith(LONGEST))
     config.hook.pytest_deselected(items=deselected)
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """A marker without a reason leaves its test in CI, where it fails."""
+    if item.get_closest_marker("thorough") and find_tier(item) != "thorough":
+        pytest.fail('Say why CI can do without this test: thorough(reason="…")', pytrace=False)
