@@ -60,7 +60,9 @@ def _is_old_part(round_id: int) -> bool:
     if f"{prefix}ore" in request.form or _had_field(token, f"{prefix}ore"):
         return True
     if f"{prefix}stance" not in request.form:
-        return False
+        # Plain texts alone. Today's form would read the missing amounts as erased.
+        has_formatting = any(name.startswith(prefix) and name.endswith("-tree") for name in request.form)
+        return not (_has_amounts_by_year(round_id) or has_formatting)
     # Today's page has a stance too, for an application that cannot be granted in part.
     stance = STANCE_BY_WORD.get(read_stance_word(request.form[f"{prefix}stance"]) or "")
     return stance is Stance.GRANT_IN_PART or not _had_field(token, f"{prefix}stance")
@@ -115,6 +117,9 @@ class OldPositionForm(NumbersForm, EditForm):
         prefix = f"round{column.round.id}-"
         has_amounts = _has_amounts_by_year(column.round.id)
         if has_amounts and PositionForm.for_column(column, formdata=request.form).share != column.share:
+            if not _is_old_part(column.round.id):
+                name = column.application.name
+                raise DomainError("old_post.version_missing", name=name, field_name=f"{prefix}version")
             raise DomainError("old_post.two_positions", name=column.application.name)
         return cls._read(column.round, request.form.get(f"{prefix}version", ""), posted_prefix=prefix)
 

@@ -229,3 +229,17 @@ def test_notes_without_their_version_are_stored_or_refused_but_never_dropped(cli
     assert second.status_code == 422
     assert "Skicka med fältet round1-version" in second.words
     assert read_position(db_session, applications[0]) == (None, None, "", "Första")
+
+
+def test_notes_alone_keep_the_amounts_and_amounts_need_their_version(client, db_session, applications):
+    amounts = {name: "50 000" for name in client.get(URL).form() if name.startswith("round1-ore_")}
+    refused = client.post(URL, data={"version": "1", "do": "save"} | amounts)
+    assert "Skicka med fältet round1-version" in refused.words
+    post(client, amounts | {"round1-text": "Skäl."})
+    stance, ore, _, _ = read_position(db_session, applications[0])
+    assert ore == 50_000_00 * len(amounts)
+    versions = {name: value for name, value in client.get(URL).form().items() if name in {"version", "round1-version"}}
+
+    assert client.post(URL, data=versions | {"round1-notes": "Anteckning"}).status_code == 303
+
+    assert read_position(db_session, applications[0]) == (stance, ore, "Skäl.", "Anteckning")
