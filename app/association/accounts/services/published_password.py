@@ -55,8 +55,10 @@ def check_demonstration() -> Iterator[CheckResult]:
         )
         yield CheckResult(PART, HealthState.STOPPED, sentence, advice)
     if with_app:
-        sentence = f"Vem som helst kan räkna ut koden vid underskrift för {_name_some(with_app)}."
-        advice = f"Stäng kontot, eller kör {COMMAND} accounts reset-second-factor E-POST."
+        sentence = (
+            f"Demonstrationens autentiseringsapp är också känd av alla, och finns kvar för {_name_some(with_app)}."
+        )
+        advice = f"Kör {COMMAND} accounts reset-second-factor E-POST för varje konto som ska vara kvar."
         yield CheckResult(PART, HealthState.WARNING, sentence, advice)
     yield CheckResult(
         PART, HealthState.WARNING, "Databasen innehåller demonstrationens påhittade uppgifter.", _START_ANEW

@@ -26,6 +26,7 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
 from app.association.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.association.accounts.services import allocator, confirmations, passkeys
+from app.config import COMMAND
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -342,7 +343,8 @@ def _verify_code(session: Session, user: User, code: str, purpose: domain.Purpos
 PART = "Kodappar"  # a value in `check --json` and the metrics, so it keeps its wording
 _ADVICE = (
     "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, och starta om. Är den "
-    "borta: återställ tvåstegsinloggningen för var och en under Förbundet, Personer."
+    "borta: återställ tvåstegsinloggningen för var och en under Förbundet, Personer, eller med "
+    f"{COMMAND} accounts reset-second-factor E-POST."
 )
 
 
