@@ -7,6 +7,7 @@ import re
 from contextlib import closing
 
 import docx
+import pytest
 from playwright.sync_api import expect
 
 from app.association.accounts.domain import compute_totp_counter
@@ -15,6 +16,8 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts, agenda
 from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in
 from tests.browser.counting import Counter, Installation
+
+pytestmark = pytest.mark.thorough(reason="it counts clicks along a journey")
 
 KOMMUN, REGION = "Älvsta kommun", "Region Västerbotten"
 FK, AF = "Försäkringskassan", "Arbetsförmedlingen"

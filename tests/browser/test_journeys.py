@@ -78,6 +78,7 @@ def get_summons_link(app: Any) -> str:
 
 
 @pytest.mark.parametrize("way_in", ["/", "/oversikt", "the summons"])
+@pytest.mark.thorough(reason="a long journey in the browser")
 def test_without_network_the_papers_are_the_first_page(walker: Any, app: Any, way_in: str) -> None:
     page, history = walker(load_board_with_papers, "Kent")
     address = get_summons_link(app) if way_in == "the summons" else way_in

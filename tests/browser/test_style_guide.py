@@ -15,6 +15,8 @@ from tests.conftest import build_settings, prepare_app
 from tests.support import browser
 from tests.support.demonstration import create_empty_database
 
+pytestmark = pytest.mark.thorough(reason="CI checks the components on every real page")
+
 PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 ERRORS = ("400", "400_elsewhere", "401_lapsed", "403", "404", "409", "413", "422", "429", "500", "503")
 

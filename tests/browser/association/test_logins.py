@@ -12,6 +12,8 @@ from tests.browser import acts
 from tests.browser.acts import House, Visitor, load_association_only
 from tests.conftest import Clock
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 OpenHouse = Callable[..., House]
 PASSWORD = "sju blåa båtar gungar"
 WITH_AND_WITHOUT_SCRIPTS = pytest.mark.parametrize("scripts", [True, False])

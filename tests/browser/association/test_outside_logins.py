@@ -13,6 +13,8 @@ from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_world
 from tests.support.oidc_provider import configured
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 CHAIR, DIRECTOR = "bo.almqvist@alvbygden.example", "maj.lindell@alvbygden.example"
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from playwright.sync_api import expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -14,6 +15,8 @@ from tests.browser.report_filling import fill_and_send
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_login, create_person, create_seat, create_world
 from tests.factories.reports import create_initiative, send_report
+
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 PASTE = """(field, text) => {
   const clipboardData = new DataTransfer();

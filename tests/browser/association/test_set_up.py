@@ -6,6 +6,8 @@ import pytest
 
 from tests.browser import acts
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 PASSWORD = "älven rinner sakta förbi"
 ADDRESS = "astrid.modig@exempel.se"
 

@@ -19,6 +19,8 @@ from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts, agenda
 from tests.browser.filling import fill_form
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 NAME = "Stegen vidare"
 SEED = SeedInitiative(
     NAME,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+import pytest
 from playwright.sync_api import expect
 
 from app.association.accounts.queries import find_user_by_email
@@ -20,6 +21,8 @@ from tests.browser.funding.test_application_chain import NAME, SEED
 from tests.factories.applications import create_application
 from tests.factories.meetings import PDF
 from tests.factories.people import actor_for
+
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 ASKED = "Förlängning utan nya medel"
 SAME = re.compile(r"480\s000\skr \(oförändrat\)")

@@ -18,7 +18,7 @@ from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import create_competing_application
 from tests.integration.funding.preparation.test_meeting_page import APPLIED, URL, create_round_of_three
 
-pytestmark = pytest.mark.usefixtures("clock")
+pytestmark = [pytest.mark.usefixtures("clock"), pytest.mark.thorough(reason="a long journey in the browser")]
 PRESS = "Lägg rapporten och förslagen på dagordningen fredag 24 mars 2017"
 
 

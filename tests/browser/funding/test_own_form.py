@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import docx
+import pytest
 from playwright.sync_api import expect
 
 from app.devtools.seed_applications import VAGEN_VIDARE
@@ -12,6 +13,8 @@ from app.funding.applications.domain.tailoring import FormPreset, build_preset_f
 from tests.browser import acts
 from tests.browser.filling import fill_page
 from tests.browser.test_pasting import PASTE
+
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 CALL, QUESTION = "Snabba medel 2017", "Vem tipsade er?"
 # The figures and the layout of a real ESF application.

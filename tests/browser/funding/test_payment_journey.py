@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+import pytest
 from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 from sqlalchemy.orm import Session
@@ -16,6 +17,8 @@ from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.factories.reports import send_report
 from tests.support.browser import HEIGHT, WIDTHS
 from tests.support.second_factor import code_for
+
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 
 def follow_link(page: Page, link_name: str) -> None:

@@ -13,7 +13,7 @@ from tests.integration.funding.preparation.preparing_acts import get_latest_roun
 from tests.integration.funding.preparation.test_opinion_links import list_links
 from tests.integration.funding.preparation.test_reading import GUN, NAMES, create_in_round
 
-pytestmark = pytest.mark.usefixtures("clock")
+pytestmark = [pytest.mark.usefixtures("clock"), pytest.mark.thorough(reason="it counts clicks along a journey")]
 HIDDEN_ANSWERS = """() => [...document.querySelectorAll("[id^=del-] :is(p, td, dd)")]
     .filter((answer) => answer.textContent.trim() && !answer.checkVisibility()).length"""
 

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from contextlib import closing
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.browser import acts
 from tests.browser.counting import Counter, Installation
 from tests.browser.test_effort import BOARD, GROUP, GROUP_NAME, SUBSTITUTES, build_people_docx, set_up_association
+
+pytestmark = pytest.mark.thorough(reason="it counts clicks along a journey")
 
 
 def test_a_clean_word_table_seats_board_and_group_without_a_warning(chromium, tmp_path, record_property):

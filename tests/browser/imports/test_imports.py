@@ -14,6 +14,8 @@ from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in
 from tests.factories import moving, people
 from tests.factories.moving import DATA
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 ADDRESS = "tuva@bjorkadalen.example"
 REVIEW, SAVED = "Granska importen", "Importen är sparad"
 

@@ -18,6 +18,8 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.database import db
 from tests.browser import acts
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 DAY = "2016-11-18"
 MEETING = "Styrelsen fredag 18 november 2016"
 REVIEW = "Granskning av protokollet från den 18 november 2016"

@@ -13,6 +13,8 @@ from app.devtools import seed_summons
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts, agenda
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 DAY = "2017-02-24"
 MEETING = "Styrelsen fredag 24 februari 2017"
 OWN = [item for item in seed_summons.ITEMS if not item.fixed]

@@ -30,6 +30,8 @@ from tests.factories import hard_meeting
 from tests.factories.people import PASSWORD, create_world
 from tests.support import snapshots
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 DAY = hard_meeting.HELD
 MORNING = f"{DAY}T09:00"
 

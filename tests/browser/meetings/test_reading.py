@@ -24,6 +24,8 @@ from tests.factories import meetings as make
 from tests.factories.people import create_world
 from tests.support import browser
 
+pytestmark = pytest.mark.thorough(reason="each test saves a meeting's papers in a new browser")
+
 # The browser has its own clock, so the meeting is one that neither it nor the server has reached.
 HELD = date(2037, 2, 20)
 DAY = f"/sammantraden/{HELD}"

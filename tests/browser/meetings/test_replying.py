@@ -17,6 +17,8 @@ from app.meetings.agenda.services import replying
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 HELD = date(2017, 2, 24)
 DAY = f"/sammantraden/{HELD}"
 

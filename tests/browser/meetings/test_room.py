@@ -83,6 +83,7 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(open_house: Callab
     assert (paragraph.background, paragraph.notes) == ("Jonas bakgrund.", "Styrelsen tackar. I maj igen.")
 
 
+@pytest.mark.thorough(reason="a long journey in the browser")
 def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(open_house: Callable[..., House], app: Any) -> None:
     helena = open_house(load_summoned_meeting).visitor("helena")
     page = helena.page

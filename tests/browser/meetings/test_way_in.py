@@ -18,6 +18,8 @@ from tests.browser import acts
 from tests.browser.acts import load_association_only
 from tests.factories.applications import create_application
 
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
+
 PASSWORD = "sju blåa båtar gungar"
 CALL = "Medel för insatser 2017"
 BOTH = pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])

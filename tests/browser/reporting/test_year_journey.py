@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.browser import acts
 from tests.browser.meetings.test_chain import extract_docx_text
 from tests.factories.year_documents import SCAN, sie
+
+pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
 
 PLAN, REPORT = "Verksamhetsplan och budget 2017", "Årsredovisning 2017"
 

@@ -13,6 +13,8 @@ import pytest
 from app.kernel.http import removed_texts
 from tests.browser.writing.desk import BrokenRuleError
 
+pytestmark = pytest.mark.thorough(reason="a random search; CI has the fixed cases in test_rules.py")
+
 SEED, STEPS = 1, 45
 MINUTES = float(os.environ.get("WRITING_MINUTES", "0"))
 _SECONDS_PER_RUN = 5  # a low guess, since runs that begin too late are skipped
