@@ -62,11 +62,11 @@ def _run_pdf_exports(export_ids: Collection[int], progress: Progress) -> int:
     while True:
         with db.new_session(read_only=True) as session:
             states = queries.list_pdf_states(session, export_ids)
-        made = states.count(JobState.DONE)
-        progress("Skapar arkivexemplar (PDF)", made, len(export_ids))
+        done_count = states.count(JobState.DONE)
+        progress("Skapar arkivexemplar (PDF)", done_count, len(export_ids))
         is_waiting = any(state in ACTIVE_JOB_STATES for state in states)
         if not is_waiting or not run_next_export(is_awaited=True):
-            return made
+            return done_count
 
 
 SCHEMAS = Path(__file__).parents[1] / "schemas"
