@@ -242,6 +242,11 @@ def truncated_personal_numbers(text: str) -> tuple[str, ...]:
     return tuple(finding.text for finding in scan_text(text, place="", where=""))
 
 
+def list_numbers_and_masks(text: str) -> tuple[str, ...]:
+    """The truncated personnummer of a heading, and its masks: the name beside a mask is still there (rule GDPR)."""
+    return truncated_personal_numbers(text) + (MASKED,) * text.count(MASKED)
+
+
 def scan_data(data: Any, *, place: str, where: str) -> Iterator[SensitiveFinding]:
     """Scan every string in a document's data, through nested mappings, lists and tuples."""
     if isinstance(data, str):

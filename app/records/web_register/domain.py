@@ -5,7 +5,7 @@ from datetime import date
 from typing import NamedTuple
 
 from app.association.register.domain import DIRECTION_WORDS, RecordDirection
-from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.sensitive import list_numbers_and_masks
 
 _ERASED = "Gallrad"
 
@@ -36,7 +36,7 @@ class RegisterRow(NamedTuple):
             return _ERASED
         if self.is_marked:
             return "Sekretess"
-        has_number = personal_number_spans(self.content) or personal_number_spans(self.counterpart)
+        has_number = list_numbers_and_masks(self.content) or list_numbers_and_masks(self.counterpart)
         return "Personnummer" if has_number else ""
 
 

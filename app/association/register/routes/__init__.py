@@ -139,7 +139,7 @@ def case(case_id: int) -> ViewResponse:
     files = [file.id for record in records for file in record.files]
     return render_template(
         "association/register/case.html",
-        numbers=sensitive.truncated_personal_numbers(stored_case.heading),
+        numbers=sensitive.list_numbers_and_masks(stored_case.heading),
         case=stored_case,
         panels=sorted(  # what warns comes first
             (panel for panel in services.case_panels(session, stored_case, actor) if panel.links),
