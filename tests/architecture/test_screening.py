@@ -46,8 +46,9 @@ EXEMPT = {
 SCAN_READERS = {
     "records/erasure/queries/traces.py": "finds what to erase, and shows no result",
     "records/erasure/queries/scanning.py": "tells the office which file has the text that it typed, and sends nothing",
+    "association/inbox/services/screening.py": "saves the scan of a fetched message, which is not yet a file",
 }
-INTERNALS = {"FileScan", "scan_file", "scan_stored_file", "map_stored_files", "to_file_finding"}
+INTERNALS = {"FileScan", "scan_file", "scan_content", "scan_stored_file", "map_stored_files", "to_file_finding"}
 
 
 def get_name(function):

@@ -55,6 +55,7 @@ class InboxMessage(Base):
     message_id_hash: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     is_whole: Mapped[bool]  # otherwise at most its headers are stored
     file_count: Mapped[int]
+    scan_attempts: Mapped[int] = mapped_column(default=0)  # begun and not finished
     problem: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # why it is unreadable
     sender: Mapped[str] = mapped_column(info=holds.received("Avsändare av e-post som inte är diarieförd"))
     subject: Mapped[str] = mapped_column(info=holds.received("Ämne i e-post som inte är diarieförd"))

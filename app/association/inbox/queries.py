@@ -8,6 +8,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.association.inbox.models import InboxMessage, MailboxCursor, TakenMessage
+from app.documents.screening.queries.numbers import awaits_scan
 
 PAGE = 50
 CURSOR_ID = 1
@@ -80,6 +81,11 @@ def lock_messages(session: Session, message_ids: Collection[int]) -> Sequence[In
 def lock_dismissed_before(session: Session, moment: datetime) -> Sequence[InboxMessage]:
     statement = select(InboxMessage).where(InboxMessage.dismissed_at < moment).order_by(InboxMessage.id)
     return session.scalars(statement.with_for_update()).all()
+
+
+def find_unscreened_message(session: Session) -> InboxMessage | None:
+    statement = select(InboxMessage).where(awaits_scan(InboxMessage.sha256))
+    return session.scalar(statement.order_by(InboxMessage.id.desc()).limit(1))
 
 
 def count_with_unread_content(session: Session) -> int:

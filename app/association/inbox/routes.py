@@ -10,6 +10,7 @@ from app.association.inbox.domain import HANDLE_POST
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.register.routes import build_filing_form
+from app.association.saved_mail.queries import screen_message
 from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files.domain import format_size
 from app.kernel.core import clock
@@ -23,7 +24,6 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text import emails
-from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.swedish import pluralize
 
 pages = Blueprint("inbox", __name__, url_prefix="/diarium/inkommet")
@@ -99,7 +99,7 @@ def message(message_id: int) -> ViewResponse:
         row=row,
         message=content,
         kinship=kinship,
-        numbers=truncated_personal_numbers(content.full_text),
+        screening=screen_message(session, content, sha256=row.sha256, size=row.size),
         format_size=format_size,
         kept_days=domain.KEPT_AFTER_DISMISSAL.days,
     )

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.inbox import domain, routes, services
-from app.association.inbox.services import checking, fetching
+from app.association.inbox.services import checking, fetching, screening
 from app.kernel.core import errors, hooks
 from app.kernel.health import conditions
 from app.kernel.http import menu
@@ -18,6 +18,7 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.list_post_tasks)
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
+    worker.long_jobs.subscribe(screening.screen_next_message)
     worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, _SWEEP_INTERVAL))
     conditions.health_checks.subscribe(checking.check_mailbox)
     if app.extensions["settings"].imap:

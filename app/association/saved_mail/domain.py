@@ -7,7 +7,7 @@ from datetime import date
 from app.association.register.domain import RecordDirection, RecordFacts
 from app.kernel.core import clock
 from app.kernel.text.emails import Message
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive import list_numbers_and_masks, mask_personal_numbers
 
 _MAX_LENGTH = 300  # characters, as in the form
 
@@ -34,6 +34,11 @@ def propose_record(message: Message, own_addresses: Collection[str], today: date
     dated = min(clock.local_date(message.sent_at), today) if message.sent_at else today
     counterpart = ", ".join(address.name or address.email for address in parties)
     return RecordFacts(direction, dated, _shorten(counterpart), _shorten(message.subject) or "E-post utan ämne")
+
+
+def propose_heading(facts: RecordFacts) -> str:
+    """Return the heading of a new case. A subject with a personnummer is about a person, whom no heading may name."""
+    return f"E-post {facts.dated.isoformat()}" if list_numbers_and_masks(facts.content) else facts.content
 
 
 def _shorten(text: str) -> str:

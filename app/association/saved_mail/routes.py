@@ -12,16 +12,13 @@ from app.association.register.routes import build_filing_form
 from app.association.saved_mail import queries, services
 from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files import services as files
-from app.documents.files.domain import CURRENT_FORMATS, KINDS_BY_EXTENSION, clean_filename, format_size, get_extension
-from app.documents.screening import queries as screening
-from app.documents.screening.domain import Unscreened
+from app.documents.files.domain import KINDS_BY_EXTENSION, format_size, get_extension
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, too_large_message
 from app.kernel.text import emails
-from app.kernel.text.sensitive import SensitiveKind, truncated_personal_numbers
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -31,7 +28,6 @@ pages = Blueprint("saved_mail", __name__, url_prefix="/diarium")
 _DROPPED = "/e-post/<int:file_version_id>"
 _FILE = "/<int:case_id>/handling/<int:serial>/fil/<int:file_version_id>"
 _ANNEX_TYPES = {kind.media_type for kind in KINDS_BY_EXTENSION.values()}
-_OLD_OFFICE = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
 
 
 def _get_origin() -> int | None:
@@ -156,15 +152,10 @@ def _describe(original: FileVersion) -> dict[str, Any]:
         message, problem = emails.read_message(files.read_content(original)), ""
     except emails.UnreadableMessage as refusal:
         message, problem = emails.Message(), str(refusal)
-    needs_conversion = any(get_extension(clean_filename(file.filename)) in _OLD_OFFICE for file in message.files)
-    findings = screening.list_file_findings(db.session(), {original.sha256: "meddelandet"}, scan_none=needs_conversion)
-    numbers = [f"{f.text} ({f.where})" for f in findings if f.what is SensitiveKind.PERSONAL_NUMBER]
-    is_unscreened = any(isinstance(finding, Unscreened) for finding in findings)
     return {
         "original": original,
         "message": message,
         "problem": problem,
-        "numbers": truncated_personal_numbers(message.full_text) if is_unscreened else numbers,
-        "is_unscreened": is_unscreened,
+        "screening": queries.screen_message(db.session(), message, sha256=original.sha256, size=original.size),
         "format_size": format_size,
     }

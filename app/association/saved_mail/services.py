@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
@@ -63,6 +64,7 @@ def register_message(
     case_id: int | None,
     facts: RecordFacts,
     without_mark: bool = False,
+    provision: str = "",
 ) -> Record:
     """Register a message that :func:`store_original` has stored. Without a case, one is opened for it."""
     original = queries.get_message_file(session, file_version_id, lock=True)
@@ -78,6 +80,7 @@ def register_message(
         facts=facts,
         kinship=kinship,
         without_mark=without_mark,
+        provision=provision,
         file_version_ids=[file.id for file in (original, *attachments)],
     )
 
@@ -90,16 +93,21 @@ def register_facts(
     facts: RecordFacts,
     kinship: Kinship,
     without_mark: bool = False,
+    provision: str = "",
     file_version_ids: Sequence[int] = (),
 ) -> Record:
-    """Register a record of a message, in a new case if none is given. ``without_mark`` declines a proposed mark."""
+    """Register a record of a message, in a new case if none is given.
+
+    ``without_mark`` declines a relative's mark. A ``provision`` marks the record, and a new case, in its place.
+    """
     is_new_case = case_id is None
     check_record(facts, today=clock.today())
     if case_id is None:
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
         responsible_id = actor.person_id if actor else None
+        heading = domain.propose_heading(facts)
         case = register.open_case(
-            session, actor=actor, heading=facts.content, counterpart=counterpart, responsible_id=responsible_id
+            session, actor=actor, heading=heading, counterpart=counterpart, responsible_id=responsible_id
         )
         session.flush()
         case_id = case.id
@@ -113,7 +121,10 @@ def register_facts(
         content=facts.content,
         file_version_ids=file_version_ids,
     )
-    if not (without_mark and kinship.is_mark_optional):
+    if provision:
+        mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
+        _mark(session, actor, record, mark, with_case=is_new_case)
+    elif not (without_mark and kinship.is_mark_optional):
         pass_on_mark(session, actor, kinship, record, is_new_case=is_new_case)
     return record
 
@@ -125,9 +136,13 @@ def pass_on_mark(
     source = kinship.secret.marked if kinship.secret else None
     if source is None or source is record.case:
         return
-    session.flush()
     mark = Confidentiality(source.confidentiality_provision, source.confidentiality_authority, clock.today())
-    for serial in (record.serial, None) if is_new_case else (record.serial,):
+    _mark(session, actor, record, mark, with_case=is_new_case)
+
+
+def _mark(session: Session, actor: Actor | None, record: Record, mark: Confidentiality, *, with_case: bool) -> None:
+    session.flush()
+    for serial in (record.serial, None) if with_case else (record.serial,):
         register.mark_case(session, actor=actor, case_id=record.case_id, serial=serial, mark=mark)
 
 

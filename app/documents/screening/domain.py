@@ -1,13 +1,64 @@
 """Findings in files, and which files are scanned while a page waits. Pure."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from app.documents.files.domain import CURRENT_FORMATS
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
 PICTURE_ROW = (SensitiveKind.UNREAD, "", "bild")  # the result for every picture
+
+ScanRows = Sequence[Sequence[str]]  # [what, place in the file, text]
+
+
+class Scan(NamedTuple):
+    rows: ScanRows
+    numbers: Sequence[Sequence[str]] = ()  # [place in the file, keyed hash] of each personnummer
+
+
+UNREAD_SCAN = Scan([(SensitiveKind.UNREAD, "", "")])
+
+
+class MessageFinding(NamedTuple):
+    """``place`` is "bilaga 1, sidan 3", or empty for the message itself."""
+
+    place: str
+    text: str
+
+    @property
+    def where(self) -> str:
+        return f"meddelandet, {self.place}" if self.place else "meddelandet"
+
+    def find_filename(self, filenames: Sequence[str]) -> str:
+        """Return the name of the attachment that it is in, or "". A scan has no names, since one may be sensitive."""
+        for number, filename in enumerate(filenames, start=1):
+            if f"{self.place},".startswith(f"{name_attachment(number)},"):
+                return filename
+        return ""
+
+
+class MessageScreening(NamedTuple):
+    """What the office is told about an e-mail and its attachments."""
+
+    numbers: Sequence[MessageFinding] = ()
+    unread: Sequence[MessageFinding] = ()
+    is_waiting: bool = False
+
+
+def name_attachment(number: int) -> str:
+    return f"bilaga {number}"
+
+
+def summarize_message(rows: ScanRows | None) -> MessageScreening:
+    """Sort a message's scan. Comments and hidden content matter only when a file goes out."""
+    if rows is None:
+        return MessageScreening(is_waiting=True)
+    return MessageScreening(
+        numbers=[MessageFinding(place, text) for kind, place, text in rows if kind == SensitiveKind.PERSONAL_NUMBER],
+        unread=[MessageFinding(place, text) for kind, place, text in rows if kind == SensitiveKind.UNREAD],
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,6 +38,9 @@ class FileScan(Base):
     looked_at: Mapped[datetime]
     # [what, place in the file, text]
     finds: Mapped[list[Any]] = mapped_column(JSON, info=holds.derived("Känslig uppgift som har hittats i en fil"))
+    # [place in the file, keyed hash] of each personnummer, and which key. Both are None if 1.0.0 or earlier scanned.
+    numbers: Mapped[list[Any] | None] = mapped_column(JSON(none_as_null=True), info=holds.NO_TEXT)
+    key_id: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
 
 
 append_only(FindingApproval, erasable={"found_in": ERASED_TEXT, "reason": ERASED_TEXT})

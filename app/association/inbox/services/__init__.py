@@ -14,6 +14,7 @@ from app.association.inbox.models import InboxMessage
 from app.association.register.domain import RecordDirection, RecordFacts
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.queries.kinship import find_kinship
+from app.documents.screening.services import delete_scan_unless_filed
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -47,18 +48,31 @@ def register_message(
     case_id: int | None,
     facts: RecordFacts,
     without_mark: bool = False,
+    provision: str = "",
 ) -> Record:
     """Register a message, in a new case if none is given. One that was not fetched whole gets no file."""
     row = _lock_message(session, message_id)
     if row.is_whole and row.size:
         original = saved_mail.store_original(session, actor=actor, content=get_storage().get(row.sha256))
         record = saved_mail.register_message(
-            session, actor=actor, file_version_id=original.id, case_id=case_id, facts=facts, without_mark=without_mark
+            session,
+            actor=actor,
+            file_version_id=original.id,
+            case_id=case_id,
+            facts=facts,
+            without_mark=without_mark,
+            provision=provision,
         )
     else:
         kinship = find_kinship(session, row.sha256, read_message(row))
         record = saved_mail.register_facts(
-            session, actor=actor, case_id=case_id, facts=facts, kinship=kinship, without_mark=without_mark
+            session,
+            actor=actor,
+            case_id=case_id,
+            facts=facts,
+            kinship=kinship,
+            without_mark=without_mark,
+            provision=provision,
         )
     _record_audit(session, actor, row.taken, "registered", f"diarieförde meddelande {row.id} som {record.number}")
     _remove(session, row, Outcome.REGISTERED)
@@ -110,4 +124,5 @@ def _lock_message(session: Session, message_id: int) -> InboxMessage:
 def _remove(session: Session, row: InboxMessage, outcome: Outcome) -> None:
     row.taken.outcome = outcome
     erasure.release_file(session, row.sha256)
+    delete_scan_unless_filed(session, row.sha256)
     session.delete(row)

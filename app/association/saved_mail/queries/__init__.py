@@ -9,8 +9,12 @@ from app.association.organisation import queries as organisation
 from app.association.register.models import Record, RecordFile
 from app.documents.files.domain import EMAIL_KIND
 from app.documents.files.models import AttachedFile, Document, FileVersion
+from app.documents.screening.domain import MessageFinding, MessageScreening
+from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.text.emails import Message
+from app.kernel.text.sensitive import truncated_personal_numbers
 
 
 def select_message_ids() -> Select[int]:
@@ -23,6 +27,15 @@ def get_message_file(session: Session, file_version_id: int, *, lock: bool = Fal
     if lock:
         statement = statement.with_for_update(of=FileVersion).execution_options(populate_existing=True)
     return db.or_404(session.scalar(statement))
+
+
+def screen_message(session: Session, message: Message, *, sha256: str, size: int) -> MessageScreening:
+    """Return what was found in a stored message. Until it has been scanned, that is what its own text has."""
+    screening = screen_messages(session, {sha256: size})[sha256]
+    if screening.numbers:
+        return screening
+    numbers = dict.fromkeys(truncated_personal_numbers(message.full_text))
+    return screening._replace(numbers=[MessageFinding("", number) for number in numbers])
 
 
 def find_holder(session: Session, original: FileVersion) -> Record | None:

@@ -5,27 +5,27 @@ answers with an empty list only when every file has been scanned and nothing was
 """
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
 from typing import Any, NamedTuple, TypeVar
 
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
 from app.documents.files.models import Document, FileVersion
 from app.documents.screening import domain
-from app.documents.screening.domain import FileFinding, to_file_finding
+from app.documents.screening.domain import UNREAD_SCAN, FileFinding, Scan, ScanRows, to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
+from app.documents.screening.queries.numbers import hash_number, is_outdated
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.database.storage import StorageUnavailableError, get_storage
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data
+from app.kernel.text.sensitive import SensitiveFinding, scan_data
 
 Finding = TypeVar("Finding", bound=SensitiveFinding)
-ScanRows = Sequence[Sequence[str]]  # [what, place in the file, text]
-_UNREAD = ((SensitiveKind.UNREAD, "", ""),)
 
 outgoing_files: Hook[[], Select[Any]] = Hook()
 """Selects the ids of file versions that may be read without a login, for the worker to scan."""
@@ -59,17 +59,15 @@ def list_approval_ids(session: Session, findings: Iterable[SensitiveFinding]) ->
     return list(session.scalars(select(FindingApproval.id).where(FindingApproval.key.in_(keys))))
 
 
-def list_file_findings(
-    session: Session, files: Mapping[str, str], *, scan_all: bool = False, scan_none: bool = False
-) -> list[FileFinding]:
+def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: bool = False) -> list[FileFinding]:
     """Return the findings for stored files, given as {SHA-256: display name}.
 
     Files that the worker has not reached are scanned here: as many as a page can wait for, or with
-    ``scan_all`` every one, or with ``scan_none`` none. Each of the others gives an ``Unscreened`` finding.
+    ``scan_all`` every one. Each of the others gives an ``Unscreened`` finding.
     """
     stored = map_stored_files(session, files)
     sizes = {sha256: domain.weigh(file.media_type, file.size) for sha256, file in stored.items() if file.finds is None}
-    to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once({} if scan_none else sizes)
+    to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once(sizes)
     findings: list[FileFinding] = []
     for sha256, name in files.items():
         if sha256 not in stored:  # erased, so there is nothing to read
@@ -84,8 +82,10 @@ def list_file_findings(
 
 def list_upload_findings(content: bytes, media_type: str, name: str) -> list[FileFinding]:
     """Scan a file that has not been stored yet."""
+    from app.documents.screening.queries.scanners import scan_file  # noqa: PLC0415 -- as in scan_content
+
     sha256 = hashlib.sha256(content).hexdigest()
-    return [to_file_finding(sha256, name, *row) for row in _scan(content, media_type)]
+    return [to_file_finding(sha256, name, *row) for row in scan_file(content, media_type)]
 
 
 def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
@@ -105,33 +105,37 @@ def _drop_outdated_result(file: StoredFile) -> StoredFile:
 
 def _try_scan(file: StoredFile) -> ScanRows | None:
     try:
-        return _read_and_scan_once(file.sha256, file.media_type)
+        return _read_and_scan_once(file.sha256, file.media_type).rows
     except StorageUnavailableError:
         return None
     except (OSError, ValueError):
-        return _UNREAD
+        return UNREAD_SCAN.rows
 
 
-def scan_stored_file(sha256: str, media_type: str) -> ScanRows:
+def scan_stored_file(sha256: str, media_type: str) -> Scan:
     """Scan a stored file without saving the result. Raises StorageUnavailableError."""
     try:
         return _read_and_scan(sha256, media_type)
     except (OSError, ValueError):  # missing or changed on disk; the backup reports that
-        return _UNREAD
+        return UNREAD_SCAN
 
 
-def _read_and_scan(sha256: str, media_type: str) -> ScanRows:
-    return (domain.PICTURE_ROW,) if domain.is_picture(media_type) else _scan(get_storage().get(sha256), media_type)
+def _read_and_scan(sha256: str, media_type: str) -> Scan:
+    if domain.is_picture(media_type):
+        return Scan([domain.PICTURE_ROW])
+    return scan_content(get_storage().get(sha256), media_type)
 
 
 _read_and_scan_once = cache_per_app(maxsize=256)(_read_and_scan)  # a page asks several times, and cannot save
 
 
-def _scan(content: bytes, media_type: str) -> ScanRows:
+def scan_content(content: bytes, media_type: str) -> Scan:
     # Imported lazily: the file parsers use a lot of memory, and a web process seldom needs them.
-    from app.documents.screening.queries.scanners import scan_file  # noqa: PLC0415
+    from app.documents.screening.queries.scanners import list_found, to_rows  # noqa: PLC0415
 
-    return scan_file(content, media_type)
+    found = list_found(content, media_type)
+    numbers = dict.fromkeys((number.place, hash_number(number.digits)) for number in found if number.digits)
+    return Scan(to_rows(found), list(numbers))
 
 
 def scan_generated_documents(
@@ -153,3 +157,18 @@ def find_unscanned_file(session: Session, *, since: datetime) -> FileVersion | N
         .order_by(FileVersion.id.desc())
         .limit(1)
     )
+
+
+def find_file_with_unsearchable_numbers(session: Session) -> FileVersion | None:
+    """Return the newest file whose scan is outdated, or else the newest unscanned attachment of an e-mail."""
+    is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
+    is_unscanned_attachment = FileVersion.document.has(Document.kind == EMAIL_ATTACHMENT_KIND) & ~is_scanned
+    has_outdated_scan = FileVersion.sha256.in_(select(FileScan.sha256).where(is_outdated()))
+    statement = select(FileVersion).where(has_outdated_scan | is_unscanned_attachment)
+    return session.scalar(statement.order_by(has_outdated_scan.desc(), FileVersion.id.desc()).limit(1))
+
+
+def is_file(session: Session, sha256: str) -> bool:
+    """Whether a file has these bytes. It cannot be erased until the transaction ends."""
+    statement = select(FileVersion.id).filter_by(sha256=sha256).limit(1).with_for_update(read=True)
+    return session.scalar(statement) is not None

@@ -2,11 +2,11 @@
 
 import re
 import zipfile
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing
 from functools import partial
 from io import BytesIO
-from typing import Any
+from typing import Any, NamedTuple
 
 import pikepdf
 import pypdf
@@ -19,15 +19,13 @@ from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.pdf.libreoffice import to_current_format
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_scan
-from app.documents.screening.domain import PICTURE_ROW, is_picture
+from app.documents.screening.domain import PICTURE_ROW, is_picture, name_attachment
 from app.kernel.text import emails
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveKind, scan_text
 from app.kernel.text.swedish import join_words, list_ranges
 from app.kernel.text.word_reader import has_hidden_text
 from app.kernel.text.word_styles import Styles
-
-ScanRow = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
@@ -41,32 +39,48 @@ _TEXT_PARTS = re.compile(
 )
 
 
-def scan_file(content: bytes, media_type: str) -> list[ScanRow]:
+class Found(NamedTuple):
+    kind: SensitiveKind
+    place: str  # in the file
+    text: str
+    digits: str = ""  # of a personnummer; never shown or stored
+
+
+def scan_file(content: bytes, media_type: str) -> list[tuple[str, str, str]]:
+    return to_rows(list_found(content, media_type))
+
+
+def to_rows(findings: Iterable[Found]) -> list[tuple[str, str, str]]:
+    """Leave out the digits, so that the result may be shown and stored."""
+    return list(dict.fromkeys((found.kind, found.place, found.text) for found in findings))
+
+
+def list_found(content: bytes, media_type: str) -> list[Found]:
     """Return a file's distinct sensitive findings.
 
     A picture, a file that cannot be parsed and a type without a scanner each give an UNREAD finding.
     """
     if is_picture(media_type):
-        return [PICTURE_ROW]
+        return [Found(*PICTURE_ROW)]
     try:
         return list(dict.fromkeys(_SCANNERS[media_type](content)))
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
-        return [(SensitiveKind.UNREAD, "", "")]
+        return [Found(SensitiveKind.UNREAD, "", "")]
 
 
-def _scan_text(text: str, place: str = "") -> Iterator[ScanRow]:
+def _scan_text(text: str, place: str = "") -> Iterator[Found]:
     for finding in scan_text(text, place="", where=""):
-        yield finding.what, place, finding.text
+        yield Found(finding.what, place, finding.text, finding.whole)
 
 
-def _scan_pdf(content: bytes) -> Iterator[ScanRow]:
+def _scan_pdf(content: bytes) -> Iterator[Found]:
     """Yield a PDF's hidden layers, comments and personnummer, and any unread pages."""
     with pikepdf.open(BytesIO(content)) as pdf:
         for name in list_hidden_layers(pdf):
-            yield SensitiveKind.HIDDEN, "", f"lagret {name}"
+            yield Found(SensitiveKind.HIDDEN, "", f"lagret {name}")
         for number, page in enumerate(pdf.pages, start=1):
             if any(map(_is_note, page.get("/Annots", ()))):
-                yield SensitiveKind.COMMENT, f"sidan {number}", ""
+                yield Found(SensitiveKind.COMMENT, f"sidan {number}", "")
     flattened = flatten_pdf(content)
     pages = pypdf.PdfReader(BytesIO(flattened)).pages
     texts = {number: page.extract_text() for number, page in enumerate(pages[:_MAX_PAGES], start=1)}
@@ -74,9 +88,9 @@ def _scan_pdf(content: bytes) -> Iterator[ScanRow]:
         yield from _scan_text(text, f"sidan {number}")
     if scanned := _list_scanned_pages(flattened, texts):
         noun = "sidan" if len(scanned) == 1 else "sidorna"
-        yield SensitiveKind.UNREAD, f"{noun} {join_words(list_ranges(scanned))}", "bild eller skannad text"
+        yield Found(SensitiveKind.UNREAD, f"{noun} {join_words(list_ranges(scanned))}", "bild eller skannad text")
     if len(pages) > _MAX_PAGES:
-        yield SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
+        yield Found(SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", "")
 
 
 def _list_scanned_pages(content: bytes, texts: Mapping[int, str]) -> list[int]:
@@ -94,19 +108,19 @@ def _is_note(annotation: Any) -> bool:
     return str(annotation.get("/Subtype")) in _NOTE_SUBTYPES and str(annotation.get("/Contents", "")) != ""
 
 
-def _scan_office(content: bytes) -> Iterator[ScanRow]:
+def _scan_office(content: bytes) -> Iterator[Found]:
     with zipfile.ZipFile(BytesIO(content)) as archive:
         styles = _read_styles(archive)
         for part in archive.infolist():
             if not _TEXT_PARTS.fullmatch(part.filename):
                 continue
             if part.file_size > _MAX_PART_SIZE:
-                yield SensitiveKind.UNREAD, "", ""
+                yield Found(SensitiveKind.UNREAD, "", "")
                 continue
             root = parse_untrusted_xml(archive.read(part))
             yield from _scan_xml_part(part.filename, root)
             if has_hidden_text(root, styles):
-                yield SensitiveKind.HIDDEN, "", "text"
+                yield Found(SensitiveKind.HIDDEN, "", "text")
 
 
 def _read_styles(archive: zipfile.ZipFile) -> Styles:
@@ -115,14 +129,14 @@ def _read_styles(archive: zipfile.ZipFile) -> Styles:
     return Styles(parse_untrusted_xml(xml))
 
 
-def _scan_xml_part(name: str, root: etree._Element) -> Iterator[ScanRow]:
+def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Found]:
     """Yield a part's comments, tracked changes, hidden content and personnummer."""
     elements = list(root.iter("*"))
     tags = [etree.QName(element).localname for element in elements]
     if count := sum(tag in _COMMENT_TAGS for tag in tags):
-        yield SensitiveKind.COMMENT, "", f"{count} st."
+        yield Found(SensitiveKind.COMMENT, "", f"{count} st.")
     if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith("xl/"):
-        yield SensitiveKind.TRACKED, "", ""
+        yield Found(SensitiveKind.TRACKED, "", "")
     yield from _scan_hidden(name, root, elements)
     for element in elements:
         # Excel keeps text in a shared string table; such a cell's value is only an index.
@@ -135,45 +149,49 @@ def _is_shared_string_index(element: etree._Element) -> bool:
     return etree.QName(element).localname == "v" and parent is not None and parent.get("t") == "s"
 
 
-def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[ScanRow]:
+def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[Found]:
     """Yield hidden sheets, rows, columns and slides, and speaker notes."""
     if root.get("show") == "0":
-        yield SensitiveKind.HIDDEN, "", "en bild som inte visas"
+        yield Found(SensitiveKind.HIDDEN, "", "en bild som inte visas")
     if name.startswith("ppt/notesSlides/"):
         notes = "".join(map(str, root.itertext())).strip()
         if notes and not notes.isdecimal():
-            yield SensitiveKind.HIDDEN, "", "anteckningar till en bild"
+            yield Found(SensitiveKind.HIDDEN, "", "anteckningar till en bild")
     for element in elements:
         tag = etree.QName(element).localname
         if tag == "sheet" and element.get("state") in {"hidden", "veryHidden"}:
-            yield SensitiveKind.HIDDEN, "", f"bladet {element.get('name')}"
+            yield Found(SensitiveKind.HIDDEN, "", f"bladet {element.get('name')}")
         elif tag in {"row", "col"} and element.get("hidden") in {"1", "true"}:
-            yield SensitiveKind.HIDDEN, "", "rader eller kolumner"
+            yield Found(SensitiveKind.HIDDEN, "", "rader eller kolumner")
 
 
-def _scan_old_office(media_type: str, content: bytes) -> Iterator[ScanRow]:
+def _scan_old_office(media_type: str, content: bytes) -> Iterator[Found]:
     """Scan a copy in today's format. A PDF would lack what is hidden in the original, which can be fetched."""
     return _scan_office(to_current_format(content, suffix=domain.get_suffix(media_type)))
 
 
-def _scan_plain_text(content: bytes) -> Iterator[ScanRow]:
+def _scan_plain_text(content: bytes) -> Iterator[Found]:
     yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
 
 
-def _scan_email(content: bytes) -> Iterator[ScanRow]:
+def _scan_email(content: bytes) -> Iterator[Found]:
     """Scan the text and each attachment, which is named by its number, since a name may be sensitive."""
-    message = emails.read_message(content)
+    try:
+        message = emails.read_message(content)
+    except emails.UnreadableMessage:  # its subject is shown and proposed all the same
+        message = emails.read_headers(content)
+        yield Found(SensitiveKind.UNREAD, "", "")
     yield from _scan_text(message.full_text)
     if any(part.is_encrypted for part in message.walk()):
-        yield SensitiveKind.UNREAD, "", "krypterat"
+        yield Found(SensitiveKind.UNREAD, "", "krypterat")
     for number, file in enumerate(message.files, start=1):
         media_type = domain.detect_incoming_type(file.filename, file.content)
         # A message among the files is one that could not be read.
-        for kind, place, text in scan_file(file.content, "" if media_type in emails.MEDIA_TYPES else media_type):
-            yield kind, ", ".join(filter(None, (f"bilaga {number}", place))), text
+        for found in list_found(file.content, "" if media_type in emails.MEDIA_TYPES else media_type):
+            yield found._replace(place=", ".join(filter(None, (name_attachment(number), found.place))))
 
 
-_SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
+_SCANNERS: Mapping[str, Callable[[bytes], Iterator[Found]]] = {
     PDF: _scan_pdf,
     **{media_type: partial(_scan_old_office, media_type) for media_type in domain.CURRENT_FORMATS},
     **dict.fromkeys(emails.MEDIA_TYPES, _scan_email),

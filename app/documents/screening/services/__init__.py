@@ -1,12 +1,13 @@
 """Approving findings. Files are scanned by the worker, in ``scanning``."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from sqlalchemy.orm import Session
 
 from app.documents.screening import queries
-from app.documents.screening.domain import FileFinding, Unscreened
+from app.documents.screening.domain import FileFinding, ScanRows, Unscreened
 from app.documents.screening.models import FileScan, FindingApproval
+from app.documents.screening.queries.numbers import compute_key_id
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -60,8 +61,21 @@ def _save_missing_scans(session: Session, sha256s: set[str]) -> None:
     """Save what a page has scanned itself, since an erasure finds a file's approvals through its scan."""
     for file in queries.map_stored_files(session, sha256s).values() if sha256s else ():
         if file.finds is None:
-            save_scan(session, file.sha256, queries.scan_stored_file(file.sha256, file.media_type))
+            save_scan(session, file.sha256, *queries.scan_stored_file(file.sha256, file.media_type))
 
 
-def save_scan(session: Session, sha256: str, rows: queries.ScanRows) -> None:
-    session.merge(FileScan(sha256=sha256, looked_at=clock.now(), finds=[list(row) for row in rows]))
+def save_scan(session: Session, sha256: str, rows: ScanRows, numbers: Sequence[Sequence[str]] = ()) -> None:
+    """Save a scan. What an earlier one found stays, since an erasure finds the approvals through it."""
+    scan = session.get(FileScan, sha256) or FileScan(sha256=sha256, finds=[])
+    scan.looked_at = clock.now()
+    scan.finds = [list(row) for row in dict.fromkeys(map(tuple, [*scan.finds, *rows]))]
+    scan.numbers = [list(number) for number in numbers]
+    scan.key_id = compute_key_id()
+    session.add(scan)
+
+
+def delete_scan_unless_filed(session: Session, sha256: str) -> None:
+    """Forget what was found in bytes that are going, unless a file has them too."""
+    scan = session.get(FileScan, sha256)
+    if scan is not None and not queries.is_file(session, sha256):
+        session.delete(scan)

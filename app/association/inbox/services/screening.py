@@ -1,0 +1,45 @@
+"""The worker's job: screen each fetched message with its attachments, and keep the result."""
+
+from contextlib import suppress
+
+from sqlalchemy.exc import IntegrityError
+
+from app.association.inbox import queries
+from app.documents.screening.domain import UNREAD_SCAN, Scan
+from app.documents.screening.queries import scan_content
+from app.documents.screening.services import save_scan
+from app.kernel.database import db
+from app.kernel.database.storage import get_storage
+from app.kernel.text import emails
+
+MAX_ATTEMPTS = 3  # anybody can send a file that ends the worker, and must not keep it down
+
+
+def screen_next_message() -> bool:
+    """Screen the newest message that awaits it; False if there is none. No transaction is open meanwhile."""
+    with db.new_session(read_only=True) as session:
+        waiting = queries.find_unscreened_message(session)
+    if waiting is None:
+        return False
+    scan = _scan(waiting.id, waiting.sha256)
+    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
+        for row in queries.lock_messages(session, [waiting.id]):  # nothing is kept of one that was erased meanwhile
+            row.scan_attempts = 0
+            save_scan(session, row.sha256, *scan)
+    return True
+
+
+def _scan(message_id: int, sha256: str) -> Scan:
+    try:
+        content = get_storage().get(sha256)
+    except (OSError, ValueError):  # missing or changed on disk; the backup reports that
+        return UNREAD_SCAN
+    return scan_content(content, emails.EML) if _begin_attempt(message_id) else UNREAD_SCAN
+
+
+def _begin_attempt(message_id: int) -> bool:
+    with db.new_transaction() as session:
+        for row in queries.lock_messages(session, [message_id]):
+            row.scan_attempts += 1
+            return row.scan_attempts <= MAX_ATTEMPTS
+    return False

@@ -1,0 +1,50 @@
+"""What screening has found in received e-mail, whether it is a file of the register or still waits in Inkommet."""
+
+from collections.abc import Mapping
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import CURRENT_FORMATS, KINDS_BY_EXTENSION, clean_filename, get_extension
+from app.documents.screening import domain
+from app.documents.screening.domain import MessageScreening, ScanRows
+from app.documents.screening.models import FileScan
+from app.documents.screening.queries import scan_content
+from app.kernel.core.app_state import cache_per_app
+from app.kernel.database.storage import StorageUnavailableError, get_storage
+from app.kernel.text import emails
+
+_OLD_OFFICE = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
+
+
+def screen_messages(session: Session, sizes: Mapping[str, int]) -> dict[str, MessageScreening]:
+    """Screen stored messages, given as {SHA-256: size}. What the worker has not reached is scanned if that is quick."""
+    if not sizes:
+        return {}
+    statement = select(FileScan.sha256, FileScan.finds).where(FileScan.sha256.in_(sizes))
+    results: dict[str, ScanRows | None] = {row.sha256: row.finds for row in session.execute(statement)}
+    unscanned = {sha256: size for sha256, size in sizes.items() if sha256 not in results}
+    for sha256 in domain.choose_files_to_scan_at_once(unscanned):
+        results[sha256] = _try_scan(sha256)
+    return {sha256: domain.summarize_message(results.get(sha256)) for sha256 in sizes}
+
+
+def _try_scan(sha256: str) -> ScanRows | None:
+    try:
+        return _scan_unless_slow(sha256)
+    except (StorageUnavailableError, OSError, ValueError):
+        return None
+
+
+@cache_per_app(maxsize=256)  # a page cannot save
+def _scan_unless_slow(sha256: str) -> ScanRows | None:
+    content = get_storage().get(sha256)
+    return None if _needs_conversion(content) else scan_content(content, emails.EML).rows
+
+
+def _needs_conversion(content: bytes) -> bool:
+    try:
+        attachments = emails.read_message(content).files
+    except emails.UnreadableMessage:
+        return False
+    return any(get_extension(clean_filename(file.filename)) in _OLD_OFFICE for file in attachments)

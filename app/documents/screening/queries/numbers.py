@@ -1,0 +1,44 @@
+"""Find a whole personnummer among the scans, which keep only a keyed hash of it."""
+
+import hmac
+from collections.abc import Collection, Sequence
+
+from sqlalchemy import ColumnElement, SQLColumnExpression, Text, cast, select
+from sqlalchemy.orm import Session
+
+from app.documents.screening.models import FileScan
+from app.kernel.core.settings import settings
+from app.kernel.text.sensitive import SensitiveKind
+
+_HASH_LENGTH = 32  # hexadecimal digits
+
+
+def hash_number(digits: str) -> str:
+    """Hash a personnummer, with or without its century. Without the secret key it cannot be guessed."""
+    return hmac.digest(settings().secret_key.encode(), f"number\n{digits[-10:]}".encode(), "sha256").hex()[
+        :_HASH_LENGTH
+    ]
+
+
+def compute_key_id() -> str:
+    """Identify the secret key, so that the hashes of an earlier one are made again."""
+    return hash_number("")
+
+
+def is_outdated() -> ColumnElement[bool]:
+    """Whether a scan found personnummer and lacks their hashes: it is from 1.0.0 or earlier, or of another key."""
+    has_numbers = cast(FileScan.finds, Text).contains(SensitiveKind.PERSONAL_NUMBER.value)
+    return FileScan.key_id.is_distinct_from(compute_key_id()) & has_numbers
+
+
+def awaits_scan(sha256: SQLColumnExpression[str]) -> ColumnElement[bool]:
+    """Whether the personnummer of the stored bytes cannot be searched for yet."""
+    return ~select(FileScan.sha256).where(FileScan.sha256 == sha256, ~is_outdated()).exists()
+
+
+def map_places_of_numbers(session: Session, numbers: Sequence[str]) -> dict[str, Collection[str]]:
+    """Map the SHA-256 of each file that has all these personnummer to where they are: "bilaga 1", or ""."""
+    hashes = [hash_number(digits) for digits in numbers]
+    has_each = [cast(FileScan.numbers, Text).contains(hashed) for hashed in hashes]
+    rows = session.execute(select(FileScan.sha256, FileScan.numbers).where(*has_each))
+    return {sha256: dict.fromkeys(place for place, hashed in found or () if hashed in hashes) for sha256, found in rows}
