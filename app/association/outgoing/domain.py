@@ -1,4 +1,4 @@
-"""Why typed text is not sent by e-mail."""
+"""Why typed text is not sent by e-mail, and what each kind of e-mail tells."""
 
 SENTENCES = {
     "outgoing.personal_number": (
@@ -11,3 +11,26 @@ SENTENCES = {
     ),
     "outgoing.no_email": "Ingen e-post skickas, så de egna raderna når ingen. Ta bort dem.",
 }
+
+SUBJECTS_WITHOUT_TEXT = frozenset(
+    {"summons", "summons_recipient", "circulation", "meeting", "minutes_version", "correction_proposal", "reply"}
+)
+"""An e-mail that is filed under one of these tells of it only in its attachments."""
+
+WITHHELD_SENTENCE = "Ärendet har en sekretessmarkering. Därför skickas namn, skäl och bilagor inte med e-post."
+"""All that shows that 1.0.0 withheld an e-mail. Stored rows are compared with it, so it must not change."""
+
+_EMAIL_NAMES = {
+    "summons": "Kallelse",
+    "summons_recipient": "Kallelse",
+    "circulation": "Protokoll",
+    "extract": "Protokollsutdrag",
+    "record_request": "Svar på begäran om allmän handling",
+    "application": "Meddelande om en ansökan",
+    "initiative": "Meddelande om en insats",
+    "per_capsulam_decision": "Beslut per capsulam",
+}
+
+
+def name_email(subject_type: str) -> str:
+    return _EMAIL_NAMES.get(subject_type, "Meddelande")

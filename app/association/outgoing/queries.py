@@ -1,16 +1,53 @@
-"""The author of Klubba's e-mail, and the case that a sent message belongs to."""
+"""The author of Klubba's e-mail, the case that a sent message belongs to, and who has received something."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
 
-from sqlalchemy import Column, select
+from sqlalchemy import Column, Row, Text, cast, null, or_, select
 from sqlalchemy.orm import Session
 
+from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
+from app.association.organisation.models import MemberOrganisation, NoticeBoard
+from app.association.outgoing import domain
+from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileSource, FileVersion
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.audit_log import HasIdentity
+from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.message import Author
 from app.kernel.mail.outbox import SUBJECT_TABLES, OutboxMessage
+from app.kernel.mail.statuses import UNCERTAIN_NOTE
+
+Rows = Mapping[str, Collection[int]]
+"""Ids by the name of their table."""
+
+
+@dataclass(frozen=True, slots=True)
+class Receipt:
+    """One e-mail that has reached somebody, may have, or is on its way."""
+
+    message_id: int
+    address: str  # empty if it has been erased
+    name: str  # empty if the address is nobody's that Klubba knows
+    what: str  # the program's own words: "Kallelse"
+    sent_at: datetime | None  # None while it is queued
+    clearance: str | None
+    subject: tuple[str, int] = ("", 0)  # the type and id that it is filed under
+    checksums: frozenset[str] = frozenset()  # of its attachments
+
+    @property
+    def recipient(self) -> str:
+        return self.name or self.address or "gallrad mottagare"
+
+
+blanked_receipts: Hook[[Session, Rows], list[Receipt]] = Hook()
+"""Subscribers return the receipts of e-mail that has been blanked, from rows that keep the recipients longer."""
+
+MAY_ARRIVE = or_(OutboxMessage.failed_at.is_(None), OutboxMessage.last_error.endswith(UNCERTAIN_NOTE))
 
 
 def find_author(session: Session) -> Author | None:
@@ -54,3 +91,75 @@ def _find_case_id(session: Session, key: Column[int], row_id: int) -> int | None
         return int(row.case_id)
     case_ids = (_find_case_id(session, parent_key, getattr(row, column.name)) for column, parent_key in parents)
     return next(filter(None, case_ids), None)
+
+
+def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
+    """List the e-mails that carried a file or the text of any of these rows, oldest first.
+
+    Left out are those that were withheld, only had a link, or were refused by the server.
+    """
+    files = select(FileVersion.sha256).where(FileVersion.id.in_(rows.get(FileVersion.__tablename__, ())))
+    checksums = set(session.scalars(files.where(FileVersion.sha256 != ERASED_SHA256)))
+    messages = [
+        message
+        for message in _list_candidates(session, rows)
+        if checksums.intersection(_list_checksums(message)) or _has_text_of(message, rows)
+    ]
+    names = _map_names_by_address(session) if messages else {}
+    receipts = [
+        Receipt(
+            message_id=message.id,
+            address=message.recipient,
+            name=names.get(message.recipient.lower(), ""),
+            what=domain.name_email(message.subject_type),
+            sent_at=message.sent_at or message.failed_at,
+            clearance=message.clearance,
+            subject=(message.subject_type, message.subject_id),
+            checksums=_list_checksums(message),
+        )
+        for message in messages
+    ]
+    for blanked in blanked_receipts(session, rows):
+        receipts += blanked
+    return sorted(receipts, key=lambda receipt: receipt.message_id)
+
+
+def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
+    """List the e-mails that have an attachment, or are filed under one of the tables."""
+    subject_types = [table for table, ids in rows.items() if ids and table not in domain.SUBJECTS_WITHOUT_TEXT]
+    statement = select(
+        OutboxMessage.id,
+        OutboxMessage.recipient,
+        OutboxMessage.attachments,
+        OutboxMessage.subject_type,
+        OutboxMessage.subject_id,
+        OutboxMessage.sent_at,
+        OutboxMessage.failed_at,
+        getattr(OutboxMessage, "clearance", null()).label("clearance"),
+        cast(OutboxMessage.body, Text).contains(domain.WITHHELD_SENTENCE).label("says_withheld"),
+    ).where(
+        MAY_ARRIVE,
+        OutboxMessage.recipient != ERASED_TEXT,
+        or_(cast(OutboxMessage.attachments, Text) != "[]", OutboxMessage.subject_type.in_(subject_types)),
+    )
+    return session.execute(statement).all()
+
+
+def _list_checksums(message: Row[Any]) -> frozenset[str]:
+    return frozenset(attachment["sha256"] for attachment in message.attachments)
+
+
+def _has_text_of(message: Row[Any], rows: Rows) -> bool:
+    if message.subject_id not in rows.get(message.subject_type, ()):
+        return False
+    if message.subject_type in domain.SUBJECTS_WITHOUT_TEXT:
+        return False
+    return not message.says_withheld if message.clearance is None else bool(message.clearance != "withheld")
+
+
+def _map_names_by_address(session: Session) -> dict[str, str]:
+    """Return whose each known address is. An organisation's own address is not a person's."""
+    people = session.execute(select(Person.email, Person.given_name + " " + Person.family_name))
+    registrars = session.execute(select(NoticeBoard.registrar_email, MemberOrganisation.name).join(MemberOrganisation))
+    members = session.execute(select(MemberOrganisation.email, MemberOrganisation.name))
+    return {address.lower(): name.strip() for address, name in (*people, *registrars, *members) if address}
