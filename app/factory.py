@@ -12,6 +12,7 @@ from app.association.bounces import wiring as bounces
 from app.association.inbox import wiring as inbox
 from app.association.organisation import wiring as organisation
 from app.association.outgoing import wiring as outgoing
+from app.association.personal_links import wiring as personal_links
 from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
 from app.association.saved_mail import wiring as saved_mail
@@ -86,6 +87,7 @@ from app.site.search import wiring as search
 # The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
 PACKAGES = (
     accounts,
+    personal_links,
     bounces,
     files,
     sealing,

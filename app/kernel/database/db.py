@@ -453,6 +453,11 @@ def _select_min_max(column: InstrumentedAttribute[Any]) -> Statement:
     return select(*(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max)))
 
 
+def before_commit(session: Session, write: Callable[[Session], None]) -> None:
+    """Run ``write`` last in the session's transaction."""
+    session.info.setdefault("with_commit", []).append(write)
+
+
 @contextmanager
 def with_commit(session: Session, write: Callable[[Session], None]) -> Iterator[None]:
     """Run ``write`` last in the transaction that commits the block's work, unless the block fails.

@@ -29,6 +29,14 @@ def sniff_compound_file(content: bytes) -> str:
         return "ole"
 
 
+def iter_streams(content: bytes) -> Iterator[bytes]:
+    """Yield every stream of a compound file, also of Outlook's. A corrupt file can raise anything."""
+    with _open(content) as container:
+        for entry in container.direntries:
+            if entry and entry.entry_type == olefile.STGTY_STREAM and entry.size:
+                yield container._open(entry.isectStart, entry.size).read()  # noqa: SLF001 -- by name it is quadratic
+
+
 def _open(content: bytes) -> Any:
     """Open a compound file. olefile trusts its sizes, and would follow a looped chain for gigabytes."""
     shift, *counts = _SECTOR_COUNTS.unpack_from(content)

@@ -39,6 +39,7 @@ from app.documents.files.services.templates import (
 from app.documents.files.services.versions import (
     Source,
     describe_file_damage,
+    file_uploaded,
     files_detached,
     link_attachments,
     link_sources,

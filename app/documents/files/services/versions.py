@@ -1,10 +1,12 @@
 """Store, read and verify file versions."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
 from io import SEEK_END, BytesIO
 from typing import Any, BinaryIO, Protocol
 
-from sqlalchemy.orm import Session
+from sqlalchemy import event
+from sqlalchemy.orm import Session, object_session
 
 from app.documents.files import domain, queries
 from app.documents.files.models import AttachedFile, Document, FileSource, FileVersion
@@ -12,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, erasure
+from app.kernel.database import audit_log, db, erasure
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
 
@@ -26,6 +28,22 @@ A row's further columns, such as a name under the text, come after the first.
 
 files_detached: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with uploads (their ids) that were taken off a draft. Those never sent are erased."""
+
+file_uploaded: Hook[[Session, FileVersion], None] = Hook()
+"""Called just before the commit for each new file that Klubba has not made itself, whichever way it came."""
+
+_GENERATED_KINDS = {"handlingspaket", "publicerat_protokoll"}  # stored without the data that they were made from
+
+
+@event.listens_for(FileVersion, "after_insert")
+def _on_inserted(_mapper: object, _connection: object, version: FileVersion) -> None:
+    if version.data is None or version.edited_by_hand:
+        db.before_commit(db.require(object_session(version)), partial(_announce_upload, version))
+
+
+def _announce_upload(version: FileVersion, session: Session) -> None:
+    if version in session and version.document.kind not in _GENERATED_KINDS:  # a savepoint may have been rolled back
+        file_uploaded(session, version)
 
 
 def store(

@@ -198,6 +198,7 @@ PAGE_SECTIONS = {
     "per_capsulam": "delegation#fatta-beslut-per-capsulam",
     "personal_data": "allmanna-handlingar#lämna-ett-registerutdrag",
     "personal_data.notice": INDEX,
+    "personal_links": "konto#om-en-länk-är-spärrad",
     "planning": "sammantrade#planera-hela-året",
     "planning.calendar": "ledamot#få-sammanträdena-i-din-kalender",
     "public_results": "allmanheten#läs-beslut-och-protokoll",

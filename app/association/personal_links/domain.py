@@ -1,0 +1,106 @@
+"""Recognises personal links in text, however a mail program or a gateway has wrapped and escaped them."""
+
+import binascii
+import html
+import re
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from urllib.parse import unquote
+
+from app.kernel.core.limits import DAY, Limit
+
+NEW_LINKS = Limit("new_link", 3, DAY, "Flera nya länkar har redan skickats i dag.")
+SENTENCES = {"personal_link.lapsed": "Det går inte att skicka någon ny länk härifrån."}
+
+_ARGUMENT = re.compile(r"<[^<>]+>")
+_TAG = re.compile(r"<[^<>]{1,2000}>")
+_RTF_WORD = re.compile(r"\\'([0-9a-fA-F]{2})|\\(?:[a-z]{1,32}-?\d{0,10} ?)")
+_UTF7_SIGNS = re.compile(r"\+A[A-Za-z0-9+/]{2,10}-")
+_PROOFPOINT = re.compile(r"https?-3A__[\w.-]+", re.ASCII)
+_BASE64_URL = re.compile(r"aHR0c[\w+/-]+", re.ASCII)  # "http"
+_MAX_ESCAPES = 4  # a link that is forwarded through several gateways is escaped by each
+_ALPHABET = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-/"
+_OUTSIDE_ALPHABET = bytes(set(range(256)) - set(_ALPHABET))
+_GAPS = bytes([*range(33), *b">|"])  # with the marks of a quotation
+
+
+@dataclass(frozen=True, slots=True)
+class LinkShape:
+    """The URL rule of a link up to and including its secret, and the length of the secret's key."""
+
+    rule: str
+    key_length: int = 43  # 32 random bytes in base64url
+
+    @property
+    def argument(self) -> str:
+        return str(_ARGUMENT.findall(self.rule)[-1].strip("<>"))
+
+    @property
+    def pattern(self) -> str:
+        """A regular expression for the link without its host. The key is looked ahead at, since it may be cut off."""
+        *fixed_parts, _ = _ARGUMENT.split(self.rule)
+        path = r"\d+".join(map(re.escape, fixed_parts))
+        return rf"{path}(?=([A-Za-z0-9_-]{{{self.key_length}}}))"
+
+
+def get_key(token: str) -> str:
+    """Return the part of a token that gives access. A summons' token also has a seal, after a full stop."""
+    return token.partition(".")[0]
+
+
+def find_keys(text: bytes, shapes: Collection[LinkShape]) -> set[str]:
+    """Return the keys of what looks like personal links, in any character set that contains ASCII or in UTF-16."""
+    keys: set[str] = set()
+    for reading in _iter_readings(text.replace(b"\0", b"").decode("ascii", "ignore")):
+        bare = _remove(reading, _OUTSIDE_ALPHABET)
+        for shape in shapes:
+            keys.update(re.findall(shape.pattern, bare))
+    return keys
+
+
+def _remove(text: str, signs: bytes) -> str:
+    return text.encode("ascii", "ignore").translate(None, signs).decode()
+
+
+def _iter_readings(text: str) -> Iterator[str]:
+    """Yield the text with and without its markup, since a link may stand in a tag or be divided by one."""
+    versions = {text, _TAG.sub("", text), _UTF7_SIGNS.sub(_decode_utf7, text)}
+    if "\\" in text:
+        versions.add(text.replace("\n ", "").replace("\\n", ""))  # iCalendar
+        versions.add(_RTF_WORD.sub(_decode_rtf_word, _TAG.sub("", text)))
+    for version in versions:
+        reading = _unescape(version)
+        yield reading
+        for link in _PROOFPOINT.findall(reading):
+            yield unquote(link.replace("_", "/").replace("-", "%"))
+        for link in _BASE64_URL.findall(reading):
+            encoded = link.replace("-", "+").replace("_", "/")
+            with suppress(binascii.Error):
+                yield _unescape(binascii.a2b_base64(encoded + "A==").decode("ascii", "ignore"))
+
+
+def _unescape(text: str) -> str:
+    """Join the lines, and undo entities and percent signs."""
+    text = _remove(text, _GAPS)
+    for _ in range(_MAX_ESCAPES):
+        plainer = _remove(unquote(_decode_entities(text)), _GAPS)
+        if plainer == text:
+            break
+        text = plainer
+    return text
+
+
+def _decode_entities(text: str) -> str:
+    try:
+        return html.unescape(text)
+    except ValueError:  # a number with thousands of digits
+        return text
+
+
+def _decode_utf7(match: re.Match[str]) -> str:
+    return match[0].encode().decode("utf-7", "ignore")
+
+
+def _decode_rtf_word(match: re.Match[str]) -> str:
+    return chr(int(match[1], 16)) if match[1] else ""

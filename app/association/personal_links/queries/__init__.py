@@ -1,0 +1,45 @@
+"""Which links have come back, and what is left to look through."""
+
+from collections.abc import Collection
+from typing import NamedTuple
+
+from sqlalchemy import Select, exists, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import hash_token
+from app.association.personal_links.models import ReturnedLink, UncheckedPost
+from app.kernel.core import clock
+
+
+class LinkStatus(NamedTuple):
+    is_returned: bool
+    awaits_check: bool  # post from before the upgrade is still being looked through
+
+
+def get_link_status(session: Session, key: str) -> LinkStatus:
+    statement = select(
+        exists().where(ReturnedLink.key_hash == hash_token(key)), exists().where(UncheckedPost.stops_links)
+    )
+    return LinkStatus(*session.execute(statement).one())
+
+
+def select_returned_hashes() -> Select[str]:
+    return select(ReturnedLink.key_hash)
+
+
+def filter_returned(session: Session, keys: Collection[str]) -> set[str]:
+    """Return those of the keys that have come back."""
+    keys_by_hash = {hash_token(key): key for key in keys}
+    hashes = session.scalars(select_returned_hashes().where(ReturnedLink.key_hash.in_(keys_by_hash)))
+    return {keys_by_hash[key_hash] for key_hash in hashes}
+
+
+def is_hash_returned(session: Session, key_hash: str) -> bool:
+    return session.scalar(select(ReturnedLink.id).filter_by(key_hash=key_hash)) is not None
+
+
+def find_due_post(session: Session, *, lock: bool = False) -> UncheckedPost | None:
+    """Return the next file to look through, first those that all links wait for."""
+    is_due = or_(UncheckedPost.leased_until.is_(None), UncheckedPost.leased_until <= clock.now())
+    statement = select(UncheckedPost).where(is_due).order_by(UncheckedPost.stops_links.desc()).limit(1)
+    return session.scalar(statement.with_for_update(skip_locked=True) if lock else statement)

@@ -1,0 +1,77 @@
+"""The check before every page behind a personal link, and the page of a link that has come back."""
+
+from http import HTTPStatus
+
+from flask import Blueprint, redirect, render_template, request
+from wtforms import HiddenField
+
+from app.association.personal_links import domain, queries
+from app.association.personal_links.services import kinds, renewing
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, current_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import ViewResponse, redirect_to
+
+# The proxy does not log /svara/ (docs/operations/security.md).
+pages = Blueprint("personal_links", __name__, url_prefix="/svara/ny-lank")
+
+
+class NewLinkForm(Form):
+    rule = HiddenField()
+    token = HiddenField()
+
+
+@pages.before_app_request
+def refuse_returned_link() -> ViewResponse | None:
+    """Answer in place of any view that takes a token, if that has stood in received post."""
+    if not request.view_args or request.url_rule is None:
+        return None
+    kind = kinds.find_kind(request.url_rule.rule)
+    token = request.view_args.get(kind.shape.argument if kind else "token")
+    if token is None:
+        return None
+    status = queries.get_link_status(db.session(), domain.get_key(token))
+    if status.is_returned:
+        return _answer_returned(kind, token)
+    if status.awaits_check:
+        page = render_template("association/personal_links/wait.html", typed=request.form.get("text", ""))
+        return page, HTTPStatus.SERVICE_UNAVAILABLE
+    return None
+
+
+def _answer_returned(kind: kinds.LinkKind | None, token: str) -> ViewResponse:
+    if kind and kind.find_onward and (path := kind.find_onward(db.session(), token, current_actor())):
+        return redirect(path, HTTPStatus.SEE_OTHER)  # type: ignore[return-value]
+    form = NewLinkForm(formdata=None, rule=kind.shape.rule if kind else "", token=token)
+    return _render_returned(form, kind, token), HTTPStatus.GONE
+
+
+def _render_returned(form: NewLinkForm, kind: kinds.LinkKind | None, token: str) -> str:
+    return render_template(
+        "association/personal_links/returned.html",
+        form=form,
+        can_renew=kind is not None and renewing.find_holder(db.session(), kind, token) is not None,
+        advice=kind.advice if kind else "",
+        typed=request.form.get("text", ""),
+    )
+
+
+@pages.post("/skicka")
+@requires(PUBLIC)
+def send() -> ViewResponse:
+    """E-mail the owner a new link."""
+    form = NewLinkForm()
+    kind = db.or_404(kinds.find_kind(form.rule.data or ""))
+    token = form.token.data or ""
+    if not queries.filter_returned(db.session(), [domain.get_key(token)]):
+        raise NotFound  # or this page would tell whether a guessed token is valid
+    if form.validate_on_submit() and form.run_service(renewing.send_new_link, kind=kind, token=token):
+        return redirect_to("personal_links.sent")
+    return _render_returned(form, kind, token), HTTPStatus.UNPROCESSABLE_ENTITY
+
+
+@pages.get("/skickad")
+@requires(PUBLIC)
+def sent() -> ViewResponse:
+    return render_template("association/personal_links/sent.html")

@@ -1,0 +1,145 @@
+"""Looks through received post, and stops the personal links that stand in it."""
+
+from __future__ import annotations
+
+import hashlib
+import logging
+from collections.abc import Collection
+from contextlib import suppress
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+from sqlalchemy import delete, update
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import hash_token
+from app.association.personal_links import queries
+from app.association.personal_links.models import ReturnedLink, UncheckedPost
+from app.association.personal_links.queries import unpacking
+from app.association.personal_links.services.kinds import list_kinds
+from app.documents.files import queries as files
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log, db
+from app.kernel.database.storage import StorageUnavailableError, get_storage
+from app.kernel.text.swedish import pluralize
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+log = logging.getLogger(__name__)
+
+_SECONDS_FOR_A_MESSAGE = 2.0
+_SECONDS_FOR_AN_UPLOAD = 0.3
+_SECONDS_IN_THE_WORKER = 120.0
+_LARGEST_UPLOAD_AT_ONCE = 2 * 1024 * 1024  # bytes
+_LEASE = timedelta(minutes=5)
+_MAX_ATTEMPTS = 3  # for a file that ends the process
+
+_record_audit = audit_log.Recorder("personal_link")
+
+
+def replace_returned_links(session: Session, content: bytes, *, actor: Actor | None) -> None:
+    """Stop the personal links in a received message. Their pages then offer the owners new ones.
+
+    Nothing is e-mailed, so a bounce or an automatic reply starts no loop. What there is no time for is left to the
+    worker, which finds the message among the stored files.
+    """
+    _check(session, content, actor, seconds=_SECONDS_FOR_A_MESSAGE)
+
+
+def _check(session: Session, content: bytes, actor: Actor | None, *, seconds: float) -> None:
+    search = _search(content, seconds)
+    _stop_links(session, search.keys, actor)
+    if not search.is_complete:
+        _leave_to_worker(session, hashlib.sha256(content).hexdigest())
+
+
+def _search(content: bytes, seconds: float) -> unpacking.Search:
+    return unpacking.search(content, [kind.shape for kind in list_kinds()], seconds=seconds)
+
+
+def _build_insert(session: Session, model: type[db.Base]) -> postgresql.Insert | sqlite.Insert:
+    """Build an INSERT that skips the rows that exist: two processes may find the same link."""
+    if session.get_bind().dialect.name == "postgresql":
+        return postgresql.insert(model).on_conflict_do_nothing()
+    return sqlite.insert(model).on_conflict_do_nothing()
+
+
+def _stop_links(session: Session, keys: Collection[str], actor: Actor | None) -> None:
+    if not keys:
+        return
+    rows = [{"key_hash": key_hash, "returned_at": clock.now()} for key_hash in sorted(map(hash_token, keys))]
+    stopped = session.scalars(_build_insert(session, ReturnedLink).returning(ReturnedLink), rows).all()
+    if stopped:
+        links = pluralize(len(stopped), "en personlig länk", "personliga länkar")
+        _record_audit(session, actor, stopped[0], "returned", f"spärrade {links} som stod i mottagen post")
+
+
+def _leave_to_worker(session: Session, sha256: str) -> None:
+    session.execute(_build_insert(session, UncheckedPost).values(sha256=sha256, stops_links=False, attempts=0))
+
+
+def on_file_uploaded(session: Session, version: FileVersion) -> None:
+    """Look through a small file at once, and leave a large one to the worker. Any file may be a copy of an e-mail."""
+    if version.media_type.startswith("image/"):
+        return
+    content = None
+    if version.size <= _LARGEST_UPLOAD_AT_ONCE:
+        with suppress(OSError, StorageUnavailableError):
+            content = _read(version.sha256)
+    if content is None:
+        _leave_to_worker(session, version.sha256)
+    else:
+        _check(session, content, None, seconds=_SECONDS_FOR_AN_UPLOAD)
+
+
+def _read(sha256: str) -> bytes:
+    with get_storage().open_unverified(sha256) as file:
+        return file.read()
+
+
+def check_next_file() -> bool:
+    """Look through one file that waits; False if there is none. No transaction is open meanwhile."""
+    post = _claim_next()
+    if post is None:
+        return False
+    is_post = UncheckedPost.sha256 == post.sha256
+    release = update(UncheckedPost).where(is_post).values(attempts=0)
+    search = unpacking.Search(set(), is_complete=False)
+    try:
+        if post.attempts <= _MAX_ATTEMPTS:
+            search = _search(_read(post.sha256), _SECONDS_IN_THE_WORKER)
+    except StorageUnavailableError:
+        with db.new_transaction() as session:  # an outage must not make us give up on the file
+            session.execute(release.values(leased_until=None))
+        raise
+    except OSError:  # nobody can read it now, but it may be put back
+        with db.new_transaction() as session:
+            is_kept = bool(files.lock_versions_with(session, post.sha256))
+            session.execute(release.values(stops_links=False) if is_kept else delete(UncheckedPost).where(is_post))
+        return True
+    with db.new_transaction() as session:
+        _stop_links(session, search.keys, None)
+        session.execute(delete(UncheckedPost).where(is_post))
+    if not search.is_complete:
+        log.warning("Filen %s gick inte att söka igenom helt efter personliga länkar.", post.sha256)
+    return True
+
+
+def _claim_next() -> UncheckedPost | None:
+    with db.new_session(read_only=True) as session:
+        if queries.find_due_post(session) is None:
+            return None
+    with db.new_transaction() as session:
+        if post := queries.find_due_post(session, lock=True):
+            post.attempts += 1
+            post.leased_until = clock.now() + _LEASE
+        return post
+
+
+def check_waiting_files() -> None:
+    """Look through all that waits, so that the links work as soon as an upgrade is done."""
+    while check_next_file():
+        pass

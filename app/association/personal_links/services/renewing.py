@@ -1,0 +1,36 @@
+"""A new link for the owner of one that has come back."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services import quotas
+from app.association.personal_links import domain, notifications, queries
+from app.association.personal_links.services.kinds import Holder, LinkKind
+from app.kernel.core.errors import DomainError
+
+
+def find_holder(session: Session, kind: LinkKind, token: str) -> Holder | None:
+    """Return who can be sent a new link in place of this one."""
+    holder = kind.find_holder(session, token) if kind.find_holder else None
+    return holder if holder and holder.address else None
+
+
+def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
+    """E-mail a new link to the address on file. Anybody who has read the old one may ask for it.
+
+    Raises:
+        DomainError: the link has not come back, or would not work anyway.
+        LimitReached: several have been sent for it today.
+    """
+    key = domain.get_key(token)
+    holder = find_holder(session, kind, token) if queries.filter_returned(session, [key]) else None
+    if holder is None:
+        raise DomainError("personal_link.lapsed")
+    quotas.spend(session, domain.NEW_LINKS, key)
+    notifications.queue_new_link(
+        session,
+        name=holder.name,
+        address=holder.address,
+        purpose=kind.purpose,
+        link=holder.renew(),
+        filed_under=holder.filed_under,
+    )

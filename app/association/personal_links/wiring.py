@@ -1,0 +1,20 @@
+"""Registers the package of personal links with the application."""
+
+from flask import Flask
+
+from app.association.personal_links import domain, routes
+from app.association.personal_links.services import accounts, checking, link_kinds
+from app.documents.files.services import file_uploaded
+from app.kernel.core import errors
+from app.kernel.jobs import worker
+from app.kernel.ops.upgrade import upgraded
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    link_kinds.subscribe(accounts.list_link_kinds)
+    file_uploaded.subscribe(checking.on_file_uploaded)
+    worker.long_jobs.subscribe(checking.check_next_file)
+    worker.punctual_jobs.add(checking.check_next_file)  # after a restore, every personal link waits for it
+    upgraded.subscribe(checking.check_waiting_files)
