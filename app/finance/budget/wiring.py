@@ -2,10 +2,11 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.association.register.services import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
-from app.finance.budget.services import matter
+from app.finance.budget.services import matter, returned_links
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -20,6 +21,7 @@ _MENU_ITEMS = (
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(returned_links.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     for module in (routes, versions, contributions, consulting):
         app.register_blueprint(module.pages)

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.saved_mail import services as saved_mail
 from app.funding.applying.domain import checks
@@ -18,12 +19,13 @@ from app.funding.applying.routes import (
     submissions,
 )
 from app.funding.applying.services import attachments, declines
-from app.funding.applying.services.invitations import delete_old_invitations
+from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(list_link_kinds)
     errors.register_messages(checks.SENTENCES)
     errors.register_messages(completion_rules.SENTENCES)
     errors.register_messages(invitation_rules.SENTENCES)

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.funding.applications import policies
 from app.funding.calls import domain
 from app.funding.calls.domain import questions as question_rules
@@ -16,6 +17,7 @@ from app.kernel.jobs import worker
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(sign_ups.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(question_rules.SENTENCES)
     errors.register_messages(word_form_rules.SENTENCES)

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
@@ -12,6 +13,7 @@ from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import renew_briefs
 from app.funding.preparation.services.handover import attach_report
+from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
@@ -20,6 +22,7 @@ from app.meetings.agenda.services import annex_offers, marked_documents, matter_
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(list_link_kinds)
     secret_cases.subscribe(queries.find_secret_case)
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(

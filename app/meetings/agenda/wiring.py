@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services import seat_used
+from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.reminders.services import urgently_awaited
 from app.association.saved_mail import services as saved_mail
@@ -28,10 +29,11 @@ from app.meetings.agenda.routes import (  # add pages
     tasks,
     workspace,
 )
-from app.meetings.agenda.services import attachments, reminders, replying, summoning
+from app.meetings.agenda.services import attachments, reminders, replying, returned_links, summoning
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(returned_links.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(OUTSIDE_SENTENCES)
     app.url_map.converters["day"] = routes.DayConverter

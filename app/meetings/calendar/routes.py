@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.personal_links.queries import is_hash_returned
 from app.documents.files.domain import DOCX
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
@@ -294,6 +295,7 @@ def calendar() -> ViewResponse:
         address=url_for("planning.own_feed", token=token, _external=True) if token else "",
         public_address=url_for("planning.public_feed", _external=True),
         feed=feed,
+        is_returned=feed is not None and is_hash_returned(db.session(), feed.token_hash),
     )
 
 

@@ -9,6 +9,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import LinkKind
 from app.documents.files.services import render_document
 from app.documents.kinds import SAMMANTRADESPLAN
 from app.documents.word import Rendered
@@ -237,6 +239,11 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
 
 
 _FEED_TOKEN_BYTES = 24
+
+
+def list_link_kinds() -> list[LinkKind]:
+    shape = LinkShape("/kalender/egen/<token>", key_length=_FEED_TOKEN_BYTES * 4 // 3)
+    return [LinkKind(shape, "till kalendern", None, advice="Annars loggar du in och skapar en ny kalenderadress.")]
 
 
 def create_feed_token(session: Session, *, actor: Actor) -> str:

@@ -2,12 +2,14 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
-from app.meetings.calendar import domain, routes
+from app.meetings.calendar import domain, routes, services
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(services.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_plan_tasks)

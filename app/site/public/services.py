@@ -5,6 +5,7 @@ wants the e-mails.
 """
 
 import secrets
+from functools import partial
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -12,6 +13,9 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.queries import filter_returned
+from app.association.personal_links.services import Holder, LinkKind
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proving import get_board_url
 from app.kernel.core import clock, settings
@@ -53,12 +57,28 @@ def request_subscription(session: Session, *, email: str, network: str) -> None:
     session.flush()
     name = organisation.get_association(session).name
     notifications.queue_confirmation_request(
-        session, subscription, link=_build_subscription_url(subscription), association=name
+        session, subscription, link=_issue_link(session, subscription), association=name
     )
 
 
-def _build_subscription_url(subscription: Subscription) -> str:
+def _issue_link(session: Session, subscription: Subscription) -> str:
+    """Return the subscription's link, with a new key if the present one has come back in post."""
+    if filter_returned(session, [subscription.key]):
+        subscription.key = secrets.token_urlsafe(32)
     return settings.absolute_url(PATH.format(key=subscription.key))
+
+
+def list_link_kinds() -> list[LinkKind]:
+    shape = LinkShape(PATH.format(key="<key>"))
+    advice = "Den står i det senaste meddelandet om förbundets beslut."
+    return [LinkKind(shape, "till prenumerationen på beslut", _find_subscriber, advice=advice)]
+
+
+def _find_subscriber(session: Session, key: str) -> Holder | None:
+    subscription = queries.find_subscription_by_key(session, key)
+    if subscription is None:
+        return None
+    return Holder("", subscription.email, subscription, partial(_issue_link, session, subscription))
 
 
 def confirm_subscription(session: Session, *, key: str) -> None:
@@ -112,7 +132,7 @@ def queue_notice_emails(session: Session) -> None:
                     subscription,
                     notice,
                     notice_url=notice_url,
-                    unsubscribe_url=_build_subscription_url(subscription),
+                    unsubscribe_url=_issue_link(session, subscription),
                     association=name,
                 )
         subscription.told_until = max([since, *(notice.posted_at for notice in notices)])

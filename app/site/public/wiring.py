@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.personal_links.services import link_kinds
 from app.association.register.services import decisions_published
 from app.decisions.notice_board.services import decided_at, read_at
 from app.decisions.public_minutes.services import decided_in
@@ -14,6 +15,7 @@ from app.site.public.routes import subscriptions  # adds its pages
 
 
 def init_app(app: Flask) -> None:
+    link_kinds.subscribe(services.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.front)
     app.register_blueprint(routes.pages)

@@ -1,6 +1,7 @@
 """Inviting a colleague to an application. Nothing is created until the invitation is accepted."""
 
 import secrets
+from functools import partial
 
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
@@ -8,6 +9,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
 from app.association.accounts.domain import hash_token, normalize_email
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as applications
 from app.funding.applications.domain import PART_WORDS
@@ -171,3 +174,25 @@ def delete_old_invitations(session: Session) -> None:
     outbox.delete_orphans(
         session, subject_type=ColleagueInvitation.__tablename__, existing_ids=select(ColleagueInvitation.id)
     )
+
+
+def list_link_kinds() -> list[LinkKind]:
+    return [
+        LinkKind(
+            LinkShape(f"{PATH}/<token>"),
+            "för att medverka i en ansökan",
+            _find_invitee,
+            _find_joined_page,
+            advice="Annars kan den som bjöd in dig göra det igen.",
+        )
+    ]
+
+
+def _find_invitee(session: Session, token: str) -> Holder | None:
+    invitation = queries.find_open_invitation(session, hash_token(token))
+    return Holder("", invitation.email, invitation, partial(replace_token, PATH, invitation)) if invitation else None
+
+
+def _find_joined_page(session: Session, token: str, _actor: Actor | None) -> str:
+    application_id = queries.find_joined_application_id(session, hash_token(token))
+    return f"/ansokningar/{application_id}" if application_id else ""

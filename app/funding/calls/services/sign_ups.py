@@ -3,6 +3,7 @@
 import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
@@ -10,6 +11,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import quotas
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.funding.applications import services
 from app.funding.applications.domain.calls import CallState
 from app.funding.applications.models import Application, Call
@@ -24,6 +27,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db
 from app.kernel.mail import outbox
+
+_PATH = "/sok-medel/borja"
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,3 +150,16 @@ def use_sign_up(session: Session, *, token: str, build_link: Callable[[str], str
     draft = drafts.create_draft(session, actor=applicant, call_id=sign_up_row.call_id)
     drafts.fill_in_contact(session, applicant, draft, name=person.name, email=sign_up_row.email)
     return draft, links[-1] if links else ""
+
+
+def list_link_kinds() -> list[LinkKind]:
+    advice = "Annars kan du be om en ny på utlysningens sida."
+    return [LinkKind(LinkShape(f"{_PATH}/<token>"), "för att påbörja en ansökan", _find_requester, advice=advice)]
+
+
+def _find_requester(session: Session, token: str) -> Holder | None:
+    try:
+        sign_up_row = get_usable_sign_up(session, token)
+    except DomainError:
+        return None
+    return Holder("", sign_up_row.email, sign_up_row, partial(replace_token, _PATH, sign_up_row))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
@@ -14,6 +15,8 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.domain import hash_token
 from app.association.accounts.services.send_check import SendCheck, check_before_send
 from app.association.organisation import queries as organisation
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import Access
@@ -147,3 +150,16 @@ def submit_opinion(
     else:
         opinions.send_opinion(session, **common, version=opinion.version_id)
     notifications.queue_receipt(session, link.get_round(opinion), opinion, Recipient(link.holder.name, link.email))
+
+
+def list_link_kinds() -> list[LinkKind]:
+    return [LinkKind(LinkShape(f"{PATH}/<token>"), "för att lämna yttrande", _find_holder)]
+
+
+def _find_holder(session: Session, token: str) -> Holder | None:
+    link = resolve_link(session, token)
+    if link is None:
+        return None
+    person = accounts.get_person_entity(session, link.holder.person_id)
+    rows = queries.list_links(session, hash_token(token))
+    return Holder(link.holder.name, link.email, person, partial(replace_token, PATH, *rows))

@@ -169,7 +169,7 @@ def list_reply_links(meeting: Meeting, person_id: int) -> list[PanelLink]:
     if not accepts_replies(meeting.state, meeting.held_on, clock.today()):
         return []
     email = accounts.get_person_entity(db.session(), person_id).email
-    href = url_for("meetings.reply", token=replying.seal_token(meeting, person_id, email))
+    href = url_for("meetings.reply", token=replying.seal_token(db.session(), meeting, person_id, email))
     if own_reply.answer is None:
         return [PanelLink("Svara om du kommer", href)]
     return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own_reply.answer]}.")]

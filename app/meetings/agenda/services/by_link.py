@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import hmac
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -37,29 +36,32 @@ _record_audit = audit_log.Recorder("meeting")
 
 
 def build_link_key(meeting: Meeting, person_id: int) -> str:
-    """Return the signed key of a person's link to a meeting's papers."""
+    """Return the first key of a person's link to a meeting's papers."""
     return tokens.sign(f"papers:{meeting.calendar_uid}:{person_id}")
 
 
 def map_personal_links(session: Session, meeting: Meeting) -> dict[int, str]:
     """Return each reader's link to the papers by person id; stable per meeting and address."""
-    return {
-        person_id: _build_personal_link(session, meeting, person_id)
-        for person_id in by_link.list_link_reader_ids(session, meeting)
-    }
+    return _map_links(session, meeting, by_link.list_link_reader_ids(session, meeting))
 
 
-def _build_personal_link(session: Session, meeting: Meeting, person_id: int) -> str:
-    email = accounts.get_person_entity(session, person_id).email
-    token = tokens.seal(build_link_key(meeting, person_id), email)
-    return absolute_url(PATH.format(meeting_id=meeting.id, token=token))
+def _map_first_keys(meeting: Meeting, person_ids: Collection[int]) -> dict[int, str]:
+    return {person_id: build_link_key(meeting, person_id) for person_id in person_ids}
+
+
+def _map_links(session: Session, meeting: Meeting, person_ids: Collection[int]) -> dict[int, str]:
+    links = {}
+    for person_id, key in tokens.map_current_keys(session, _map_first_keys(meeting, person_ids)).items():
+        token = tokens.seal(key, accounts.get_person_entity(session, person_id).email)
+        links[person_id] = absolute_url(PATH.format(meeting_id=meeting.id, token=token))
+    return links
 
 
 def find_own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
     """Return a logged-in user's personal link, which works even if links are turned off."""
     has_papers = queries.find_last_summons_with_document(session, meeting.id) is not None
     is_entitled = has_papers and actor.person_id in by_link.list_entitled_person_ids(session, meeting)
-    return _build_personal_link(session, meeting, actor.person_id) if is_entitled else None
+    return _map_links(session, meeting, [actor.person_id])[actor.person_id] if is_entitled else None
 
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
@@ -73,12 +75,11 @@ def find_link_owner_id(session: Session, meeting: Meeting, token: str, actor: Ac
     person_ids = by_link.list_link_reader_ids(session, meeting)
     if actor is not None:
         person_ids |= {actor.person_id} & by_link.list_entitled_person_ids(session, meeting)
-    key = tokens.get_key(token).encode()
-    for person_id in person_ids:
-        if hmac.compare_digest(build_link_key(meeting, person_id).encode(), key):
-            fits = tokens.matches_current_address(session, token, meeting_id=meeting.id, person_id=person_id)
-            return person_id if fits else None
-    return None
+    person_id = tokens.find_owner(session, _map_first_keys(meeting, person_ids), tokens.get_key(token))
+    if person_id is None:
+        return None
+    fits = tokens.matches_current_address(session, token, meeting_id=meeting.id, person_id=person_id)
+    return person_id if fits else None
 
 
 def find_packet_obstacle(

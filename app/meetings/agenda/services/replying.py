@@ -1,6 +1,5 @@
 """Answers to the summons, and substitutes asked in the order of call (rule SUB)."""
 
-import hmac
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
@@ -29,6 +28,7 @@ from app.meetings.agenda.queries.replies import (
     list_meetings_with_lapsed_substitutions,
     list_reply_entities,
 )
+from app.meetings.agenda.queries.returned_links import list_replies_with_returned_links
 from app.meetings.agenda.services import tokens
 
 ReplyUrlBuilder = Callable[[str], str]
@@ -38,7 +38,7 @@ _record_audit = audit_log.Recorder("reply")
 
 
 def build_reply_key(meeting_id: int, person_id: int, day: date) -> str:
-    """Return the key of a person's reply link; stable for a meeting on a given day.
+    """Return the first key of a person's reply link; stable for a meeting on a given day.
 
     It is derived from the installation's secret, so a later e-mail can repeat it although only its
     hash is stored. A meeting that is moved gets new links.
@@ -46,9 +46,14 @@ def build_reply_key(meeting_id: int, person_id: int, day: date) -> str:
     return tokens.sign(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
 
 
-def seal_token(meeting: Meeting, person_id: int, email: str) -> str:
+def seal_token(session: Session, meeting: Meeting, person_id: int, email: str) -> str:
     """Return the token of a person's link for an e-mail to this address."""
-    return tokens.seal(build_reply_key(meeting.id, person_id, meeting.held_on), email)
+    return tokens.seal(_map_current_keys(session, meeting, {person_id})[person_id], email)
+
+
+def _map_current_keys(session: Session, meeting: Meeting, person_ids: set[int]) -> dict[int, str]:
+    first_keys = {person_id: build_reply_key(meeting.id, person_id, meeting.held_on) for person_id in person_ids}
+    return tokens.map_current_keys(session, first_keys)
 
 
 def build_reply_url(token: str) -> str:
@@ -76,7 +81,8 @@ def request_replies(
     _update_substitutes(session, meeting, build_link=build_link)
     if build_link is None:
         return {}
-    return {person.person_id: build_link(seal_token(meeting, person.person_id, person.email)) for person in people}
+    keys = _map_current_keys(session, meeting, person_ids)
+    return {person.person_id: build_link(tokens.seal(keys[person.person_id], person.email)) for person in people}
 
 
 def _create_or_reset_reply(session: Session, meeting: Meeting, person_id: int, reply: Reply | None) -> None:
@@ -216,7 +222,7 @@ class _SubstituteNotifier:
     def _build_link(self, row: Reply) -> str:
         if self.build_link is None:
             return ""
-        return self.build_link(seal_token(self.meeting, row.person_id, row.person.email))
+        return self.build_link(seal_token(self.session, self.meeting, row.person_id, row.person.email))
 
     def _send(self, recipient: Reply, email: Email) -> None:
         if recipient.person.email:
@@ -244,25 +250,30 @@ def get_reply_by_token(session: Session, *, token: str, address: str) -> Reply:
     since = clock.now() - FAILURE_WINDOW
     if len(accounts_queries.list_failure_times(session, _throttle_key(address), since=since)) >= FAILURES_PER_ADDRESS:
         raise DomainError("reply.too_many")
-    key = tokens.get_key(token)
-    reply = find_reply(session, token_hash=hash_token(key)) or _find_reply_by_old_key(session, key)
-    if reply is None or not tokens.matches_current_address(
-        session, token, meeting_id=reply.meeting_id, person_id=reply.person_id
-    ):
+    reply = find_reply_by_token(session, token)
+    if reply is None:
         raise DomainError("reply.unknown")
     return reply
 
 
-def _find_reply_by_old_key(session: Session, token: str) -> Reply | None:
-    """Find the reply for a link sent before the meeting moved; it applies to the new day."""
+def find_reply_by_token(session: Session, token: str) -> Reply | None:
+    key = tokens.get_key(token)
+    reply = find_reply(session, token_hash=hash_token(key)) or _find_reply_by_other_key(session, key)
+    if reply is None:
+        return None
+    fits = tokens.matches_current_address(session, token, meeting_id=reply.meeting_id, person_id=reply.person_id)
+    return reply if fits else None
+
+
+def _find_reply_by_other_key(session: Session, key: str) -> Reply | None:
+    """Find the reply for a link that replaces a returned one, or that was sent before the meeting moved."""
+    asked = [(row, row.asked_for) for row in list_replies_with_returned_links(session)]
     for meeting_id, day in list_moved_meetings(session):
-        if queries.get_meeting(session, meeting_id).held_on < clock.today():
-            continue
-        for row in list_reply_entities(session, meeting_id):
-            old_key = build_reply_key(meeting_id, row.person_id, day)
-            if hmac.compare_digest(old_key.encode(), token.encode()):
-                return row
-    return None
+        if queries.get_meeting(session, meeting_id).held_on >= clock.today():
+            asked += [(row, day) for row in list_reply_entities(session, meeting_id)]
+    first_keys = {(row, day): build_reply_key(row.meeting_id, row.person_id, day) for row, day in asked}
+    owner = tokens.find_owner(session, first_keys, key)
+    return owner[0] if owner else None
 
 
 def count_unknown_token(session: Session, address: str) -> None:

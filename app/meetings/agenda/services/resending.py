@@ -50,10 +50,11 @@ def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: A
         return False
     # It may have been written for another address, and redirected before it left.
     body = session.get_one(OutboxMessage, addressee.last_message_id).body
-    keys = (
-        by_link.build_link_key(meeting, person_id),
-        replying.build_reply_key(meeting.id, person_id, meeting.held_on),
-    )
+    first_keys = {
+        "papers": by_link.build_link_key(meeting, person_id),
+        "reply": replying.build_reply_key(meeting.id, person_id, meeting.held_on),
+    }
+    keys = {*first_keys.values(), *tokens.map_current_keys(session, first_keys).values()}
     return all(tokens.seal(key, addressee.present) in body for key in keys if key in body)
 
 
@@ -80,7 +81,7 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
     for person in people:
         person_id = person.person_id
         is_asked = find_reply(session, meeting_id=meeting.id, person_id=person_id) is not None
-        token = replying.seal_token(meeting, person_id, person.email)
+        token = replying.seal_token(session, meeting, person_id, person.email)
         message = notifications.queue_summons(
             session,
             meeting=meeting,

@@ -1,0 +1,24 @@
+"""A new link to a samråd, for a member whose link has come back in post."""
+
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import Holder, LinkKind, replace_token
+from app.finance.budget import queries
+from app.kernel.core.errors import NotFound
+
+_PATH = "/samrad/svar"
+
+
+def list_link_kinds() -> list[LinkKind]:
+    return [LinkKind(LinkShape(f"{_PATH}/<token>"), "till samrådet om budgeten", _find_member)]
+
+
+def _find_member(session: Session, token: str) -> Holder | None:
+    try:
+        view = queries.get_member_view_by_token(session, token)
+    except NotFound:
+        return None
+    return Holder(view.member.name, view.email, view, partial(replace_token, _PATH, view))
