@@ -89,6 +89,7 @@ def message(message_id: int) -> ViewResponse:
             case_id=form.case_id.data,
             facts=form.to_facts(),
             without_mark=form.without_mark.data,
+            provision=form.provision.data or "",
         )
     ):
         return flash_and_redirect(

@@ -156,6 +156,7 @@ class FilingForm(RecordFactsForm):
 
     case_id = SelectField("Ärende", coerce=_parse_optional_int, widget=LongSelect())
     without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
+    provision = TextField("Bestämmelse", description=domain.PROVISION_HELP)
 
     @classmethod
     def proposing(cls, facts: domain.RecordFacts, case_id: int | None, cases: Sequence[CaseChoice]) -> Self:

@@ -87,6 +87,7 @@ def propose(file_version_id: int) -> ViewResponse:
             case_id=form.case_id.data,
             facts=form.to_facts(),
             without_mark=form.without_mark.data,
+            provision=form.provision.data or "",
         )
     ):
         message = f"Meddelandet är diariefört som handling {record.number}."

@@ -16,6 +16,7 @@ from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
+from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.settings import settings
@@ -137,6 +138,7 @@ def case(case_id: int) -> ViewResponse:
     moves = queries.list_moves(session, case_id) if is_tied else []
     entries = audit_log.list_entries(session, stored_case)
     files = [file.id for record in records for file in record.files]
+    messages = {file.sha256: file.size for record in records for file in record.files if file.is_email}
     return render_template(
         "association/register/case.html",
         numbers=sensitive.list_numbers_and_masks(stored_case.heading),
@@ -151,6 +153,7 @@ def case(case_id: int) -> ViewResponse:
         moved_in={move.to_serial: move for move in moves if move.to_case_id == case_id},
         linked_cases=queries.list_linked_cases(session, case_id) if is_tied else [],
         upload_limit=settings().max_upload,
+        screenings=screen_messages(session, messages),
         signed=services.map_signed_copies(session, files),
         directions=domain.DIRECTION_WORDS,
         counterparts=domain.COUNTERPART_WORDS,
