@@ -6,7 +6,6 @@ from flask import Blueprint, render_template, request, url_for
 from werkzeug.datastructures import MultiDict
 
 from app.association.accounts import queries as accounts
-from app.association.inbox import queries as inbox
 from app.association.register import queries as register
 from app.association.register.domain import READ_REGISTER
 from app.kernel.core.errors import DomainError
@@ -18,7 +17,7 @@ from app.records.erasure import notifications, queries, services
 from app.records.erasure.domain import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
 from app.records.erasure.domain.passages import MIN_LENGTH
 from app.records.erasure.forms import BlankForm, ErasureForm, FindForm
-from app.records.erasure.queries import hits, preview, scanning
+from app.records.erasure.queries import hits, post, preview, scanning
 from app.records.erasure.queries.links import Ref
 from app.records.erasure.services import passages
 
@@ -33,6 +32,7 @@ _PLACE_PAGES = {
     "application": ("applications.workspace", "application_id"),
     "initiative": ("followup.initiative", "initiative_id"),
     "inbox_message": ("inbox.message", "message_id"),
+    "file_version": ("saved_mail.propose", "file_version_id"),
 }
 
 
@@ -162,7 +162,7 @@ def _render_findings(
         ticked=findings.suggested_keys if findings and ticked is None else ticked,
         words=words[:_MAX_WORDS],
         unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
-        unsearched_post_count=inbox.count_with_unread_content(db.session()) if findings else 0,
+        unsearched_post=post.count_unsearched(db.session(), findings.passage) if findings else None,
     )
 
 

@@ -14,7 +14,7 @@ from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.emails import Message
-from app.kernel.text.sensitive import truncated_personal_numbers
+from app.kernel.text.sensitive import list_numbers_and_masks, truncated_personal_numbers
 
 
 def select_message_ids() -> Select[int]:
@@ -30,11 +30,11 @@ def get_message_file(session: Session, file_version_id: int, *, lock: bool = Fal
 
 
 def screen_message(session: Session, message: Message, *, sha256: str, size: int) -> MessageScreening:
-    """Return what was found in a stored message. Until it has been scanned, that is what its own text has."""
+    """Return what was found in a stored message. Failing that, the numbers in its text or a mask in its subject."""
     screening = screen_messages(session, {sha256: size})[sha256]
     if screening.numbers:
         return screening
-    numbers = dict.fromkeys(truncated_personal_numbers(message.full_text))
+    numbers = dict.fromkeys(truncated_personal_numbers(message.full_text) or list_numbers_and_masks(message.subject))
     return screening._replace(numbers=[MessageFinding("", number) for number in numbers])
 
 

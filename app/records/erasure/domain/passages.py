@@ -67,6 +67,11 @@ class Passage:
     def has_personal_number(self) -> bool:
         return len(self._parts) > 1
 
+    @property
+    def bare_numbers(self) -> list[str]:
+        """The ten digits of each personnummer, if the passage has no words."""
+        return [] if self._longest_word else [digits for _, digits in self._parts if digits]
+
     @cached_property
     def _longest_word(self) -> str:
         return max((word for words, _ in self._parts for word in _WORD.findall(words)), key=len, default="")

@@ -26,12 +26,14 @@ from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
 from app.records.erasure.queries.links import DOCUMENT, FILE, Ref, get_table, map_owners, select_rows
+from app.records.erasure.queries.post import select_dropped_ids
 from app.records.erasure.queries.protection import map_lasting_protections
 from app.records.erasure.queries.scanning import CONTENT, Match
 
 _LOCKED = "Protokollet är låst för justering. Texten kan gallras om protokollet låses upp."
 _IN_FILE = "Texten kan inte tas bort ur filen. Hela filen kan gallras."
 _IN_LOOSE_FILE = "Texten kan inte tas bort ur filen. Ta bort filen där den laddades upp."
+_IN_DROPPED = "Meddelandet är inte diariefört. Öppna det och välj Avbryt, annars tas det bort efter ett dygn."
 _RECUSED = "Du har jäv i ärendet. Be någon annan på kansliet."
 _WHOLE = "Hela texten gallras."
 _PART = "Texten är en del av ett längre ord. Bara hela ord gallras."
@@ -212,6 +214,7 @@ def find_passage(session: Session, actor: Actor, passage: Passage) -> Findings:
     judge = _Judge(session, actor, rows)
     hits = [judge.describe(match, owners[_get_owner_key(match.ref)]) for match in matches]
     places, recused = _map_places(session, rows, judge.unreadable), _list_recused_rows(session, actor)
+    places |= {ref: Place(ref, f"Släppt meddelande {ref.key}", f"fil {ref.key}", ref.key) for ref in judge.dropped}
     groups = [_build_group(linked, places, recused) for linked in _join_linked(hits)]
     groups.sort(key=lambda group: (min(list(Fate).index(hit.fate) for hit in group.hits), not group.places))
     crowded = [hit for hit in hits if hit.ref.table in scan.crowded_tables]
@@ -257,6 +260,7 @@ class _Judge:
             for ref, (name,) in select_rows(session, rows, table, column)
         }
         file_ids = _list_keys(rows, FILE)
+        self.dropped = {Ref(FILE, key) for key in session.scalars(select_dropped_ids())}.intersection(rows)
         self._protections = map_lasting_protections(session, file_ids)
         files = select(FileVersion.id, Document.kind, FileVersion.edited_by_hand, FileVersion.sha256).join(Document)
         self._files = {row.id: row for row in session.execute(files.where(FileVersion.id.in_(file_ids)))}
@@ -277,7 +281,8 @@ class _Judge:
         within = "" if is_hidden else self._name_surroundings(match, owners)
         case = _find_owner(owners, "case_file") if fate is Fate.FILE else None
         if fate is Fate.FILE and not (case and {ref.table for ref in owners} & {"record_file", "annex"}):
-            case, remark = None, _IN_LOOSE_FILE
+            case = None
+            remark = _IN_DROPPED if match.ref in self.dropped else _IN_LOOSE_FILE
         excerpt = None if is_hidden else match.excerpt
         is_name = holding.is_name and fate is not Fate.PART
         case_id = case and case.key

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox import queries as inbox
 from app.association.register.models import Record
 from app.association.saved_mail.queries import list_holders_by_id
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND
 from app.documents.files.models import FileVersion
 from app.records.erasure.queries import (
     Plan,
@@ -32,6 +33,7 @@ class Preview:
     inbox_copy_ids: Sequence[int]  # have the same bytes, and go too
     similar_inbox_ids: Sequence[int]  # have only the same Message-ID, and stay
     similar_records: Sequence[Record]
+    is_email: bool  # so that a mailbox has the original
 
 
 def build_preview(session: Session, plan: Plan) -> Preview:
@@ -47,6 +49,7 @@ def build_preview(session: Session, plan: Plan) -> Preview:
     id_hashes = [file.document.message_id_hash for file in files if file.document.message_id_hash]
     inbox_copy_ids = inbox.list_ids_by_bytes(session, [file.sha256 for file in files])
     return Preview(
+        is_email=any(file.document.kind in {EMAIL_KIND, EMAIL_ATTACHMENT_KIND} for file in files),
         inbox_copy_ids=inbox_copy_ids,
         similar_inbox_ids=[
             key for key in inbox.list_ids_by_message_id(session, id_hashes) if key not in inbox_copy_ids

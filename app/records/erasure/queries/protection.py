@@ -24,6 +24,7 @@ _ALLOWING_TABLES = {
     "file_source",
     "attached_file",
     "annex",
+    "withdrawn_annex",
     "summons",
     "packet",
     "pdf_export",

@@ -3,7 +3,7 @@
 import json
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache
@@ -12,6 +12,7 @@ from typing import Any
 from sqlalchemy import JSON, Column, ColumnElement, LargeBinary, Text, cast, func, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
+from app.association.inbox.models import InboxMessage
 from app.documents.files.domain import ERASED_SHA256, MESSAGE_KIND
 from app.documents.files.models import Document, FileVersion
 from app.documents.screening.models import FileScan
@@ -24,6 +25,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import MASKED
 from app.kernel.text.stored_text import BLOCKS_SUFFIX
 from app.records.erasure.domain.passages import Excerpt, Passage
+from app.records.erasure.queries import post
 from app.records.erasure.queries.links import FILE, Ref, get_table, to_ref
 from app.site.search.models import SearchPassage
 
@@ -53,6 +55,7 @@ def scan(session: Session, passage: Passage) -> Scan:
     found = Scan()
     sources = [_scan_table(session, name, passage) for name in map_typed_columns()]
     sources += [_scan_messages(session, passage), _scan_index(session, passage), _scan_findings(session, passage)]
+    sources += [_to_matches(search(session, passage)) for search in (post.search_dropped, post.search_scans)]
     by_cell: dict[tuple[Ref, str], Match] = {}
     for source in sources:
         whole_refs: set[Ref] = set()
@@ -68,6 +71,11 @@ def scan(session: Session, passage: Passage) -> Scan:
                 by_cell[match.ref, match.column] = match
     found.matches = list(by_cell.values())
     return found
+
+
+def _to_matches(hits: Iterable[tuple[Ref, Excerpt]]) -> Iterator[Match]:
+    """A hit anywhere in a message in Inkommet counts as one in its text, since the message goes whole."""
+    return (Match(ref, CONTENT if ref.table == FILE else InboxMessage.text.key, excerpt) for ref, excerpt in hits)
 
 
 @cache
@@ -167,7 +175,7 @@ def _scan_index(session: Session, passage: Passage) -> Iterator[Match]:
 
 
 def _scan_findings(session: Session, passage: Passage) -> Iterator[Match]:
-    """Look among what screening has found in files. Unlike the index, it has their personnummer."""
+    """Look among what screening has found in files. Unlike the index, it has the dates of their personnummer."""
     statement = (
         select(FileVersion.id, FileScan.finds)
         .join(FileScan, FileScan.sha256 == FileVersion.sha256)
@@ -182,6 +190,7 @@ def count_unsearched_uploads(session: Session) -> int:
     """Count the uploaded files that have no text in the index: unsent ones, pictures and those that wait."""
     statement = select(func.count(FileVersion.id)).where(
         FileVersion.sha256 != ERASED_SHA256,
+        FileVersion.id.not_in(post.select_dropped_ids().correlate(None)),
         FileVersion.document_id.in_(select(Document.id).where(Document.kind != MESSAGE_KIND)),
         or_(FileVersion.data.is_(None), cast(FileVersion.data, Text) == "null"),
         ~select(SearchPassage.id).where(SearchPassage.file_id == FileVersion.id).exists(),

@@ -1,0 +1,83 @@
+"""Look for a passage in the e-mail that the index does not cover, and count what cannot be searched yet."""
+
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session
+
+from app.association.inbox import queries as inbox
+from app.association.inbox.models import InboxMessage
+from app.association.register.models import RecordFile
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256
+from app.documents.files.models import Document, FileVersion
+from app.documents.screening.queries.numbers import awaits_scan, map_places_of_numbers
+from app.kernel.database.storage import get_storage
+from app.kernel.text import emails
+from app.records.erasure.domain.passages import Excerpt, Passage
+from app.records.erasure.queries.links import FILE, Ref
+from app.site.search.domain import FileState
+from app.site.search.models import SearchFile
+from app.site.search.queries.files import select_registered_file_ids
+
+
+class UnsearchedPost(NamedTuple):
+    waiting_count: int  # messages and attachments that the worker has yet to read
+    inbox_count: int = 0  # messages in Inkommet, whose attachments are searched only for personnummer
+    dropped_count: int = 0  # likewise
+
+
+def _select_files(*kinds: str) -> Select[int]:
+    return select(FileVersion.id).join(Document).where(Document.kind.in_(kinds), FileVersion.sha256 != ERASED_SHA256)
+
+
+def select_dropped_ids() -> Select[int]:
+    """Select the messages that have been dropped on the register, and are neither registered nor erased."""
+    return _select_files(EMAIL_KIND).where(FileVersion.id.not_in(select(RecordFile.file_version_id)))
+
+
+def search_dropped(session: Session, passage: Passage) -> Iterator[tuple[Ref, Excerpt]]:
+    """Read the dropped messages themselves. They are few, since each is kept for a day."""
+    statement = select_dropped_ids().add_columns(FileVersion.sha256).order_by(FileVersion.id.desc())
+    for file_id, sha256 in session.execute(statement).all():
+        try:
+            text = emails.read_message(get_storage().get(sha256)).full_text
+        except (FileNotFoundError, ValueError, emails.UnreadableMessage):  # the nightly check reports a damaged file
+            continue
+        if excerpt := passage.find(text):
+            yield Ref(FILE, file_id), excerpt
+
+
+def search_scans(session: Session, passage: Passage) -> Iterator[tuple[Ref, Excerpt]]:
+    """Find a bare personnummer in every screened file and fetched message. The index has only its mask."""
+    if not passage.bare_numbers:
+        return
+    places = map_places_of_numbers(session, passage.bare_numbers)
+    for model in (FileVersion, InboxMessage):
+        statement = select(model.id, model.sha256).where(model.sha256.in_(places)).order_by(model.id.desc())
+        for row_id, sha256 in session.execute(statement).all():
+            yield Ref(model.__tablename__, row_id), _build_excerpt(passage, places[sha256])
+
+
+def _build_excerpt(passage: Passage, places: Collection[str]) -> Excerpt:
+    """A scan keeps no surrounding words, so say where in the file the number is."""
+    where = "; ".join(place or "i texten" for place in places)
+    return Excerpt(before="", found=passage.text, after=f" ({where})", sentence="")
+
+
+def count_unsearched(session: Session, passage: Passage) -> UnsearchedPost:
+    files = _select_files(EMAIL_KIND, EMAIL_ATTACHMENT_KIND)
+    if passage.bare_numbers:
+        fetched = select(InboxMessage.id).where(awaits_scan(InboxMessage.sha256))
+        return UnsearchedPost(_count(session, files.where(awaits_scan(FileVersion.sha256))) + _count(session, fetched))
+    indexed = select(SearchFile.id).where(SearchFile.state != FileState.WAITING)
+    unindexed = files.where(FileVersion.id.in_(select_registered_file_ids()), FileVersion.id.not_in(indexed))
+    return UnsearchedPost(
+        waiting_count=_count(session, unindexed),
+        inbox_count=inbox.count_with_unread_content(session),
+        dropped_count=_count(session, select_dropped_ids()),
+    )
+
+
+def _count(session: Session, rows: Select[int]) -> int:
+    return session.execute(select(func.count()).select_from(rows.subquery())).scalar_one()
