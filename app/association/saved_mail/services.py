@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
@@ -41,6 +42,7 @@ def store_original(session: Session, *, actor: Actor | None, content: bytes, fil
     check_size(filename, content)
     if get_extension(filename) not in {"eml", "msg"}:
         filename = f"{filename}.{extension}"
+    replace_returned_links(session, content, actor=actor)
     names = {"kind": EMAIL_KIND, "title": "E-postmeddelande", "filename": filename, "media_type": media_type}
     return files.store(session, actor=actor, content=content, data=None, after=None, **names)
 

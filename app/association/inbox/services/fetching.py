@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from app.association.inbox import domain, queries
 from app.association.inbox.models import InboxMessage, MailboxCursor, TakenMessage
+from app.association.personal_links.services import replace_returned_links
 from app.config import ImapSettings
 from app.kernel.core import clock
 from app.kernel.core.app_state import get_state
@@ -193,6 +194,8 @@ def _advance(seen: MailboxCursor, uid: int, fetched: Fetched | None) -> MailboxC
     row = build_row(fetched, seen.pass_number) if fetched else None
     with _changing(seen) as (session, cursor):
         cursor.last_uid = uid
+        if fetched:
+            replace_returned_links(session, fetched.content, actor=None)
         if fetched and row and not queries.is_taken(session, row.taken):
             session.add(row)
             session.flush()
