@@ -45,10 +45,12 @@ ELSEWHERE = {
         "summons_opening": "who has read what was sent from elsewhere",
         "unsaved_text": "what a person's editor holds",
         "waiting_matter": "what waits here for a meeting of this association's",
+        "withdrawn_annex": "who may read a file in this installation",
     },
     APPLICATION: {
         "activity": "what the budget and the books of this association point at",
         "application_invitation": "its link leads to the installation that sent it",
+        "detached_attachment": "the attachment is exported as removed",
         "former_collaborator": "explains a closed page to somebody who had it open in this installation",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",

@@ -294,6 +294,18 @@ class ApplicationFile(Base):
     removed_at: Mapped[datetime | None]
 
     file_version: Mapped[FileVersion] = relationship()
+    detachment: Mapped[DetachedAttachment | None] = relationship(cascade="all, delete-orphan", passive_deletes=True)
+
+
+class DetachedAttachment(Base):
+    """An attachment that the office has taken off the application, also where a submission lists it."""
+
+    __tablename__ = "detached_attachment"
+
+    application_file_id: Mapped[int] = mapped_column(
+        ForeignKey("application_file.id", ondelete="CASCADE"), primary_key=True
+    )
+    was_removed: Mapped[bool]  # by the applicant, in a completion that was not yet sent
 
 
 class Submission(Base):

@@ -420,5 +420,14 @@ class Reply(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
 
+class WithdrawnAnnex(Base):
+    """A file of a meeting that only the office may read there. The register keeps it as it was sent."""
+
+    __tablename__ = "withdrawn_annex"
+
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), primary_key=True)
+
+
 append_only(Summons)
 append_only(SummonsRecipient)
