@@ -28,7 +28,7 @@ from app.kernel.mail.transport import check_mail as mail
 from app.kernel.ops import backup, schema, secret_check
 from app.kernel.ops.backup_database import translate_errors
 from app.kernel.ops.progress import show_progress
-from app.kernel.ops.upgrade import upgrade_database
+from app.kernel.ops.upgrade import restored, upgrade_database
 from app.kernel.text.json_files import ImportRefused
 from app.kernel.text.lemmas import load_dictionary
 from app.kernel.text.swedish import format_datetime
@@ -195,6 +195,7 @@ def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
     if verify:
         with db.new_session(read_only=True) as session:
             _verify_copy(session, manifest.seal, secret_check.list_problems())
+    restored()
 
 
 def _require_same_host(url: str) -> None:

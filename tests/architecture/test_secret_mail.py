@@ -25,6 +25,7 @@ _FIXED = "it names a meeting, and quotes no matter"
 _PUBLIC = "it sends what is public already"
 NOT_GATED = {
     "association/accounts": _NO_CASE,
+    "association/personal_links": "it sends a link and fixed words",
     "association/reminders": "it sends for the others, and record_arrival asks the gate for each line of the digest",
     "decisions/budget_meeting": _PUBLIC,
     "decisions/circulation": "minutes with anything secret are linked to and never attached",

@@ -68,7 +68,7 @@ def send() -> ViewResponse:
         raise NotFound  # or this page would tell whether a guessed token is valid
     if form.validate_on_submit() and form.run_service(renewing.send_new_link, kind=kind, token=token):
         return redirect_to("personal_links.sent")
-    return _render_returned(form, kind, token), HTTPStatus.UNPROCESSABLE_ENTITY
+    return _render_returned(form, kind, token), form.error_status
 
 
 @pages.get("/skickad")

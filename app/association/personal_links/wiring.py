@@ -7,7 +7,7 @@ from app.association.personal_links.services import accounts, checking, link_kin
 from app.documents.files.services import file_uploaded
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.kernel.ops.upgrade import upgraded
+from app.kernel.ops.upgrade import restored, upgraded
 
 
 def init_app(app: Flask) -> None:
@@ -16,5 +16,6 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(accounts.list_link_kinds)
     file_uploaded.subscribe(checking.on_file_uploaded)
     worker.long_jobs.subscribe(checking.check_next_file)
-    worker.punctual_jobs.add(checking.check_next_file)  # after a restore, every personal link waits for it
+    worker.punctual_jobs.add(checking.check_next_file)  # after an interrupted upgrade, every personal link waits for it
     upgraded.subscribe(checking.check_waiting_files)
+    restored.subscribe(checking.check_waiting_files)

@@ -36,6 +36,9 @@ log = logging.getLogger(__name__)
 upgraded: Hook[[], None] = Hook()
 """Called outside any transaction when existing data has reached the newest schema."""
 
+restored: Hook[[], None] = Hook()
+"""Called outside any transaction when a backup, perhaps of an older version, has been restored."""
+
 
 def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None], progress: Progress) -> None:
     """Migrate to ``revision``, copying a SQLite database first, and report what each step gave.

@@ -10,6 +10,7 @@ import re
 import struct
 import time
 import zipfile
+import zlib
 from collections.abc import Collection, Iterator
 from contextlib import closing, suppress
 from io import BytesIO
@@ -30,6 +31,7 @@ _CHUNK_SIZE = _MEGABYTE // 4  # the time is checked between chunks
 _OVERLAP = 16 * 1024  # more than a link with the markup that may divide it
 _PICTURES = (b"\xff\xd8\xff", b"\x89PNG", b"GIF8", b"II*\0", b"MM\0*")
 _QUOTE_MARKS = re.compile(rb"\n(?:[ \t]{0,4}>){1,20} ?")
+_PIECE = re.compile(rb"(?s:.{1,100000})[^\r\n]*")  # ends where a line ends
 _ENCODING_HEADER = re.compile(rb"(?i:transfer-encoding:\s{0,20}\"?(base64|quoted-printable))")
 _BLANK_LINE = re.compile(rb"\n[ \t]*\n")
 _END_OF_BASE64 = re.compile(rb"[^A-Za-z0-9+/\s]")
@@ -77,20 +79,27 @@ class _Searcher:
         elif content.startswith(OLE_MAGIC):
             parts = old_office.iter_streams(content)
         elif content[:1024].lstrip().startswith(b"%PDF-"):
+            self._read_parts(_iter_pdf_annotations(content), depth)
             parts = _iter_pdf(content)
         else:
+            self._read_message(content, depth)
+            return
+        if not self._read_parts(parts, depth):
             self._read_text(content)
-            parts = _iter_encoded(content)
-        if depth < _MAX_DEPTH and not self._read_parts(parts, depth + 1):
-            self._read_text(content)
+
+    def _read_message(self, content: bytes, depth: int) -> None:
+        """Read the beginning first, then what is encoded. The rest is mostly attachments, and can wait."""
+        self._read_text(content[: _CHUNK_SIZE + _OVERLAP])
+        self._read_parts(_iter_encoded(content), depth)
+        self._read_text(content[_CHUNK_SIZE:])
 
     def _read_parts(self, parts: Iterator[bytes], depth: int) -> bool:
         """Return False if the container is broken."""
         try:
             for part in parts:
-                self.read(part, depth)
-                if self._bytes_left < 0:
+                if depth >= _MAX_DEPTH or self._bytes_left < 0:
                     break
+                self.read(part, depth + 1)
         except _OutOfTimeError:
             raise
         except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
@@ -110,24 +119,31 @@ class _Searcher:
 
 
 def _iter_archive(content: bytes) -> Iterator[bytes]:
-    """Yield the parts of a zip archive, which is also what a Word file is."""
+    """Yield the parts of a zip archive, which is also what a Word file is. Skip the locked and the damaged."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         for member in archive.infolist():
             if member.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:  # the others unpack without a bound
-                with suppress(RuntimeError), archive.open(member) as file:  # it has a password
+                with suppress(RuntimeError, zipfile.BadZipFile, zlib.error), archive.open(member) as file:
                     yield file.read(_MAX_PART_SIZE)
 
 
-def _iter_pdf(content: bytes) -> Iterator[bytes]:
-    """Yield a PDF's links and comments, the text of its pages, and its attached files."""
+def _iter_pdf_annotations(content: bytes) -> Iterator[bytes]:
+    """Yield where a PDF's links lead, and its comments."""
     import pikepdf  # noqa: PLC0415 -- large, and seldom needed by the web server
-    from pypdfium2 import PdfDocument  # noqa: PLC0415
 
     with pikepdf.open(BytesIO(content)) as pdf:
         for page in pdf.pages:
             for annotation in page.get("/Annots", ()):
-                action = annotation.get("/A", {})
-                yield f"{action.get('/URI', '')} {annotation.get('/Contents', '')}".encode()
+                if isinstance(annotation, pikepdf.Dictionary):
+                    action = annotation.get("/A")
+                    address = action.get("/URI", "") if isinstance(action, pikepdf.Dictionary) else ""
+                    yield f"{address} {annotation.get('/Contents', '')}".encode()
+
+
+def _iter_pdf(content: bytes) -> Iterator[bytes]:
+    """Yield the text of a PDF's pages, and its attached files."""
+    from pypdfium2 import PdfDocument  # noqa: PLC0415 -- as above
+
     with PDFIUM_LOCK:
         document = PdfDocument(content)
     try:
@@ -147,7 +163,11 @@ def _iter_pdf(content: bytes) -> Iterator[bytes]:
 
 def _iter_encoded(content: bytes) -> Iterator[bytes]:
     """Yield what is encoded within a text, also where a bounce or a reply quotes a message's source."""
-    text = _QUOTE_MARKS.sub(b"\n", content.replace(b"\r\n", b"\n"))
+    pieces = []
+    for piece in _PIECE.finditer(content):
+        pieces.append(_QUOTE_MARKS.sub(b"\n", piece[0].replace(b"\r\n", b"\n")))
+        yield b""  # lets the time be checked
+    text = b"".join(pieces)
     for words in _ENCODED_WORDS.finditer(text):
         yield b"".join(
             binascii.a2b_qp(encoded, header=True) if encoding in b"qQ" else _decode_base64(encoded)

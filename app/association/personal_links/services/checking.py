@@ -140,6 +140,6 @@ def _claim_next() -> UncheckedPost | None:
 
 
 def check_waiting_files() -> None:
-    """Look through all that waits, so that the links work as soon as an upgrade is done."""
+    """Look through all that waits, so that the links work as soon as an upgrade or a restore is done."""
     while check_next_file():
         pass

@@ -16,6 +16,7 @@ from app.meetings.agenda.models import Annex
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from tests.factories.meetings import create_meeting
+from tests.support.returned_links import assert_replaced
 
 HOME, ACT = "/samrad/2018", "/samrad/2018/andra"
 
@@ -141,3 +142,15 @@ def test_a_link_takes_ten_answers_and_none_long_after_the_last_day(desk, new_cli
     with pytest.raises(DomainError, match="too_late_for_link"):
         consulting.resend_link(desk.session, actor=desk.actor, view=view, version=view.version_id, email=email)
     assert len(outbox()) == 11
+
+
+def test_a_link_that_comes_back_in_post_is_replaced_and_the_answer_stays(desk, new_client, outbox):
+    member = new_client()
+    desk.draft()
+    desk.fill(HOME, {f"email-{desk.ids[-1]}": "kansli@norrsele.example"})
+    link = extract_answer_link(outbox()[0])
+    post_answer(member, link, text="Mer till kusten.")
+
+    new_link = assert_replaced(desk.session, member, outbox, link, "kansli@norrsele.example")
+
+    assert member.get(new_link).value("text") == "Mer till kusten."

@@ -23,6 +23,7 @@ from tests.factories import people
 from tests.factories.applications import create_application
 from tests.integration.funding.applying.applicant_acts import add_collaborator
 from tests.support.effects import refused
+from tests.support.returned_links import assert_replaced, quote_in_reply
 
 ARVID = "arvid@medlefors.example"
 PASSWORD = "fyra ord om hösten"
@@ -215,3 +216,12 @@ def test_a_colleague_needs_an_address_whose_login_is_not_closed(db_session, worl
     for email, code in ((" ", "collaborator_email_missing"), (world.auditor.email, "login_closed")):
         with refused(db_session, f"application.{code}"):
             find_or_create_colleague(db_session, None, Colleague("A", "B", email), self_service=True)
+
+
+def test_a_link_that_comes_back_in_post_is_replaced(db_session, application, invite, new_client, outbox):
+    link = assert_replaced(db_session, new_client(), outbox, invite(ARVID), ARVID)
+    assert new_client().post(link, data=NEW_LOGIN).status_code == 303
+
+    quote_in_reply(db_session, link)
+
+    assert new_client().get(link).location == f"/ansokningar/{application.id}"

@@ -20,6 +20,7 @@ from app.funding.calls.services import sign_ups
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from tests.factories.people import PASSWORD, create_world
+from tests.support.returned_links import assert_replaced
 
 SIGN_UP_FORM = {"given_name": "Fatima", "family_name": "Hadad", "email": "Fatima@Medlefors.example"}
 _LINK = re.compile(r"https?://[^/\s]+(/sok-medel/borja/\S+)")
@@ -266,3 +267,9 @@ def test_the_database_refuses_what_goes_around_the_service(client, db_session, c
     request_sign_up(client, call)
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(text(change))
+
+
+def test_a_link_that_comes_back_in_post_is_replaced(db_session, client, call, outbox):
+    request_sign_up(client, call)
+    link = assert_replaced(db_session, client, outbox, extract_sign_up_link(outbox()[0]), "fatima@medlefors.example")
+    assert client.post(link).location.startswith("/inbjudan/")

@@ -30,6 +30,7 @@ from tests.integration.funding.preparation.preparing_acts import (
     snapshot_opinion,
 )
 from tests.support.effects import refused
+from tests.support.returned_links import assert_replaced
 
 pytestmark = pytest.mark.usefixtures("clock")
 OTHERS_TEXT = "Regionen säger blankt nej."
@@ -213,3 +214,13 @@ def test_nobody_is_asked_again_in_a_round_without_opinions(db_session, world):
 
     with refused(db_session, "preparation.nobody_to_ask"):
         rounds.resend_opinion_request(db_session, actor=director_actor(world), application_id=application.id)
+
+
+def test_a_link_that_comes_back_in_post_is_replaced(client, db_session, outbox, application):
+    (url,) = list_links(db_session)
+    new_url = assert_replaced(db_session, client, outbox, url, "gun@af.example")
+
+    refusal = client.post(url, data={"stance": "Avstyrker", "text": "Det jag hann skriva."})
+    assert (refusal.status_code, "Det jag hann skriva." in refusal.text) == (410, True)
+    assert client.post(new_url, data=client.get(new_url).form() | {"stance": "Tillstyrker"}).status_code == 303
+    assert snapshot_opinion(db_session, application, 0).stance is Stance.GRANT

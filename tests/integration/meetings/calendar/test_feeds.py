@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.meetings.agenda.services import summoning
 from app.meetings.calendar.models import CalendarFeed
 from tests.factories import meetings as make
+from tests.support.returned_links import quote_in_reply
 
 PUBLIC = "/kalender/sammantraden.ics"
 
@@ -114,3 +115,14 @@ def test_personal_feed_ends_when_the_account_is_closed(office, new_client, sign_
     office.post(f"/forbundet/personer/{member.person_id}/stang-inloggningen")
 
     assert new_client().get(feed_url).status_code == 404
+
+
+def test_an_address_that_stands_in_received_post_is_stopped_and_its_owner_is_told(office, new_client, db_session):
+    feed_url = create_feed_url(office)
+    assert "är spärrad" not in office.get("/kalender").words
+
+    quote_in_reply(db_session, feed_url)
+
+    assert new_client().get(feed_url).status_code == 410
+    assert "är spärrad" in office.get("/kalender").words
+    assert new_client().get(create_feed_url(office)).status_code == 200

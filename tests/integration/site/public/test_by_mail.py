@@ -19,6 +19,7 @@ from app.site.public import services
 from app.site.public.models import Subscription
 from tests.factories import cycle
 from tests.factories.people import create_notice_board, postpone_local_members
+from tests.support.returned_links import assert_replaced
 
 ASK = "/beslut/med-e-post"
 EVA = "eva@post.example"
@@ -198,3 +199,11 @@ def test_second_confirmation_changes_nothing_and_only_newer_notices_are_sent(db_
 
     _, email = (message for message in outbox() if message.recipient == EVA)
     assert "25 november" in email.heading
+
+
+def test_a_link_that_comes_back_in_post_is_replaced(client, db_session, outbox, subscription_link):
+    new_link = assert_replaced(db_session, client, outbox, subscription_link, EVA)
+
+    assert (client.post(f"{subscription_link}/sluta").status_code, count_subscriptions(db_session)) == (410, 1)
+    press_link_button(client, new_link)
+    assert (count_subscriptions(db_session), outbox()) == (0, [])

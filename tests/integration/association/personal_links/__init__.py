@@ -1,0 +1,1 @@
+"""Personal links in received post."""
