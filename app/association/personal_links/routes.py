@@ -7,7 +7,6 @@ from wtforms import HiddenField
 
 from app.association.personal_links import domain, queries
 from app.association.personal_links.services import kinds, renewing
-from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.forms import Form
@@ -62,10 +61,11 @@ def _render_returned(form: NewLinkForm, kind: kinds.LinkKind | None, token: str)
 def send() -> ViewResponse:
     """E-mail the owner a new link."""
     form = NewLinkForm()
-    kind = db.or_404(kinds.find_kind(form.rule.data or ""))
+    kind = kinds.find_kind(form.rule.data or "")
     token = form.token.data or ""
-    if not queries.filter_returned(db.session(), [domain.get_key(token)]):
-        raise NotFound  # or this page would tell whether a guessed token is valid
+    if kind is None or not queries.filter_returned(db.session(), [domain.get_key(token)]):
+        # The same answer for all, or it would tell whether a guessed token is valid.
+        return render_template("errors/_lapsed.html", reason=domain.SENTENCES["personal_link.lapsed"]), HTTPStatus.GONE
     if form.validate_on_submit() and form.run_service(renewing.send_new_link, kind=kind, token=token):
         return redirect_to("personal_links.sent")
     return _render_returned(form, kind, token), form.error_status

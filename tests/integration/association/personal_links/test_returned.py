@@ -93,7 +93,7 @@ def test_nothing_is_sent_for_a_link_that_has_expired_or_not_come_back(
 ):
     browser = new_client()
     values = {"rule": "/inbjudan/<token>", "token": invitation.rpartition("/")[2]}
-    assert browser.post(SEND, data=values).status_code == 404
+    assert browser.post(SEND, data=values).status_code == 410
     quote_in_reply(db_session, invitation)
     clock.move(days=15)
     assert (browser.post(SEND, data=values).status_code, len(outbox())) == (422, 1)
