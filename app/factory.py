@@ -30,6 +30,7 @@ from app.decisions.public_minutes import wiring as public_minutes
 from app.documents.files import wiring as files
 from app.documents.screening import wiring as screening
 from app.documents.sealing import wiring as sealing
+from app.documents.secrecy import wiring as secrecy
 from app.finance.activities import wiring as activities
 from app.finance.books import wiring as books
 from app.finance.budget import wiring as budget
@@ -92,6 +93,7 @@ PACKAGES = (
     files,
     sealing,
     screening,
+    secrecy,
     organisation,
     reminders,
     register,

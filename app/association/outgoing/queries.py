@@ -12,6 +12,7 @@ from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.outgoing import domain
+from app.association.register.models import Case
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileSource, FileVersion
 from app.kernel.core.hooks import Hook
@@ -73,6 +74,13 @@ def find_case_id_of_sent(session: Session, message_ids: Sequence[str]) -> int | 
         if table is not None and (case_id := _find_case_id(session, next(iter(table.primary_key)), subject_id)):
             return case_id
     return None
+
+
+def find_case_number(session: Session, table_name: str, row_id: int) -> str:
+    """Return the number of the case that a row belongs to, or ""."""
+    key = next(iter(db.Base.metadata.tables[table_name].primary_key))
+    case_id = _find_case_id(session, key, row_id)
+    return session.get_one(Case, case_id).number if case_id else ""
 
 
 def _find_case_id(session: Session, key: Column[int], row_id: int) -> int | None:

@@ -4,9 +4,12 @@ from flask import Flask
 
 from app.association.outgoing import domain, queries
 from app.kernel.core import errors
+from app.kernel.mail import outbox, templating
 from app.kernel.mail.message import author_of_mail
 
 
 def init_app(_app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
+    errors.register_messages(outbox.SENTENCES)
+    templating.case_numbers.subscribe(queries.find_case_number)
     author_of_mail.subscribe(queries.find_author)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain import CaseState, RecordDirection
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -30,6 +30,7 @@ class Case(Base):
         enum_check("state", CaseState),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
+        secrecy.index_marks("case_file", "confidentiality_provision != ''"),
         Index("uq_case_file_standing", "number", unique=True, sqlite_where=_NOT_VOIDED, postgresql_where=_NOT_VOIDED),
     )
 
@@ -67,6 +68,7 @@ class Record(Base):
         CheckConstraint("content <> ''", name="has_content"),  # rule O2
         CheckConstraint("direction = 'internal' OR counterpart <> ''", name="has_counterpart"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
+        secrecy.index_marks("record", "confidentiality_provision != ''"),
         Index(None, "registered_at"),
         Index(None, "dated", "struck_at"),
     )
@@ -151,3 +153,8 @@ append_only(
 )
 append_only(RecordFile)
 append_only(RecordMove, sealed=False)  # the sealed log has every move
+
+secrecy.mark(Case.id, Case.confidentiality_provision)
+secrecy.mark(Record.id, Record.confidentiality_provision)
+secrecy.link(Record.case_id, Record.id)
+secrecy.link(RecordFile.record_id, RecordFile.file_version_id)

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.accounts.models import Person
 from app.association.register.models import Record
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
@@ -47,3 +47,6 @@ class Commission(Base):
 freeze_once_set(
     Commission, "reported_on", "reported_by", "what", "to_words", "due_on", "paragraph_id", erasable=["report"]
 )
+
+secrecy.link(Commission.paragraph_id, Commission.id)
+secrecy.link(Commission.id, Commission.record_id)

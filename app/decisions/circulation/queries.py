@@ -10,16 +10,15 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
-from app.association.register.models import Case
 from app.decisions.circulation.domain import Audience, Recipient
 from app.decisions.circulation.models import Circulation
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.agenda.models import ANNEX_ITSELF, Annex, Meeting
 from app.meetings.corrections.models import Correction
-from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 from app.meetings.signing.models import AttestedDocument
 
 
@@ -64,27 +63,26 @@ class ParagraphMarks(NamedTuple):
 
     id: int
     number: int | None
-    provision: str  # of its item or its case
+    provision: str  # empty if it is not secret
     is_corrected: bool
     meeting_has_secret_annexes: bool
 
 
 def map_paragraph_marks(session: Session, meeting_id: int) -> dict[int | None, ParagraphMarks]:
     """Return the marks of a meeting's §§ by their numbers."""
-    provision = func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "")
+    secret = secrecy.select_provisions(Paragraph)
     is_corrected = exists().where(Correction.paragraph_id == Paragraph.id)
-    has_secret_annexes = exists().where(Annex.meeting_id == meeting_id, Annex.secrecy != "")
+    has_secret_annexes = exists().where(Annex.meeting_id == meeting_id, secrecy.is_secret(Annex.id, ANNEX_ITSELF))
     statement = (
         select(
             Paragraph.id,
             Paragraph.number,
-            provision.label("provision"),
+            func.coalesce(secret.c.provision, "").label("provision"),
             is_corrected.label("is_corrected"),
             has_secret_annexes.label("meeting_has_secret_annexes"),
         )
         .select_from(Paragraph)
-        .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
-        .outerjoin(Case, Case.id == Paragraph.case_id)
+        .outerjoin(secret, secret.c.id == Paragraph.id)
         .where(Paragraph.meeting_id == meeting_id)
     )
     return {row.number: row for row in db.fetch_all(session, ParagraphMarks, statement)}
@@ -100,6 +98,21 @@ def map_signed_versions(session: Session, checksums: Collection[str]) -> dict[st
         .where(FileVersion.sha256.in_(checksums))
     )
     return {row.sha256: row.MinutesVersion for row in rows}
+
+
+def map_extracts(session: Session, checksums: Collection[str]) -> dict[str, tuple[MinutesVersion, list[int]]]:
+    """Return the extracts among some files, each as its minutes and the numbers of its §§, by SHA-256."""
+    rows = session.execute(
+        select(FileVersion.sha256, FileVersion.data, MinutesVersion)
+        .select_from(Extract)
+        .join(FileVersion, FileVersion.id == Extract.file_version_id)
+        .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
+        .where(FileVersion.sha256.in_(checksums))
+    )
+    return {
+        sha256: (version, [printed["tal"] for printed in (data or {}).get("paragrafer", ())])
+        for sha256, data, version in rows
+    }
 
 
 def list_circulations(session: Session, version_id: int) -> Sequence[Circulation]:

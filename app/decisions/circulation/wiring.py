@@ -5,11 +5,11 @@ from flask import Flask
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.circulation import domain, routes
 from app.decisions.circulation.services import sensitivity
+from app.documents.secrecy.queries import in_frozen_text
 from app.kernel.core import errors
-from app.meetings.agenda.services import marked_documents
 
 
 def init_app(_app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     after_meeting.rows.subscribe(routes.list_rows)
-    marked_documents.subscribe(sensitivity.list_secret_files)
+    in_frozen_text.subscribe(sensitivity.map_frozen_secrecy)

@@ -11,7 +11,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.decisions.delegated.domain import DecisionKind, format_label
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -71,3 +71,6 @@ class DelegatedDecision(Base):
 
 
 append_only(DelegatedDecision, mutable=("notified_in", "notified_on"))
+
+secrecy.link(DelegatedDecision.case_id, DelegatedDecision.id)
+secrecy.link(DelegatedDecision.id, DelegatedDecision.file_version_id)

@@ -325,3 +325,9 @@ def list_decision_series(_session: Session, year: int) -> list[NumberSeries]:
         )
         for kind, word in domain.KIND_WORDS.items()
     ]
+
+
+def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
+    if matter.delegated_decision_id:
+        return queries.get_decision(session, matter.delegated_decision_id).label
+    return matter.heading if matter.minutes_version_id else ""  # a committee's minutes are named by day and §§

@@ -9,6 +9,7 @@ from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
 from app.meetings.agenda.services import workspace_panels
+from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested, attested_immediately
 
 
@@ -33,3 +34,4 @@ def init_app(app: Flask) -> None:
         lists=("per_capsulam.index",),
         covers=("delegation.", "per_capsulam."),
     )
+    matter_names.subscribe(services.name_waiting_matter)

@@ -19,10 +19,12 @@ from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
+from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
 from app.kernel.text import parsing
 from app.kernel.text.swedish import pluralize
@@ -126,14 +128,14 @@ def send_extracts(
     for choice, lines in picked:
         validate_address(choice.way, choice.address, lines[0].name)
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
-    if any(choice.way is DeliveryMethod.MAIL for choice, _ in picked):
-        _require_release(session, actor, meeting, numbers, release_reason)
+    is_emailed = any(choice.way is DeliveryMethod.MAIL for choice, _ in picked)
+    approval = _require_release(session, actor, meeting, numbers, release_reason) if is_emailed else None
     _mark_not_needed(session, actor, meeting, picked)
     if not deliveries:
         return Outcome(0, 0)
     version, extract = _get_or_create_extract(session, actor, meeting, numbers)
     mail = _build_extract_email(session, meeting, version, extract, numbers)
-    return _Sending(session, actor, meeting, extract).dispatch_all(mail, deliveries)
+    return _Sending(session, actor, meeting, extract, approval).dispatch_all(mail, deliveries)
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
@@ -141,12 +143,13 @@ Picked = tuple[Choice, list[DispatchRecipient]]
 
 def _require_release(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int], reason: str
-) -> None:
+) -> Approval | None:
     """Refuse to e-mail sensitive §§ unless somebody says, or has said, why they may go."""
     findings = list_extract_findings(session, meeting, numbers)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("dispatch.secret", field="release_reason")
+    return find_approval(session, findings)
 
 
 def _map_unsent_recipients(session: Session, meeting_id: int, numbers: Sequence[int]) -> dict[int, DispatchRecipient]:
@@ -237,6 +240,7 @@ class _Sending:
     actor: Actor | None
     meeting: Meeting
     extract: Extract
+    approval: Approval | None = None
 
     def dispatch_all(self, mail: ExtractEmail, deliveries: Iterable[Picked]) -> Outcome:
         """Dispatch once per new address; queue, register and log those sent by e-mail."""
@@ -287,6 +291,7 @@ class _Sending:
             subject_type="extract",
             subject_id=self.extract.id,
             attachments=[outbox.to_attachment(self.extract.file_version)],
+            approval=self.approval,
         )
         self.session.flush()
         return message.id
@@ -328,7 +333,7 @@ def resend_extract(
         raise DomainError("dispatch.is_letter")
     meeting = agenda_queries.get_meeting(session, meeting_id)
     numbers = queries.list_numbers(dispatch.extract)
-    _require_release(session, actor, meeting, numbers, release_reason)
+    approval = _require_release(session, actor, meeting, numbers, release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
     if _list_corrections(current) != _list_corrections(dispatch.extract):
         if not message.sent_at:
@@ -336,15 +341,15 @@ def resend_extract(
         lines = _list_dispatch_recipients(session, meeting, dispatch)
         choice = Choice(tuple(line.id for line in lines), DeliveryMethod.MAIL, dispatch.address)
         mail = _build_extract_email(session, meeting, version, current, numbers)
-        _Sending(session, actor, meeting, current).dispatch_all(mail, [(choice, lines)])
+        _Sending(session, actor, meeting, current, approval).dispatch_all(mail, [(choice, lines)])
         return
     if message.sent_at:
-        sending = _Sending(session, actor, meeting, dispatch.extract)
+        sending = _Sending(session, actor, meeting, dispatch.extract, approval)
         mail = ExtractEmail(message.heading, message.body)
         dispatch.outbox_message_id = sending.queue(mail, message.recipient)
         sending.register(_list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen")
     else:
-        outbox.resend(message)
+        outbox.resend(message, approval)
     sentence = f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
     _record_audit(session, actor, meeting, "sent_again", sentence)
 

@@ -15,7 +15,7 @@ from app.association.register.models import Case
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -236,3 +236,7 @@ freeze_once_set(
     "ruling",
 )
 freeze_once_set(PerCapsulamDecision, "number", "year", "decided_on", "carried", "file_version_id")
+
+secrecy.link(PerCapsulamDecision.case_id, PerCapsulamDecision.id)
+secrecy.link(PerCapsulamDecision.id, PerCapsulamDecision.file_version_id)
+secrecy.link(PerCapsulamPaper.decision_id, PerCapsulamPaper.file_version_id)

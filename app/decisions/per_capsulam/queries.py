@@ -10,13 +10,13 @@ from sqlalchemy.orm.interfaces import ORMOption
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import SeatRow
-from app.decisions.per_capsulam import domain, models
+from app.decisions.per_capsulam import domain
 from app.decisions.per_capsulam.domain import Answer, AskingFacts, PcState
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamPaper, PerCapsulamVoter
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
-from app.kernel.mail.templating import SecretCase
+from app.meetings.agenda.models import WaitingMatter
 
 
 def get_question(session: Session, decision_id: int, *, locked: bool = False) -> PerCapsulamDecision:
@@ -224,10 +224,5 @@ def _eager_options() -> tuple[ORMOption, ...]:
     )
 
 
-def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
-    """Return a question's case if it is confidential (rule O3)."""
-    question = (
-        session.get(models.PerCapsulamDecision, row_id) if table == models.PerCapsulamDecision.__tablename__ else None
-    )
-    case = question.case if question else None
-    return SecretCase(case.number) if case and case.confidentiality_provision else None
+def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
+    return session.get_one(PerCapsulamDecision, matter.per_capsulam_id).label if matter.per_capsulam_id else ""

@@ -11,13 +11,12 @@ from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
-from app.kernel.mail.templating import secret_cases
+from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    secret_cases.subscribe(queries.find_secret_case)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.on_minutes_attested)
     number_series.subscribe(services.list_decision_series)
@@ -27,3 +26,4 @@ def init_app(app: Flask) -> None:
     audit_chain.verifications.subscribe(services.verify_answers)
     worker.periodic_tasks.subscribe(services.watch_deadlines)
     urgently_awaited.subscribe(services.list_awaited)
+    matter_names.subscribe(queries.name_waiting_matter)

@@ -5,16 +5,16 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Text, UniqueConstraint, exists, func, select
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
-from app.meetings.minutes.models import MinutesVersion
+from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
 class Masking(Base):
@@ -31,6 +31,7 @@ class Masking(Base):
         CheckConstraint(
             "NOT (kind = 'confidentiality' AND verdict = 'mask' AND provision = '')", name="secret_has_provision"
         ),
+        secrecy.index_marks("masking", "provision != ''"),
         CheckConstraint("starts_at >= 0 AND ends_at >= starts_at", name="span_in_order"),
     )
 
@@ -100,6 +101,16 @@ class PublishedParagraph(Base):
     text: Mapped[str] = mapped_column(info=holds.kept("Publicerad paragraf", Stays.PUBLISHED))
 
 
+class ShownParagraph(Base):
+    """A person has decided that a § may be on the web in spite of one mark. Another mark needs a new decision."""
+
+    __tablename__ = "shown_paragraph"
+
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), primary_key=True)
+    mark_table: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
+    mark_id: Mapped[int] = mapped_column(primary_key=True)
+
+
 _UNPUBLISH_COLUMNS = ("unpublished_at", "unpublished_by", "unpublish_reason")
 append_only(Masking, erasable={"reason": REDACTED})
 append_only(PublishedVersion, mutable=_UNPUBLISH_COLUMNS)
@@ -117,4 +128,64 @@ reject_unless(
     ON a.minutes_version_id = s.minutes_version_id AND a.person_id = s.person_id
     WHERE s.minutes_version_id = v.id AND a.id IS NULL)
 )""",
+)
+
+
+def is_shown(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
+    """Build the SQL condition that a person has decided to show the query's § in spite of this mark."""
+    return (
+        exists()
+        .where(ShownParagraph.paragraph_id == Paragraph.id)
+        .where(ShownParagraph.mark_table == ground.table, ShownParagraph.mark_id == ground.row_id)
+        .correlate_except(ShownParagraph)
+    )
+
+
+def is_own_mask(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
+    """Build the SQL condition that the mark is a mask in the minutes of the query's §, which is a decision itself."""
+    masked = MinutesVersion.__table__.alias("masked_minutes")
+    return (
+        exists()
+        .where(ground.table == Masking.__tablename__, Masking.id == ground.row_id)
+        .where(masked.c.id == Masking.minutes_version_id, masked.c.meeting_id == Paragraph.meeting_id)
+        .correlate_except(Masking, masked)
+    )
+
+
+_LATER = Masking.__table__.alias("later")
+_EARLIER = Paragraph.__table__.alias("earlier")
+_PLACE = (
+    select(func.count())
+    .where(_EARLIER.c.meeting_id == Paragraph.meeting_id, _EARLIER.c.position < Paragraph.position)
+    .correlate_except(_EARLIER)
+    .scalar_subquery()
+)
+"""The index of the query's § in the frozen minutes."""
+_IS_WHOLLY_MASKED = PublishedParagraph.heading.startswith("[maskat: ") & (
+    PublishedParagraph.text == PublishedParagraph.heading + "\n" + PublishedParagraph.heading
+)
+
+secrecy.mark(
+    Paragraph.id,
+    Masking.provision,
+    Masking.kind == Kind.CONFIDENTIALITY,
+    Masking.verdict == Verdict.MASK,
+    Masking.key.startswith("hand:") | (Masking.starts_at == Masking.ends_at),  # not a name that another mark hides
+    ~exists().where(
+        _LATER.c.minutes_version_id == Masking.minutes_version_id, _LATER.c.key == Masking.key, _LATER.c.id > Masking.id
+    ),
+    MinutesVersion.id == Masking.minutes_version_id,
+    Paragraph.meeting_id == MinutesVersion.meeting_id,
+    (Masking.path + ".").startswith("paragrafer." + _PLACE.cast(Text) + "."),
+    by=Masking.id,
+)
+secrecy.link(
+    Paragraph.id,
+    PublishedVersion.id,
+    MinutesVersion.meeting_id == Paragraph.meeting_id,
+    PublishedVersion.minutes_version_id == MinutesVersion.id,
+    PublishedParagraph.published_version_id == PublishedVersion.id,
+    PublishedParagraph.position == _PLACE,
+    ~_IS_WHOLLY_MASKED,
+    unless=lambda ground: is_shown(ground) | is_own_mask(ground),
 )

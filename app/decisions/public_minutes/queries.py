@@ -8,22 +8,30 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, text
+from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, text, true
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register import queries as register
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
-from app.decisions.public_minutes.domain import MASK, Decision, Formality, MarkedName, Passage, list_substantive_clauses
+from app.decisions.public_minutes.domain import (
+    MASK,
+    Decision,
+    Formality,
+    MarkedName,
+    ParagraphGround,
+    Passage,
+    list_substantive_clauses,
+)
 from app.decisions.public_minutes.domain.masking import find_names
-from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
+from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, is_own_mask
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, text_search
+from app.kernel.database import db, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text import lemmas, search_terms
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
@@ -96,15 +104,16 @@ def _is_newest_version() -> ColumnElement[bool]:
     return ~select(newer.id).where(same_minutes, newer.number > PublishedVersion.number).exists()
 
 
-def is_currently_published(today: date) -> ColumnElement[bool]:
+def is_currently_published(today: date, *, or_secret: bool = False) -> ColumnElement[bool]:
     """Build the SQL condition for the newest version of minutes, while it is published.
 
-    One whose day has come is gone at midnight, before the worker has noted it.
+    One whose day has come is gone at midnight, and one that has become secret at once, before the worker has noted it.
     """
     return and_(
         PublishedVersion.unpublished_at.is_(None),
         or_(PublishedVersion.unpublish_on.is_(None), PublishedVersion.unpublish_on > today),
         _is_newest_version(),
+        true() if or_secret else ~secrecy.is_secret(PublishedVersion.id),
     )
 
 
@@ -162,7 +171,13 @@ _OF_CASE = {
 
 
 def list_published_minutes(
-    session: Session, today: date, *, year: int | None = None, day: date | None = None, limit: int | None = None
+    session: Session,
+    today: date,
+    *,
+    year: int | None = None,
+    day: date | None = None,
+    limit: int | None = None,
+    or_secret: bool = False,
 ) -> list[NewestRow]:
     """List the current published version of each meeting's minutes, latest first."""
     statement = (
@@ -178,7 +193,7 @@ def list_published_minutes(
         )
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(is_currently_published(today))
+        .where(is_currently_published(today, or_secret=or_secret))
         .order_by(PublishedVersion.meeting_on.desc(), PublishedVersion.id.desc())
         .limit(limit)
     )
@@ -203,7 +218,7 @@ def list_paragraphs_mentioning(session: Session, case_number: str, today: date) 
     numbers = {case_number, *(number for related in related_cases(session, case_number) for number in related)}
     names = [name for names in case_names(session, case_number) for name in names]
     mentions = []
-    for minutes in list_published_minutes(session, today):
+    for minutes in list_published_minutes(session, today, or_secret=True):
         places = {
             finding.passage.place
             for name in names
@@ -323,16 +338,57 @@ def list_masking_decisions(session: Session, minutes_version_id: int) -> list[De
 def map_confidentiality_marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
     """Return the provisions that cases and their records are marked with, by case number (O3)."""
     case_numbers = sorted({number for number in numbers if number})
-    of_case = select(Case.number, Case.confidentiality_provision)
-    of_record = select(Case.number, Record.confidentiality_provision).join(Record, Record.case_id == Case.id)
+    cases = secrecy.select_grounds(Case)
+    records = secrecy.select_grounds(Record)
+    of_case = select(Case.number, cases.c.provision).join(cases, cases.c.id == Case.id)
+    of_record = (
+        select(Case.number, records.c.provision)
+        .join(Record, Record.case_id == Case.id)
+        .join(records, (records.c.mark_table == Record.__tablename__) & (records.c.mark_id == Record.id))
+    )
     provisions_by_case: dict[str, list[str]] = {}
     for number, provision in session.execute(
-        of_case.where(Case.number.in_(case_numbers), Case.confidentiality_provision != "")
-        .union(of_record.where(Case.number.in_(case_numbers), Record.confidentiality_provision != ""))
-        .order_by("number", "confidentiality_provision")
+        of_case.where(Case.number.in_(case_numbers))
+        .union(of_record.where(Case.number.in_(case_numbers)))
+        .order_by("number", "provision")
     ):
         provisions_by_case.setdefault(number, []).append(provision)
     return provisions_by_case
+
+
+def list_paragraph_grounds(session: Session, meeting_id: int) -> list[ParagraphGround]:
+    """List why each § of a meeting is secret, apart from what has been masked in these very minutes."""
+    return db.fetch_all(session, ParagraphGround, _select_paragraph_grounds(meeting_id=meeting_id))
+
+
+@db.prepared
+def _select_paragraph_grounds(*, meeting_id: int) -> db.Statement:
+    grounds = secrecy.select_grounds(Paragraph)
+    table = grounds.c.mark_table
+    is_own = or_(
+        *(
+            (table == name) & (grounds.c.mark_id == own_id)
+            for name, own_id in (
+                (Case.__tablename__, Paragraph.case_id),
+                (AgendaItem.__tablename__, Paragraph.agenda_item_id),
+                (Paragraph.__tablename__, Paragraph.id),
+            )
+        )
+    )
+    return (
+        select(Paragraph.id.label("paragraph_id"), Paragraph.number, grounds.c.provision, table, grounds.c.mark_id)
+        .add_columns(is_own.label("is_own"))
+        .join(grounds, grounds.c.id == Paragraph.id)
+        .where(Paragraph.meeting_id == meeting_id, ~is_own_mask(secrecy.GroundColumns(table, grounds.c.mark_id)))
+        .order_by(Paragraph.id, table, grounds.c.mark_id)
+    )
+
+
+def list_secret_versions(session: Session) -> Sequence[PublishedVersion]:
+    """List the versions that a mark keeps off the web, and that are not yet noted as unpublished."""
+    is_live = PublishedVersion.unpublished_at.is_(None)
+    statement = select(PublishedVersion).where(is_live, secrecy.is_secret(PublishedVersion.id))
+    return session.scalars(statement.order_by(PublishedVersion.id)).all()
 
 
 def list_corrected_since(session: Session, minutes_version_id: int, moment: datetime) -> list[tuple[int, datetime]]:

@@ -28,7 +28,7 @@ from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.days import date_slug
 from app.kernel.core.errors import LimitReached, NotFound, format_error
 from app.kernel.core.hooks import Task
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
@@ -161,8 +161,9 @@ def _find_end_date(published: PublishedVersion) -> date | None:
     """Return since when a version is no longer published, or None."""
     if published.unpublished_at is not None:
         return clock.local_date(published.unpublished_at)
-    is_expired = published.unpublish_on is not None and published.unpublish_on <= clock.today()
-    return published.unpublish_on if is_expired else None
+    if published.unpublish_on is not None and published.unpublish_on <= clock.today():
+        return published.unpublish_on
+    return clock.today() if secrecy.list_grounds(db.session(), published) else None
 
 
 def _render_version(day: date, versions: Sequence[PublishedVersion], published: PublishedVersion) -> ViewResponse:
@@ -344,7 +345,7 @@ def _render_publishing(
 
 def _is_already_published(published: list[Any], treatment: services.MaskingReview) -> bool:
     """Say whether what would be published now is what the public reads already."""
-    is_live = published and published[0].unpublished_at is None
+    is_live = published and _find_end_date(published[0]) is None
     return bool(is_live) and published[0].sha256 == treatment.sha256
 
 

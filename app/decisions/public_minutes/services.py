@@ -21,7 +21,7 @@ from app.decisions.public_minutes.documents import (
 )
 from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, masking
 from app.decisions.public_minutes.domain.masking import apply_masks
-from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
+from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, ShownParagraph
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import PUBLICERAT_PROTOKOLL
@@ -111,11 +111,10 @@ def build_masking_review(
     annexes = list_annexes(session, meeting.id) if has_secret_annexes else ()
     provisions = {annex.number: annex.secrecy for annex in annexes}
     names = queries.list_marked_names(session, meeting.held_on)
+    secret_annexes = masking.find_secret_annexes(frozen, provisions)
+    grounds = queries.list_paragraph_grounds(session, meeting.id)
     return MaskingReview(
-        version,
-        snapshot,
-        masking.list_findings(snapshot, marks, names, masking.find_secret_annexes(frozen, provisions)),
-        decisions,
+        version, snapshot, masking.list_findings(snapshot, marks, names, secret_annexes, grounds), decisions
     )
 
 
@@ -250,6 +249,7 @@ decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook(
 """Asked with published minutes: the decisions in them, a line each."""
 
 REPLACED = "Ersatt av version {number}, som maskar mer."
+SECRET = "En paragraf kan omfattas av sekretess, och ingen har prövat om den får visas."  # noqa: S105 -- a sentence
 ENDED = "Tiden för publiceringen har gått ut."
 
 
@@ -279,15 +279,28 @@ def publish_minutes(
     if unpublish_on is not None and unpublish_on <= clock.today():
         raise DomainError("disclosure.past", field="unpublish_on")
     earlier = queries.list_versions(session, review.version.id)
-    if earlier and earlier[0].unpublished_at is None and earlier[0].sha256 == sha256:
+    secret = [version for version in queries.list_secret_versions(session) if version in earlier]
+    if earlier and earlier[0].unpublished_at is None and earlier[0] not in secret and earlier[0].sha256 == sha256:
         raise DomainError("disclosure.same")
     if count_withdrawals(earlier) != withdrawals:
         raise DomainError("disclosure.withdrawn")
+    _unpublish_secret(session, secret)
+    _record_shown(session, review)
     published = _create_version(session, actor, review, earlier, unpublish_on)
     for older in earlier:
         if older.unpublished_at is None and masking.hides_more(older.data, published.data):
             _mark_unpublished(older, actor, REPLACED.format(number=published.number))
     return published
+
+
+def _record_shown(session: Session, review: MaskingReview) -> None:
+    """Store that the secret §§ which are not wholly masked may be shown. The review has asked about each."""
+    shown = {paragraph["tal"] for paragraph in review.masked["paragrafer"] if not masking.is_wholly_masked(paragraph)}
+    for ground in queries.list_paragraph_grounds(session, review.version.meeting_id):
+        if ground.number in shown:
+            session.merge(
+                ShownParagraph(paragraph_id=ground.paragraph_id, mark_table=ground.mark_table, mark_id=ground.mark_id)
+            )
 
 
 def count_withdrawals(versions: Sequence[PublishedVersion]) -> int:
@@ -396,6 +409,30 @@ def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
     reason = f"Ärende {case.number} har fått en sekretessmarkering."
     for meeting_id in sorted({row.meeting_id for row, _ in paragraphs}):
         unpublish_meeting(session, actor=actor, meeting_id=meeting_id, reason=reason)
+    unpublish_secret(session)  # those that only tell of the case through something made from it
+
+
+def keep_published(session: Session, _actor: Actor, case: Case) -> None:
+    """Store the office's choice to leave on the web the §§ that the case's mark covers."""
+    for minutes_version in {version.minutes_version for version in queries.list_secret_versions(session)}:
+        for ground in queries.list_paragraph_grounds(session, minutes_version.meeting_id):
+            if (ground.mark_table, ground.mark_id) == (case.__tablename__, case.id):
+                session.merge(
+                    ShownParagraph(
+                        paragraph_id=ground.paragraph_id, mark_table=ground.mark_table, mark_id=ground.mark_id
+                    )
+                )
+
+
+def unpublish_secret(session: Session) -> None:
+    """Note as unpublished the versions that a mark keeps off the web. A periodic task of the worker."""
+    _unpublish_secret(session, queries.list_secret_versions(session))
+
+
+def _unpublish_secret(session: Session, versions: Sequence[PublishedVersion]) -> None:
+    for version in versions:
+        _mark_unpublished(version, None, SECRET)
+        _record_unpublished(session, None, version, f"avpublicerade protokollet, version {version.number}: sekretess")
 
 
 def unpublish_expired(session: Session) -> None:

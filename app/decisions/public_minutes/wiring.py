@@ -17,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.public)
     app.register_blueprint(routes.pages)
     worker.periodic_tasks.subscribe(services.unpublish_expired)
+    worker.periodic_tasks.subscribe(services.unpublish_secret)
     worker.periodic_tasks.subscribe(services.seal_published)
     audit_chain.verifications.subscribe(services.verify_published)
     after_meeting.rows.subscribe(routes.list_rows)

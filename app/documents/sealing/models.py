@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.files.models import FileVersion
 from app.documents.sealing.domain import STATE_LABELS, STATE_STYLES
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.db import Base, enum_check
 
 
@@ -50,3 +50,6 @@ class PdfExport(Base):
     def state_mark(self) -> str:
         """The style of the state's status tag."""
         return STATE_STYLES[self.state]
+
+
+secrecy.link(PdfExport.source_id, PdfExport.file_version_id)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register.domain import DecisionCited
-from app.association.register.models import Case
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import calls, changes, opinions, tailoring
@@ -19,7 +19,7 @@ from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.funding.applications.domain.shares import Share
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
@@ -647,4 +647,25 @@ freeze_once_set(
     "given_by",
     unless="by_office",
     erasable=("text", "text_blocks", "ground"),
+)
+
+APPLICATION_PAPERS = "application_papers"
+"""What a group reads about an application. One marked record in its case makes the whole of that secret."""
+
+secrecy.link(Application.case_id, Application.id)
+secrecy.link(Application.extends_id, Application.id)
+secrecy.link(Application.id, Record.id, Record.case_id == Application.case_id)
+secrecy.link(ApplicationFile.application_id, ApplicationFile.file_version_id)
+secrecy.link(Submission.application_id, Submission.file_version_id)
+secrecy.link(Application.id, Application.id, target=APPLICATION_PAPERS)
+secrecy.link(Record.id, Application.id, Application.case_id == Record.case_id, target=APPLICATION_PAPERS)
+secrecy.link(Application.extends_id, Application.id, source=APPLICATION_PAPERS, target=APPLICATION_PAPERS)
+secrecy.link(Preparation.application_id, Preparation.id, source=APPLICATION_PAPERS)
+secrecy.link(
+    Application.id,
+    GroupMeeting.file_version_id,
+    Record.case_id == Application.case_id,
+    RecordFile.record_id == Record.id,
+    GroupMeeting.file_version_id == RecordFile.file_version_id,
+    source=APPLICATION_PAPERS,
 )

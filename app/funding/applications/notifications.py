@@ -14,6 +14,7 @@ from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core import settings
+from app.kernel.database import secrecy
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
 
@@ -110,10 +111,11 @@ def build_application_url(application: Application, suffix: str = "") -> str:
 
 
 def screen_attachment(session: Session, application: Application, file: FileVersion) -> list[dict[str, str]]:
-    """Return the attachments: the file, or none if it has an unapproved finding (rule GDPR)."""
+    """Return the attachments: the file, or none if it is secret or has an unapproved finding (rules O3, GDPR)."""
     attachments = [outbox.to_attachment(file)]
     findings = screening.scan_generated_documents(session, attachments, place=get_screening_place(application))
-    return [] if screening.list_unapproved_findings(session, findings) else attachments
+    is_withheld = screening.list_unapproved_findings(session, findings) or secrecy.list_grounds(session, file)
+    return [] if is_withheld else attachments
 
 
 def queue_emails(

@@ -13,7 +13,7 @@ from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.domain import InitiativeState
 from app.kernel.core.errors import NotFound
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -155,3 +155,9 @@ class InitiativeExtension(Base):
 # Rule TYPE: a grant's direction is locked, and one that began here is never removed.
 freeze_once_set(Initiative, "application_id", "direction", unless="moved_in")
 append_only(InitiativeExtension)
+
+secrecy.link(Initiative.case_id, Initiative.id)
+secrecy.link(Initiative.application_id, Initiative.id)
+secrecy.link(Initiative.id, Initiative.application_id)
+secrecy.link(InitiativeExtension.application_id, InitiativeExtension.initiative_id)
+secrecy.link(InitiativeExtension.initiative_id, InitiativeExtension.application_id)

@@ -18,10 +18,11 @@ from app.funding.agreements.domain import GrantedLine, PlannedPayment
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import models
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import GRANTED, WriterPart
+from app.funding.applications.domain import WriterPart
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Line, Topic, sum_by_year
 from app.funding.applications.queries import TOPIC
+from app.funding.figures.domain.secrecy import find_names
 from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
@@ -30,8 +31,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, db
-from app.kernel.mail.templating import SecretCase
+from app.kernel.database import audit_log, db, secrecy
 
 projects_with_money: Hook[[Session, int], Sequence[int]] = Hook()
 """Answers with the ``activity_id`` of the own projects that are budgeted or booked in a year or later."""
@@ -170,26 +170,8 @@ def list_former_owners(session: Session, initiative: Initiative) -> list[tuple[s
     ]
 
 
-def is_marked_case() -> ColumnElement[bool]:
-    """Build the SQL condition for initiatives with a confidential case (rule O3)."""
-    signed = select_signed_applications()
-    application, its_case = aliased(models.Application), aliased(Case)
-    return Initiative.id.in_(
-        union(
-            select(signed.c.initiative_id)
-            .join(application, application.id == signed.c.application_id)
-            .join(its_case, its_case.id == application.case_id)
-            .where(its_case.confidentiality_provision != ""),
-            _select_own_ids(),
-        )
-    )
-
-
-def _select_own_ids(case_id: int | None = None) -> Select[int]:
-    """Select the own project of one case, or those of all confidential cases."""
-    own, its_case = aliased(Initiative), aliased(Case)
-    is_wanted = its_case.id == case_id if case_id else its_case.confidentiality_provision != ""
-    return select(own.id).join(its_case, its_case.id == own.case_id).where(own.application_id.is_(None), is_wanted)
+def _select_own_ids(condition: ColumnElement[bool]) -> Select[int]:
+    return select(Initiative.id).where(Initiative.application_id.is_(None), condition).correlate(None)
 
 
 def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
@@ -199,7 +181,9 @@ def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
     """
     if actor.may(READ_REGISTER):
         return frozenset()
-    query = select(Initiative.id).where(is_marked_case(), ~build_owned_filter(actor.person_id, writing=True))
+    query = select(Initiative.id).where(
+        secrecy.is_secret(Initiative.id), ~build_owned_filter(actor.person_id, writing=True)
+    )
     key = f"closed initiatives {actor.person_id}"
     return db.memoize(session, key, lambda: frozenset(session.scalars(query)))
 
@@ -260,14 +244,14 @@ def map_public_ids(session: Session) -> dict[int, int]:
 def _load_public_ids(session: Session) -> dict[int, int]:
     signed = select_signed_applications()
     rows = session.execute(
-        select(signed.c.application_id, signed.c.initiative_id, Case.confidentiality_provision)
+        select(
+            signed.c.application_id, signed.c.initiative_id, secrecy.is_secret(models.Application.id).label("is_secret")
+        )
         .join(models.Application, models.Application.id == signed.c.application_id)
-        .join(Case, Case.id == models.Application.case_id)
+        .where(models.Application.case_id.is_not(None))
     ).all()
     masked_ids = open_data.get_unnamed_application_ids(session)
-    secret_ids = {
-        row.initiative_id for row in rows if row.confidentiality_provision or row.application_id in masked_ids
-    }
+    secret_ids = {row.initiative_id for row in rows if row.is_secret or row.application_id in masked_ids}
     return {row.application_id: row.initiative_id for row in rows if row.initiative_id not in secret_ids}
 
 
@@ -283,8 +267,8 @@ def list_public_in_year(session: Session, year: int) -> list[Initiative]:
 def list_secret_names(session: Session) -> frozenset[str]:
     """Return the names that nothing public may print (rule O3).
 
-    They are those of the initiatives that are not open, and of the grants that are marked or
-    masked, which are in the accounts before any agreement is signed.
+    They are those of the initiatives that are not open, of the applications that are secret, and of the grants that
+    the minutes mask.
     """
 
     def load() -> frozenset[str]:
@@ -296,13 +280,15 @@ def list_secret_names(session: Session) -> frozenset[str]:
 
 @db.prepared
 def _select_secret_names(*, unnamed_ids: Sequence[int]) -> db.Statement:
-    is_marked = models.Application.case.has(Case.confidentiality_provision != "")
-    return _select_names(is_marked | models.Application.id.in_(unnamed_ids), _select_own_ids())
+    is_secret = secrecy.is_secret(models.Application.id) | models.Application.id.in_(unnamed_ids)
+    return _select_names(is_secret, _select_own_ids(secrecy.is_secret(Initiative.case_id)))
 
 
 def list_names_hidden_by(session: Session, case_id: int) -> frozenset[str]:
     """Return the names that a mark on one case makes secret."""
-    return _list_names(session, _select_names(models.Application.case_id == case_id, _select_own_ids(case_id)))
+    return _list_names(
+        session, _select_names(models.Application.case_id == case_id, _select_own_ids(Initiative.case_id == case_id))
+    )
 
 
 def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -> frozenset[str]:
@@ -322,60 +308,38 @@ def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> db.St
             Initiative.id.in_(secret_ids) | Initiative.id.in_(own_ids)
         ),
         select(application.name, null()).where(application.id.in_(their_applications)),
-        select(application.name, null()).where(is_secret, application.outcome.in_(GRANTED)),
+        select(application.name, null()).where(is_secret),
     )
 
 
-def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
-    """Return the case of an initiative or an application, if a mark on it or on a related case covers it (rule O3)."""
-    application, signed = models.Application, select_signed_applications()
-    if table == Initiative.__tablename__:
-        statement = (
-            select(Case.number)
-            .select_from(Initiative)
-            .join(Initiative.case)
-            .where(Initiative.id == row_id, is_marked_case())
-        )
-    elif table == application.__tablename__:
-        marked = aliased(application)
-        secret_ids = union(
-            select(marked.id).where(marked.case.has(Case.confidentiality_provision != "")),
-            select(signed.c.application_id)
-            .join(Initiative, Initiative.id == signed.c.initiative_id)
-            .where(is_marked_case()),
-        )
-        own_case = aliased(Case)
-        statement = (
-            select(func.coalesce(own_case.number, ""))
-            .select_from(application)
-            .outerjoin(own_case, own_case.id == application.case_id)
-            .where(application.id == row_id, application.id.in_(secret_ids) | application.extends_id.in_(secret_ids))
-        )
-    else:
-        return None
-    number = session.scalar(statement)
-    return None if number is None else SecretCase(number)
+def find_secret_names(session: Session, text: str) -> list[str]:
+    """List the secret names that a text mentions."""
+    return find_names([text], list_secret_names(session))
 
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
     """List the grant and initiative names of one case, or of all confidential cases."""
     application, signed = models.Application, select_signed_applications()
     first = aliased(application)
-    is_wanted = Case.number == case_number if case_number else Case.confidentiality_provision != ""
+    secret = secrecy.select_provisions(Case)
+    provision = func.coalesce(secret.c.provision, "").label("provision")
+    is_wanted = Case.number == case_number if case_number else secret.c.id.is_not(None)
     # An own project had its name before its case, and since when is not known.
     own_projects = (
-        select(Initiative.name, Initiative.name, Case.number, Case.confidentiality_provision, Case.opened_on)
+        select(Initiative.name, Initiative.name, Case.number, provision, Case.opened_on)
         .add_columns(null(), true(), null(), Initiative.id, Initiative.former_names)
         .join(Initiative.case)
+        .outerjoin(secret, secret.c.id == Case.id)
         .where(Initiative.application_id.is_(None), is_wanted)
     )
     rows = session.execute(
         select(application.name, Initiative.name.label("initiative_name"))
-        .add_columns(Case.number, Case.confidentiality_provision, Case.opened_on)
+        .add_columns(Case.number, provision, Case.opened_on)
         .add_columns(first.created_at, first.moved_in, first.extends_id, application.id.label("place"))
         .add_columns(Initiative.former_names)
         .select_from(application)
         .join(Case, Case.id == application.case_id)
+        .outerjoin(secret, secret.c.id == Case.id)
         .outerjoin(signed, signed.c.application_id == application.id)
         .outerjoin(Initiative, Initiative.id == signed.c.initiative_id)
         .join(first, first.id == func.coalesce(Initiative.application_id, application.id))
@@ -384,7 +348,7 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
         .order_by("place")
     )
     return [
-        MarkedName(name, row.number, row.confidentiality_provision, _get_first_day(row))
+        MarkedName(name, row.number, row.provision, _get_first_day(row))
         for row in rows
         for name in dict.fromkeys([row.name, row.initiative_name, *(row.former_names or ())])
         if name and name.strip()

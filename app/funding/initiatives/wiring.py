@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.outgoing.services import secret_names_in
 from app.association.register.services import case_panels
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.funding.agreements.services import agreement_signed
@@ -10,7 +11,6 @@ from app.funding.reports.domain import SEE_ALL
 from app.kernel.core import errors
 from app.kernel.core.features import Feature
 from app.kernel.http import menu
-from app.kernel.mail.templating import secret_cases
 
 
 def init_app(app: Flask) -> None:
@@ -21,7 +21,7 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
     related_cases.subscribe(queries.list_related_cases)
-    secret_cases.subscribe(queries.find_secret_case)
+    secret_names_in.subscribe(queries.find_secret_names)
     menu.add_item(
         app,
         "Ansökningar",

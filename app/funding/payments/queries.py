@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, aliased, defaultload, joinedload, selectinlo
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import SeatRow
-from app.association.register.models import Record, RecordFile
+from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
@@ -40,7 +40,7 @@ from app.funding.rulings.queries import IN_EFFECT
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import sum_by_key
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_day
 
 
@@ -300,12 +300,10 @@ def list_accounts_for_year(session: Session, year: int) -> list[tuple[Applicatio
 
 def build_confidential_filter() -> ColumnElement[bool]:
     """Build the SQL condition for requests with a confidential case or record (rule O3)."""
-    documents = (
-        select(FileVersion.document_id).join(RecordFile).join(Record).where(Record.confidentiality_provision != "")
-    )
+    documents = select(FileVersion.document_id).join(RecordFile).where(secrecy.is_secret(RecordFile.record_id))
     frozen = aliased(FileVersion)
     versions = select(frozen.id).where(frozen.document_id.in_(documents))
-    return initiatives.is_marked_case() | PaymentRequest.file_version_id.in_(versions)
+    return secrecy.is_secret(Initiative.id) | PaymentRequest.file_version_id.in_(versions)
 
 
 def is_request_confidential(session: Session, payment_request: PaymentRequest) -> bool:

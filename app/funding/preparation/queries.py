@@ -5,19 +5,20 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, union
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.accounts.models import Person, User
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
-from app.association.register.models import Case, Record, RecordFile
+from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
 from app.funding.applications.domain.form import Content
 from app.funding.applications.models import (
+    APPLICATION_PAPERS,
     Application,
     ApplicationFile,
     AppliedYear,
@@ -31,8 +32,7 @@ from app.funding.preparation.models import OpinionLink, ReportMatter
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
-from app.kernel.database import db
-from app.kernel.mail.templating import SecretCase
+from app.kernel.database import db, secrecy
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 BRIEF = "beredningsunderlag"
@@ -148,9 +148,6 @@ def has_closed_login(session: Session, person_id: int) -> bool:
     return session.scalar(closed) is not None
 
 
-_HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_provision != "")
-
-
 def is_confidential(session: Session, application: Application) -> bool:
     """Return whether its case, a record in it, or an application it extends is secret (O3)."""
     return bool(filter_confidential_ids(session, [application.id]))
@@ -158,34 +155,7 @@ def is_confidential(session: Session, application: Application) -> bool:
 
 def filter_confidential_ids(session: Session, application_ids: Collection[int]) -> set[int]:
     """Return the ids of those applications that are secret, as :func:`is_confidential` says."""
-    marks = (
-        select(Case.id).outerjoin(Record, Record.case_id == Case.id).where(Case.id == Application.case_id, _HAS_MARK)
-    )
-    query = select(Application.id, Application.extends_id, marks.exists().label("is_marked"))
-    rows = session.execute(query.where(Application.id.in_(application_ids))).all()
-    earlier_ids = {row.extends_id for row in rows if row.extends_id}
-    secret_earlier_ids = filter_confidential_ids(session, earlier_ids) if earlier_ids else set()
-    return {row.id for row in rows if row.is_marked or row.extends_id in secret_earlier_ids}
-
-
-def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
-    """Return the case of a round's application if it is confidential (rule O3)."""
-    round_ = session.get(Preparation, row_id) if table == Preparation.__tablename__ else None
-    is_secret = round_ is not None and is_confidential(session, round_.application)
-    return SecretCase(round_.application.case_number) if round_ and is_secret else None
-
-
-def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return those SHA-256 checksums that are confidential anywhere in the register."""
-    return set(
-        session.scalars(
-            select(FileVersion.sha256)
-            .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
-            .join(Record, Record.id == RecordFile.record_id)
-            .join(Case, Case.id == Record.case_id)
-            .where(FileVersion.sha256.in_(checksums), _HAS_MARK)
-        )
-    )
+    return set(secrecy.map_grounds(session, APPLICATION_PAPERS, application_ids))
 
 
 def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
@@ -199,35 +169,9 @@ def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
 
 
 def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]:
-    """List the secrecy provisions in a report's cases and the cases that they extend."""
-    case_ids = set(
-        session.scalars(
-            select(Record.case_id)
-            .join(RecordFile, RecordFile.record_id == Record.id)
-            .where(RecordFile.file_version_id == meeting.file_version_id)
-        )
-    )
-    extending = select(Application).where(Application.case_id.in_(case_ids))
-    for application in session.scalars(extending).all():
-        earlier = application.extends
-        while earlier is not None:
-            case_ids.add(earlier.case_id or 0)
-            earlier = earlier.extends
-    provisions = union(
-        select(Case.confidentiality_provision).where(Case.id.in_(case_ids)),
-        select(Record.confidentiality_provision).where(Record.case_id.in_(case_ids)),
-    )
-    return sorted(filter(None, session.scalars(provisions)))
-
-
-def list_marked_reports(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return those checksums that belong to group reports that are now confidential."""
-    rows = session.execute(
-        select(FileVersion.sha256, GroupMeeting)
-        .join(GroupMeeting, GroupMeeting.file_version_id == FileVersion.id)
-        .where(FileVersion.sha256.in_(checksums))
-    ).all()
-    return {sha256 for sha256, report in rows if list_report_provisions(session, report)}
+    """List the provisions by which a group's report is secret."""
+    grounds = secrecy.list_grounds_of(session, secrecy.FILES, meeting.file_version_id or 0)
+    return sorted({ground.provision for ground in grounds})
 
 
 def _seat_valid_on(day: date) -> ColumnElement[bool]:

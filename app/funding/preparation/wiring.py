@@ -7,7 +7,7 @@ from app.association.register import services as register
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, queries
-from app.funding.preparation.queries import list_marked_reports, select_attached_file_ids
+from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.routes import agenda, assigning, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
@@ -17,13 +17,11 @@ from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
-from app.kernel.mail.templating import secret_cases
-from app.meetings.agenda.services import annex_offers, marked_documents, matter_taken_up, summons_leaving
+from app.meetings.agenda.services import annex_offers, matter_taken_up, summons_leaving
 
 
 def init_app(app: Flask) -> None:
     link_kinds.subscribe(list_link_kinds)
-    secret_cases.subscribe(queries.find_secret_case)
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(
         stance_words=STANCE_WORDS,
@@ -38,5 +36,4 @@ def init_app(app: Flask) -> None:
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
     summons_leaving.subscribe(renew_briefs)
-    marked_documents.subscribe(list_marked_reports)
     outgoing_files.subscribe(select_attached_file_ids)

@@ -5,17 +5,19 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, exists, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
 
+from app.decisions.public_minutes.models import is_shown
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
 from app.funding.applications.models import Application
 from app.funding.rulings.domain import Stage
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
+from app.meetings.minutes.models import Paragraph
 
 _CURRENT = text("stage <> 'superseded'")
 
@@ -180,3 +182,16 @@ class DecisionLetter(Base):
 
 
 append_only(RecordedDecision)
+
+# A decision in a secret § waits for the review of the minutes. After that, what they mask is left out by its text.
+secrecy.link(
+    Paragraph.id,
+    Application.id,
+    Application.case_id == Paragraph.case_id,
+    (Application.decision_record_id == Paragraph.record_id)
+    | exists()
+    .where(ApplicationDecision.application_id == Application.id)
+    .where(ApplicationDecision.former_record_id == Paragraph.record_id)
+    .correlate_except(ApplicationDecision),
+    unless=lambda ground: is_shown(ground) | (ground.table == "masking"),
+)

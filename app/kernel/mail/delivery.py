@@ -15,7 +15,7 @@ from app.kernel.mail import outbox
 from app.kernel.mail.message import Author, Mailer, author_of_mail, build_message
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError, TemporaryError, UncertainError
-from app.kernel.mail.statuses import OUTAGE_PREFIX, UNCERTAIN_NOTE
+from app.kernel.mail.statuses import OUTAGE_PREFIX, STOPPED_NOTE, UNCERTAIN_NOTE
 
 log = logging.getLogger(__name__)
 
@@ -48,6 +48,9 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
             return False
         with db.committing(session):
             message = outbox.claim_next(session)
+            if message is not None and outbox.has_become_secret(session, message):
+                outbox.mark_refused(message, STOPPED_NOTE)
+                return True
         return message is not None and _send(session, settings, mailer, message, author)
 
 

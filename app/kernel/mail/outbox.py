@@ -3,6 +3,7 @@
 import uuid
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from enum import StrEnum
 from typing import Any
 
 import sqlalchemy as sa
@@ -11,9 +12,10 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import bell, holds, storage
-from app.kernel.database.db import Base
+from app.kernel.database import bell, holds, secrecy, storage
+from app.kernel.database.db import Base, enum_check
 from app.kernel.database.encryption import EmailBody
 from app.kernel.mail import statuses
 
@@ -30,12 +32,34 @@ SUBJECT_TABLES = {
 }
 
 
+SENTENCES = {
+    "outbox.secret_text": "Meddelandet skickas inte med e-post, eftersom det kan omfattas av sekretess.",
+    "outbox.secret_file": "En bilaga kan omfattas av sekretess och skickas inte med e-post. Lämna den på annat sätt.",
+}
+
+
+class SecretTextError(DomainError):
+    """The row that an e-mail is about is secret."""
+
+    def __init__(self) -> None:
+        super().__init__("outbox.secret_text")
+
+
+class Clearance(StrEnum):
+    """Why an e-mail could pass the question of secrecy when it was queued."""
+
+    OPEN = "open"  # nothing that it was made from was secret
+    WITHHELD = "withheld"  # it has no typed text and no file
+    APPROVED = "approved"  # a person gave a reason
+
+
 class OutboxMessage(Base):
     """An e-mail to one recipient. Its Message-ID is fixed, so a duplicate can be recognised."""
 
     __tablename__ = "outbox_message"
     __table_args__ = (
         CheckConstraint("sent_at IS NULL OR failed_at IS NULL", name="sent_or_failed"),
+        enum_check("clearance", Clearance),
         Index("ix_outbox_message_waiting", "next_try_at"),
         Index(None, "subject_type", "subject_id"),
     )
@@ -60,6 +84,7 @@ class OutboxMessage(Base):
     last_error: Mapped[str | None] = mapped_column(info=holds.typed("Felmeddelande om e-post"))
     sent_at: Mapped[datetime | None]
     failed_at: Mapped[datetime | None]
+    clearance: Mapped[Clearance | None]  # None: queued by 1.0.0 or earlier
 
 
 attaching: Hook[[str, str, str], None] = Hook()
@@ -83,8 +108,22 @@ def queue_mail(
     attachments: Sequence[dict[str, str]] = (),
     calendar: str | None = None,
     calendar_method: str | None = None,
+    is_neutral: bool = False,
+    approval: secrecy.Approval | None = None,
 ) -> OutboxMessage:
-    """Queue an e-mail. Attachments refer to stored files by sha256, filename and media_type."""
+    """Queue an e-mail. This is the outbox's door: it asks whether the subject or an attachment is secret (rule O3).
+
+    The text counts as made from the subject row, unless it ``is_neutral``: fixed words, numbers, days and links.
+    Attachments refer to stored files by sha256, filename and media_type.
+
+    Raises:
+        SecretTextError, or DomainError ``outbox.secret_file``: unless there is an ``approval``.
+    """
+    if approval is None and not is_neutral and secrecy.list_grounds_of(session, subject_type, subject_id):
+        raise SecretTextError
+    if approval is None and _has_secret_file(session, attachments):
+        raise DomainError("outbox.secret_file")
+    clearance = Clearance.APPROVED if approval else Clearance.OPEN
     now = clock.now()
     message = OutboxMessage(
         message_id=f"<{uuid.uuid4()}@klubba>",
@@ -98,10 +137,25 @@ def queue_mail(
         subject_id=subject_id,
         created_at=now,
         next_try_at=now,
+        clearance=Clearance.WITHHELD if is_neutral and not attachments else clearance,
     )
     session.add(message)
     bell.ring_after_commit(session)
     return message
+
+
+def _has_secret_file(session: Session, attachments: Sequence[dict[str, str]]) -> bool:
+    return bool(secrecy.map_file_grounds(session, [attachment["sha256"] for attachment in attachments]))
+
+
+def has_become_secret(session: Session, message: OutboxMessage) -> bool:
+    """Return whether a mark that came after the e-mail was queued covers its text or an attachment."""
+    if message.clearance is None:  # nothing says whether its text was withheld
+        return _has_secret_file(session, message.attachments)
+    if message.clearance is not Clearance.OPEN:
+        return False
+    grounds = secrecy.list_grounds_of(session, message.subject_type, message.subject_id)
+    return bool(grounds) or _has_secret_file(session, message.attachments)
 
 
 def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:
@@ -212,8 +266,10 @@ def resume_postponed(session: Session) -> None:
     session.execute(update(OutboxMessage).where(*_postponed_filters()).values(next_try_at=clock.now()))
 
 
-def resend(message: OutboxMessage) -> None:
-    """Make the message due now, with its attempts reset."""
+def resend(message: OutboxMessage, approval: secrecy.Approval | None = None) -> None:
+    """Make the message due now, with its attempts reset. One that has become secret needs the ``approval``."""
+    if approval:
+        message.clearance = Clearance.APPROVED
     message.attempts, message.last_error, message.failed_at = 0, None, None
     message.next_try_at = clock.now()
 

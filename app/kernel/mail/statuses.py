@@ -18,6 +18,11 @@ Stored rows are compared with it, so its wording must not change.
 """
 SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
 """The ``last_error`` of a message that was saved as a file and so reached no one."""
+STOPPED_NOTE = (
+    "Klubba stoppade brevet, eftersom innehållet fick en sekretessmarkering innan det hann skickas. "
+    "Nå mottagaren på annat sätt."
+)
+"""The ``last_error`` of a message that a later mark has stopped."""
 DISMISSED_PREFIX = "Skickas inte igen. "
 """Prefix of ``last_error`` on a refused message that a user has dismissed."""
 

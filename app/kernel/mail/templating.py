@@ -4,7 +4,7 @@ A template sets ``subject`` and ``reason``, and what it prints is the text of th
 ``layouts/email.txt`` adds the greeting, the sign-off and the footer.
 
 An e-mail about a confidential case keeps only its links and what the template sets as ``open_subject`` and
-``open_text``: amounts, dates and fixed words (rule O3).
+``open_text``: amounts, dates and fixed words (rule O3). A template that prints nothing else sets ``is_neutral``.
 """
 
 import re
@@ -20,7 +20,8 @@ from app.config import ROOT
 from app.kernel.core.hooks import Hook
 from app.kernel.core.money import format_kronor
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail.outbox import OutboxMessage, queue_mail
+from app.kernel.database import db, secrecy
+from app.kernel.mail.outbox import OutboxMessage, SecretTextError, queue_mail
 from app.kernel.text import swedish
 from app.kernel.text.sensitive import mask_personal_numbers
 
@@ -44,6 +45,7 @@ class Email:
     open_text: str = ""
     added: tuple[str, ...] = ()  # the last paragraphs of ``text``; they are sent in a confidential case too
     own_lines: OwnLines | None = None
+    is_neutral: bool = False
 
     def with_paragraphs(self, *paragraphs: str) -> Self:
         """Return a copy whose text ends with those of the paragraphs that are not empty. Nobody may have typed them."""
@@ -55,8 +57,8 @@ class SecretCase(NamedTuple):
     number: str  # empty for a draft that continues a confidential case
 
 
-secret_cases: Hook[[Session, str, int], SecretCase | None] = Hook()
-"""Subscribers are given a table and an id, and answer if that row belongs to a confidential case."""
+case_numbers: Hook[[Session, str, int], str] = Hook()
+"""Subscribers are given a table and an id, and answer with the number of that row's case, or ""."""
 
 
 @cache
@@ -98,6 +100,7 @@ def _render_module(template: Template, context: dict[str, object]) -> Email:
         greeting=variables.get("greeting", ""),
         open_subject=_clean_subject(variables.get("open_subject", "")),
         open_text=variables.get("open_text", "").strip(),
+        is_neutral=variables.get("is_neutral", False),
     )
 
 
@@ -121,7 +124,10 @@ def format_body(email: Email, *, sender: str, name: str = "") -> str:
 
 
 def find_secret_case(session: Session, subject_type: str, subject_id: int) -> SecretCase | None:
-    return next(filter(None, secret_cases(session, subject_type, subject_id)), None)
+    """Return the case of a row, if the row is secret."""
+    if not secrecy.list_grounds_of(session, subject_type, subject_id):
+        return None
+    return SecretCase("".join(case_numbers(session, subject_type, subject_id)))
 
 
 def withhold(email: Email, case: SecretCase) -> Email:
@@ -142,19 +148,18 @@ def queue_rendered(
     subject_type: str,
     subject_id: int,
     attachments: Sequence[dict[str, str]] = (),
+    approval: secrecy.Approval | None = None,
 ) -> OutboxMessage:
     """Queue the e-mail for one recipient, filed under the row that it is about.
 
-    If that row belongs to a confidential case, the name, the typed text and the attachments are withheld (rule O3).
+    If that row is secret, the name, the typed text and the attachments are withheld (rule O3).
     """
-    if case := find_secret_case(session, subject_type, subject_id):
-        email, attachments = withhold(email, case), ()
-    return queue_mail(
-        session,
-        recipient=address,
-        heading=email.subject,
-        body=format_body(email, sender=sender, name=name),
-        subject_type=subject_type,
-        subject_id=subject_id,
-        attachments=attachments,
-    )
+    queue = partial(queue_mail, session, recipient=address, subject_type=subject_type, subject_id=subject_id)
+    try:
+        body = format_body(email, sender=sender, name=name)
+        return queue(
+            heading=email.subject, body=body, attachments=attachments, is_neutral=email.is_neutral, approval=approval
+        )
+    except SecretTextError:
+        email = withhold(email, db.require(find_secret_case(session, subject_type, subject_id)))
+        return queue(heading=email.subject, body=format_body(email, sender=sender, name=name), is_neutral=True)

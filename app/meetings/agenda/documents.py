@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.kernel.core import clock
+from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
@@ -65,13 +66,13 @@ def build_summons_context(session: Session, meeting: Meeting, previous_summons: 
         context |= {"offentligt": _PUBLIC_MEETING_NOTICE, "budgetarenden": budget_items}
         # Among the details, which an office's own Word template prints too.
         context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.details}".strip()
-    previous_context = previous_summons.data if previous_summons else {}
-    if previous_context:
+    if previous_summons and (previous_context := previous_summons.data):
+        is_old_secret = bool(secrecy.map_file_grounds(session, [db.require(previous_summons.file_version).sha256]))
         marks = changes.mark_changes(previous_context, context)
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
-        context["andringar"] = changes.describe_changes(previous_context, context)
+        context["andringar"] = changes.describe_changes(previous_context, context, is_old_secret=is_old_secret)
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context

@@ -5,16 +5,17 @@ from __future__ import annotations
 from datetime import date, datetime, time
 from typing import Any, cast
 
-from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Text, UniqueConstraint
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
-from app.association.register.models import Case
+from app.association.register.domain import RecordDirection
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.days import MeetingDate
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
@@ -48,7 +49,7 @@ class Meeting(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
-    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)  # where its records go
     held_on: Mapped[date]
     # The date as used in URLs and on pages; it tells apart meetings on the same day.
     day: Mapped[MeetingDate] = mapped_column(
@@ -111,6 +112,7 @@ class AgendaItem(Base):
         CheckConstraint("planned_minutes > 0", name="takes_some_time"),
         CheckConstraint("election_count > 0", name="elects_somebody"),
         Index(None, "meeting_id", "position"),
+        secrecy.index_marks("agenda_item", "secrecy != ''"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -183,6 +185,15 @@ class ItemAuthor(Base):
 
     agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"), primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, index=True)
+
+
+class ItemCopy(Base):
+    """An item that was copied from another meeting's, and is secret while that one is."""
+
+    __tablename__ = "item_copy"
+
+    agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id", ondelete="CASCADE"), primary_key=True)
+    original_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id", ondelete="CASCADE"), index=True)
 
 
 class WaitingMatter(Base):
@@ -263,6 +274,17 @@ class RequeuedMatter(Base):
     waiting_matter_id: Mapped[int] = mapped_column(ForeignKey("waiting_matter.id"), primary_key=True)
 
 
+class QuotedMatter(Base):
+    """A matter whose words an item was given. The item keeps them when the matter waits again."""
+
+    __tablename__ = "quoted_matter"
+
+    waiting_matter_id: Mapped[int] = mapped_column(
+        ForeignKey("waiting_matter.id", ondelete="CASCADE"), primary_key=True
+    )
+    agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id", ondelete="CASCADE"), primary_key=True)
+
+
 class ProposalClause(Base):
     """One att-sats of the proposed decision."""
 
@@ -279,20 +301,20 @@ class Annex(Base):
     """A paper to the meeting, numbered per meeting."""
 
     __tablename__ = "annex"
-    __table_args__ = (UniqueConstraint("meeting_id", "number"),)
+    __table_args__ = (UniqueConstraint("meeting_id", "number"), secrecy.index_marks("annex", "secrecy != ''"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"), index=True)
     number: Mapped[int]
     title: Mapped[str] = mapped_column(info=holds.typed("Namn på en bilaga"))
-    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), index=True)
     # the provision that may apply, else empty
     secrecy: Mapped[str] = mapped_column(default="", info=holds.typed("Sekretessbestämmelse för en bilaga"))
     # of the ruling that it shows, if it was added in the minutes
     ruling_digest: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     # the § that it was added to at the meeting; that § may have no agenda item
-    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"), index=True)
 
     file_version: Mapped[FileVersion] = relationship()
 
@@ -431,3 +453,48 @@ class WithdrawnAnnex(Base):
 
 append_only(Summons)
 append_only(SummonsRecipient)
+
+ANNEX_ITSELF = "annex_itself"
+"""An annex that is secret whatever its item is. Its title is then secret too."""
+
+secrecy.mark(AgendaItem.id, AgendaItem.secrecy)
+secrecy.mark(Annex.id, Annex.secrecy, kind=ANNEX_ITSELF)
+secrecy.link(
+    Record.id,
+    Annex.id,
+    Record.direction == RecordDirection.IN,  # such an annex is named after the file that came
+    RecordFile.record_id == Record.id,
+    Annex.file_version_id == RecordFile.file_version_id,
+    target=ANNEX_ITSELF,
+)
+secrecy.link(Annex.id, Annex.id, source=ANNEX_ITSELF)
+secrecy.link(AgendaItem.case_id, AgendaItem.id)
+secrecy.link(ItemCopy.original_id, ItemCopy.agenda_item_id)
+secrecy.link(Annex.agenda_item_id, Annex.id)
+secrecy.link(Annex.paragraph_id, Annex.id)
+secrecy.link(Annex.id, Annex.file_version_id)
+secrecy.link(WaitingMatter.case_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.paragraph_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.commission_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.correction_id, WaitingMatter.id)
+secrecy.link(QuotedMatter.waiting_matter_id, QuotedMatter.agenda_item_id)
+secrecy.link(Meeting.case_id, Summons.id, Summons.meeting_id == Meeting.id)
+secrecy.link(
+    AgendaItem.id,
+    Summons.id,
+    Meeting.id == AgendaItem.meeting_id,
+    Summons.meeting_id == Meeting.id,
+    FileVersion.id == Summons.file_version_id,
+    # An imported summons has the ids of another installation.
+    Meeting.is_imported | secrecy.json_list_has(FileVersion.data, "arenden", "id", AgendaItem.id),
+)
+_ANNEXED = FileVersion.__table__.alias("annexed")
+secrecy.link(
+    Annex.id,
+    Summons.id,
+    _ANNEXED.c.id == Annex.file_version_id,
+    Summons.meeting_id == Annex.meeting_id,
+    FileVersion.id == Summons.file_version_id,
+    FileVersion.data.cast(Text).contains(_ANNEXED.c.sha256),
+)
+secrecy.link(Summons.id, Summons.file_version_id)

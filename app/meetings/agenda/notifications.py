@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
+from app.kernel.database.secrecy import Approval
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
@@ -36,6 +37,7 @@ class Mailing:
     closed: bool = False  # something in it may be secret: it is read after logging in
     own_link: bool = False  # the link is this reader's own, and needs no login
     own_lines: OwnLines | None = None
+    approval: Approval | None = None  # of what is secret in it
 
 
 def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = "") -> tuple[str, str]:
@@ -126,6 +128,8 @@ def queue_summons(
         attachments=[to_attachment(mailing.file)] if mailing.file else (),
         calendar=event,
         calendar_method=method,
+        is_neutral=mailing.closed or mailing.kind is SummonsKind.CANCELLATION,
+        approval=mailing.approval,
     )
 
 

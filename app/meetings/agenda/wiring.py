@@ -9,13 +9,14 @@ from app.association.reminders.services import urgently_awaited
 from app.association.saved_mail import services as saved_mail
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
+from app.documents.secrecy.queries import in_frozen_text
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.by_link import select_annex_file_ids
+from app.meetings.agenda.queries.by_link import map_frozen_marks, select_annex_file_ids
 from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
 from app.meetings.agenda.routes import (  # add pages
     agenda,
@@ -68,3 +69,4 @@ def init_app(app: Flask) -> None:
             *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after."),
         ),
     )
+    in_frozen_text.subscribe(map_frozen_marks)

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain.authority import CorrectorRole
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -112,3 +112,6 @@ reject_unless(
     WHERE s.minutes_version_id = v.id AND a.id IS NULL)
 )""",
 )
+
+secrecy.link(Correction.paragraph_id, Correction.id)
+secrecy.link(Correction.id, Correction.file_version_id)

@@ -11,7 +11,6 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
-from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
 from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
@@ -24,7 +23,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -56,7 +55,7 @@ from app.meetings.minutes.domain.presence import is_recused_in_any_part
 from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label
 
 if TYPE_CHECKING:
-    from app.meetings.agenda.models import Meeting
+    from app.meetings.agenda.models import Meeting, WaitingMatter
     from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 _record_audit = audit_log.Recorder("correction")
@@ -365,9 +364,9 @@ def countersign_correction(
 
 
 def _describe_for_board(session: Session, paragraph: Paragraph, correction: Correction) -> str:
-    """Say who made a rättelse and what it changed. The item that reports it has no secrecy mark."""
+    """Say who made a rättelse and, unless its § is secret, what it changed."""
     byline = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
-    if paragraph.case_id and register_queries.get_case(session, paragraph.case_id).confidentiality_provision:
+    if secrecy.list_grounds(session, paragraph):
         return byline
     return f"{byline}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
 
@@ -513,3 +512,10 @@ def verify_corrections(session: Session) -> list[Verification]:
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )
     return [Verification(f"{len(rows)} rättelser", findings)]
+
+
+def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
+    if matter.correction_id is None:
+        return ""
+    correction = session.get_one(Correction, matter.correction_id)
+    return f"Rättelse av § {correction.paragraph.number} den {correction.meeting.held_on.isoformat()}"

@@ -8,6 +8,7 @@ from app.kernel.core import errors, hooks
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
+from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.corrections import domain, routes, services
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.exchange import MEETING
@@ -36,3 +37,4 @@ def _register_export_part() -> None:
         ),
         since=2,
     )
+    matter_names.subscribe(services.name_waiting_matter)

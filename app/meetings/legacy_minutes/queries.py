@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.models import Body
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.database.db import Statement, prepared
 from app.meetings.legacy_minutes.domain import MARKED_AS_READ, NO_HEADING, SEE_FILE, WITHHELD, format_decision_lines
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
@@ -95,12 +95,11 @@ def select_minutes_case_ids() -> Select[int]:
 
 def select_secret_minutes_ids() -> Select[int]:
     """Select the minutes that the office has marked as secret, where any § may be so (O3)."""
-    provision = Record.confidentiality_provision
-    marked_case_ids = select(Record.case_id).where(
-        Record.moved_in, provision != "", ~provision.startswith(MARKED_AS_READ)
-    )
-    is_marked = (Case.confidentiality_provision != "") | Case.id.in_(marked_case_ids)
-    return select(EarlierMinutes.id).join(EarlierMinutes.case).where(is_marked).correlate(None)
+    grounds = secrecy.select_grounds(Record)
+    marked_ids = select(grounds.c.id).where(~grounds.c.provision.startswith(MARKED_AS_READ))
+    marked_case_ids = select(Record.case_id).where(Record.moved_in, Record.id.in_(marked_ids))
+    is_marked = secrecy.is_secret(EarlierMinutes.case_id) | EarlierMinutes.case_id.in_(marked_case_ids)
+    return select(EarlierMinutes.id).where(is_marked).correlate(None)
 
 
 def find_last_headings(session: Session, body_id: int, day: date) -> tuple[date, dict[int, str]] | None:

@@ -13,7 +13,7 @@ from app.association.register.domain import READ_REGISTER, CasePanel, DecisionCi
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
@@ -42,7 +42,7 @@ def read(minutes_id: int) -> ViewResponse:
     """Show imported minutes and their files; secret ones need access to the register."""
     minutes = _get_authorized_minutes(minutes_id)
     records = register.list_records(db.session(), minutes.case_id)
-    files = _list_readable_files(minutes, records)
+    files = _list_readable_files(records)
     may_read_all = require_actor().may(READ_REGISTER) or minutes.id not in set(
         db.session().scalars(queries.select_secret_minutes_ids())
     )
@@ -86,7 +86,7 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
 def file(minutes_id: int, file_version_id: int) -> ViewResponse:
     """Download an original file of imported minutes."""
     session, minutes = db.session(), _get_authorized_minutes(minutes_id)
-    for serial, row in _list_readable_files(minutes, register.list_records(session, minutes.case_id)):
+    for serial, row in _list_readable_files(register.list_records(session, minutes.case_id)):
         if row.id == file_version_id:
             file_version = register.get_record_file(
                 session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
@@ -108,15 +108,13 @@ def _has_text(minutes: EarlierMinutes) -> bool:
     )
 
 
-def _list_readable_files(
-    minutes: EarlierMinutes, records: list[register.RecordRow]
-) -> list[tuple[int, register.FileRow]]:
+def _list_readable_files(records: list[register.RecordRow]) -> list[tuple[int, register.FileRow]]:
     """Return the minutes' files; secret ones only for readers of the register (rule O3)."""
     return [
         (record.serial, file)
         for record in records
         if require_actor().may(READ_REGISTER)
-        or (record.moved_in and not (record.provision or minutes.case.confidentiality_provision))
+        or (record.moved_in and not secrecy.list_grounds_of(db.session(), "record", record.id))
         for file in record.files
     ]
 

@@ -14,6 +14,7 @@ from sqlalchemy import (
     Index,
     Table,
     UniqueConstraint,
+    literal_column,
     text,
 )
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -22,7 +23,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import allow_erasure, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -175,13 +176,14 @@ class Paragraph(Base):
         CheckConstraint("tabled_until IS NULL OR outcome = 'tabled'", name="only_tabled_waits"),
         UniqueConstraint("meeting_id", "agenda_item_id"),
         UniqueConstraint("series", "number"),
+        secrecy.index_marks("paragraph", "behind_closed_doors IS true"),
         CheckConstraint("(series IS NULL) = (number IS NULL)", name="number_in_series"),
         CheckConstraint("heading <> ''", name="has_heading"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
-    agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))
+    agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"), index=True)
     position: Mapped[int]
     kind: Mapped[ItemKind]
     standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
@@ -467,7 +469,7 @@ class MinutesVersion(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
     number: Mapped[int]
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
@@ -627,3 +629,29 @@ reject_unless(
 )""",
 )
 append_only(Extract)
+
+secrecy.mark(
+    Paragraph.id, secrecy.CLOSED_DOORS, Paragraph.behind_closed_doors.is_(literal_column("true"))
+)  # as its index
+secrecy.link(Paragraph.case_id, Paragraph.id)
+secrecy.link(Paragraph.agenda_item_id, Paragraph.id)
+secrecy.link(Paragraph.id, Paragraph.agenda_item_id)
+secrecy.link(Paragraph.id, Paragraph.record_id)
+secrecy.link(
+    Paragraph.id,
+    MinutesVersion.id,
+    MinutesVersion.meeting_id == Paragraph.meeting_id,
+    MinutesVersion.paragraph_id.is_(None) | (MinutesVersion.paragraph_id == Paragraph.id),
+)
+secrecy.link(MinutesVersion.id, MinutesVersion.file_version_id)
+secrecy.link(Attestation.minutes_version_id, Attestation.scan_id)
+secrecy.link(Attestation.minutes_version_id, Attestation.evidence_id)
+secrecy.link(
+    Paragraph.id,
+    Extract.id,
+    MinutesVersion.meeting_id == Paragraph.meeting_id,
+    Extract.minutes_version_id == MinutesVersion.id,
+    FileVersion.id == Extract.file_version_id,
+    secrecy.json_list_has(FileVersion.data, "paragrafer", "tal", Paragraph.number),
+)
+secrecy.link(Extract.id, Extract.file_version_id)

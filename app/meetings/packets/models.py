@@ -7,9 +7,9 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.db import Base, enum_check
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 
 
 class Packet(Base):
@@ -46,3 +46,8 @@ class Packet(Base):
 
     meeting: Mapped[Meeting] = relationship()
     file_version: Mapped[FileVersion | None] = relationship()
+
+
+secrecy.link(Summons.id, Packet.file_version_id, Packet.meeting_id == Summons.meeting_id)
+secrecy.link(AgendaItem.id, Packet.file_version_id, Packet.meeting_id == AgendaItem.meeting_id)
+secrecy.link(Annex.file_version_id, Packet.file_version_id, Packet.meeting_id == Annex.meeting_id)

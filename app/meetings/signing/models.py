@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.meetings.minutes.domain.terms import AttestationMethod
@@ -101,3 +101,7 @@ reject_unless(
     WHERE s.minutes_version_id = NEW.minutes_version_id AND a.id IS NULL
 )""",
 )
+
+secrecy.link(AttestedDocument.minutes_version_id, AttestedDocument.file_version_id)
+secrecy.link(SigningRequest.minutes_version_id, SigningRequest.sent_id)
+secrecy.link(SigningRequest.minutes_version_id, SigningRequest.evidence_id)

@@ -3,17 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import and_, func, or_, select, union
+from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
-from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.meetings.minutes.models import Attestation, MinutesVersion
 from app.meetings.signing.domain import OPEN_STATES
 from app.meetings.signing.models import AttestedDocument, SigningRequest
 
@@ -68,21 +67,6 @@ def find_previous_if_attested(session: Session, meeting: Meeting) -> tuple[Meeti
         .limit(1)
     ).first()
     return (row.Meeting, row.attested_id, row.frozen_id) if row else None
-
-
-def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[str]:
-    """Return the secrecy provisions of a meeting's items and cases, and of given files."""
-    case_ids = select(Paragraph.case_id).where(Paragraph.meeting_id == meeting.id)
-    record_ids = select(RecordFile.record_id).where(RecordFile.file_version_id.in_(file_ids))
-    registered_in = select(Record.case_id).where(Record.id.in_(record_ids))
-    provisions = union(
-        select(AgendaItem.secrecy).where(AgendaItem.meeting_id == meeting.id),
-        select(Case.confidentiality_provision).where(
-            or_(Case.id == meeting.case_id, Case.id.in_(case_ids), Case.id.in_(registered_in))
-        ),
-        select(Record.confidentiality_provision).where(Record.id.in_(record_ids)),
-    )
-    return sorted(filter(None, session.scalars(provisions)))
 
 
 def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersion | None:

@@ -8,7 +8,7 @@ from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
 from app.kernel.database.audit_chain import verifications
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import annex_offers, marked_documents
+from app.meetings.agenda.services import annex_offers
 from app.meetings.minutes.services import attested, attested_immediately, unlocked
 from app.meetings.signing import queries, routes, services
 from app.meetings.signing.domain import SENTENCES

@@ -13,7 +13,7 @@ from app.association.register import queries as register
 from app.association.register.domain import DIRECTION_WORDS, CaseDeadline, CasePanel
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
@@ -81,6 +81,7 @@ def show(record_request_id: int) -> ViewResponse:
     messages = outbox.messages_about(session, subject_type=request.__tablename__, subject_id=request.id)
     return form.render(
         "records/record_requests/show.html",
+        secret_ids=secrecy.map_grounds(db.session(), "record").keys(),
         record_request=request,
         records=queries.list_records(session, request.id),
         erased_records=queries.list_erased_records(session, request.id),
@@ -223,7 +224,7 @@ def _format_record_label(record: Record) -> str:
 
 
 def _describe_record(record: Record) -> str:
-    provision = record.confidentiality_provision or record.case.confidentiality_provision
+    provision = secrecy.find_provision(db.session(), record)
     parts = (
         f"{DIRECTION_WORDS[record.direction]} {record.dated}",
         record.case.heading,

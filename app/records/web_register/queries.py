@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from sqlalchemy import extract, or_, select
+from sqlalchemy import extract, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -10,7 +10,7 @@ from app.association.register.models import Case, Record
 from app.funding.applications.models import Application
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries import list_secret_names
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.records.web_register.domain import PublicRow, RegisterRow, to_public_row
 
 
@@ -35,7 +35,7 @@ def list_rows(session: Session, year: int) -> list[RegisterRow]:
 @db.prepared
 def _select_rows(*, first: date, last: date) -> db.Statement:
     applicant = select(Application.organisation).where(Application.case_id == Case.id)
-    is_marked = or_(Record.confidentiality_provision != "", Case.confidentiality_provision != "")
+    is_marked = secrecy.is_secret(Record.id)
     return (
         select(
             Record.id,

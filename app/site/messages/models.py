@@ -5,7 +5,9 @@ from datetime import date
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.kernel.database import holds
+from app.funding.applications.models import Application
+from app.funding.initiatives.models import Initiative
+from app.kernel.database import holds, secrecy
 from app.kernel.database.db import Base
 
 
@@ -22,3 +24,8 @@ class OfficeMessage(Base):
     sent_on: Mapped[date]
     subject: Mapped[str] = mapped_column(info=holds.typed("Ämne i ett meddelande från kansliet"))
     text: Mapped[str] = mapped_column(info=holds.typed("Meddelande från kansliet"))
+
+
+secrecy.link(OfficeMessage.case_id, OfficeMessage.id)
+secrecy.link(Application.id, OfficeMessage.id, OfficeMessage.case_id == Application.case_id)
+secrecy.link(Initiative.id, OfficeMessage.id, OfficeMessage.case_id == Initiative.case_id)

@@ -3,11 +3,9 @@
 from flask import Flask
 
 from app.kernel.core import errors
-from app.kernel.mail.templating import secret_cases
 from app.site.messages import domain, queries, routes
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    secret_cases.subscribe(queries.find_secret_case)

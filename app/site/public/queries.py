@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased
 from app.association.organisation.models import Body, NoticeBoard
 from app.association.register.domain.authority import BETWEEN_MEETINGS
 from app.association.register.domain.wording import format_as_subclause
-from app.association.register.models import Case, RecordFile
+from app.association.register.models import RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
@@ -25,8 +25,8 @@ from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import TOPIC
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.models import ApplicationDecision
-from app.funding.rulings.queries.open_data import extends_confidential_case, list_public_grants
-from app.kernel.database import db
+from app.funding.rulings.queries.open_data import list_public_grants
+from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text import sensitive
 from app.meetings.agenda.models import Meeting
@@ -110,7 +110,7 @@ def list_awards(
 
     ``record_ids`` limits the result to the decisions with those records.
 
-    Cases with a confidentiality mark, and changes to them, are left out (rules O2, O3).
+    Secret applications, and changes to them, are left out (rules O2, O3).
     """
     last_submission_number = (
         select(func.max(Submission.number))
@@ -148,7 +148,6 @@ def list_awards(
             ApplicationDecision.reasons,
             corrected_at.label("corrected_at"),
         )
-        .join(Case, Case.id == Application.case_id)
         .join(RecordFile, RecordFile.record_id == Application.decision_record_id)
         .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -164,7 +163,7 @@ def list_awards(
         .outerjoin(
             Submission, and_(Submission.application_id == Application.id, Submission.number == last_submission_number)
         )
-        .where(Application.outcome.is_not(None), Case.confidentiality_provision == "")
+        .where(Application.outcome.is_not(None), ~secrecy.is_secret(Application.id))
         .order_by(Meeting.held_on.desc(), Meeting.id.desc(), Application.id)
     )
     if since is not None:
@@ -173,11 +172,7 @@ def list_awards(
         statement = statement.where(RecordFile.record_id.in_(record_ids))
     if until is not None:
         statement = statement.where(Meeting.held_on <= until)
-    return [
-        row
-        for row in db.fetch_all(session, AwardRow, statement)
-        if not (row.change and extends_confidential_case(session.get_one(Application, row.application_id)))
-    ]
+    return db.fetch_all(session, AwardRow, statement)
 
 
 def list_grants_between_meetings(session: Session, *, since: date, until: date) -> list[PublicGrant]:

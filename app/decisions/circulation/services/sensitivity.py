@@ -11,7 +11,7 @@ from app.decisions.circulation import queries
 from app.decisions.notice_board.queries import list_attested_versions
 from app.decisions.public_minutes import services as publishing
 from app.decisions.public_minutes.domain import Kind, Verdict
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.meetings.signing import queries as signing
 
@@ -46,18 +46,17 @@ def list_extract_findings(session: Session, meeting: Meeting, numbers: Collectio
     return list(dict.fromkeys(findings))
 
 
-def map_secrecy_in_files(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
-    """Return the secrecy in those of these files that are signed minutes. A file's scan finds the rest."""
+def map_frozen_secrecy(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
+    """Return the secrecy in those of these files that are signed minutes or extracts. A file's scan finds the rest."""
+    signed = {sha256: (version, None) for sha256, version in queries.map_signed_versions(session, checksums).items()}
     return {
         sha256: [
-            finding for finding in list_sensitive_findings(session, version) if finding.what is SensitiveKind.SECRECY
+            finding.text
+            for finding in list_sensitive_findings(session, version, numbers)
+            if finding.what is SensitiveKind.SECRECY
         ]
-        for sha256, version in queries.map_signed_versions(session, checksums).items()
+        for sha256, (version, numbers) in {**signed, **queries.map_extracts(session, checksums)}.items()
     }
-
-
-def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
-    return {sha256 for sha256, findings in map_secrecy_in_files(session, checksums).items() if findings}
 
 
 def format_front_place(meeting_id: int) -> str:
@@ -69,7 +68,8 @@ def _list_marks_on_files(session: Session, version: MinutesVersion) -> list[Sens
     """List the marks that concern the whole document, such as that of another case where it is registered."""
     document = signing.find_attested_document(session, version.id)
     file_ids = [version.file_version_id, *([document.id] if document else [])]
-    provisions = signing.list_provisions(session, version.meeting, *file_ids)
+    grounds = secrecy.map_grounds(session, secrecy.FILES, file_ids)
+    provisions = sorted({ground.provision for of_file in grounds.values() for ground in of_file})
     return _scan((), provisions, place=format_front_place(version.meeting_id), where="Protokollet")
 
 
@@ -92,11 +92,17 @@ def _map_findings(session: Session, version: MinutesVersion) -> dict[int | None,
         number = printed["tal"]
         by_number[number] = _scan(
             [printed, review.data["paragrafer"][index]["rattelser"]],
-            [marks[number].provision, *_iter_grounds(review, index)],
+            _list_paragraph_grounds(marks[number].provision, review, index),
             place=f"paragraph:{marks[number].id}",
             where=f"§ {number}",
         )
     return by_number
+
+
+def _list_paragraph_grounds(provision: str, review: publishing.MaskingReview, index: int) -> list[str]:
+    """List why a § may be secret. The review says in a sentence that the doors were closed."""
+    grounds = list(_iter_grounds(review, index))
+    return grounds if provision == secrecy.CLOSED_DOORS and grounds else [provision, *grounds]
 
 
 def _iter_grounds(review: publishing.MaskingReview, index: int | None) -> Iterator[str]:
@@ -110,5 +116,5 @@ def _iter_grounds(review: publishing.MaskingReview, index: int | None) -> Iterat
 
 
 def _scan(data: object, grounds: list[str], *, place: str, where: str) -> list[SensitiveFinding]:
-    secrecy = (finding for ground in grounds for finding in secrecy_findings(ground, place=place, where=where))
-    return list(dict.fromkeys([*secrecy, *scan_data(data, place=place, where=where)]))
+    marked = (finding for ground in grounds for finding in secrecy_findings(ground, place=place, where=where))
+    return list(dict.fromkeys([*marked, *scan_data(data, place=place, where=where)]))

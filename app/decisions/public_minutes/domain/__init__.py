@@ -161,6 +161,17 @@ class MarkedName(NamedTuple):
     since: date = date.min  # earlier minutes cannot mean the case by these words
 
 
+class ParagraphGround(NamedTuple):
+    """One reason why a § is secret."""
+
+    paragraph_id: int
+    number: int | None
+    provision: str
+    mark_table: str
+    mark_id: int
+    is_own: bool | None  # the mark is on the § itself, on its item or on its case
+
+
 def format_mask(kind: Kind, provision: str = "") -> str:
     """Return "[maskat: personnummer]" or "[maskat: sekretess, 21 kap. 1 § OSL]"."""
     clean = provision.translate({ord("["): None, ord("]"): None}).strip()

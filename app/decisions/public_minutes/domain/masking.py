@@ -10,7 +10,16 @@ from dataclasses import replace
 from typing import Any
 
 from app.decisions.public_minutes import domain
-from app.decisions.public_minutes.domain import Data, Decision, Kind, MarkedName, Passage, SecrecyFinding, Verdict
+from app.decisions.public_minutes.domain import (
+    Data,
+    Decision,
+    Kind,
+    MarkedName,
+    ParagraphGround,
+    Passage,
+    SecrecyFinding,
+    Verdict,
+)
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import compile_names, personal_number_spans
 
@@ -18,6 +27,8 @@ Span = tuple[int, int]
 Marks = Mapping[str, Sequence[str]]
 """The provisions of the register's confidentiality marks, by case number (rule O3)."""
 
+_CLOSED_DOORS = "Ärendet behandlades inom stängda dörrar."  # part of the keys of stored decisions
+_PARAGRAPH = "paragraph"  # the table of that mark
 _CONTEXT = 60  # letters on each side
 _EMAIL = re.compile(r"[\w.+-]+@[\w-]+(?:\.[\w-]+)+", re.UNICODE)
 _TELEPHONE = re.compile(
@@ -39,6 +50,7 @@ def list_findings(
     marks: Marks | None = None,
     names: Iterable[MarkedName] = (),
     secret_annexes: Iterable[SecrecyFinding] = (),
+    grounds: Sequence[ParagraphGround] = (),
 ) -> list[SecrecyFinding]:
     """List everything in a public snapshot that needs a masking decision, in order.
 
@@ -46,7 +58,7 @@ def list_findings(
     """
     unsorted = [
         *_iter_pattern_findings(snapshot),
-        *_iter_confidential_findings(snapshot, marks or {}),
+        *_iter_confidential_findings(snapshot, marks or {}, grounds),
         *find_names(snapshot, names),
         *secret_annexes,
     ]
@@ -152,18 +164,34 @@ def _is_telephone(match: re.Match[str]) -> bool:
     return len(national) in _NATIONAL
 
 
-def _iter_confidential_findings(snapshot: Mapping[str, Any], marks: Marks) -> Iterator[SecrecyFinding]:
-    """Yield each § that may be secret, by closed doors, wording or the register (rule O3)."""
+def _iter_confidential_findings(
+    snapshot: Mapping[str, Any], marks: Marks, secret: Sequence[ParagraphGround]
+) -> Iterator[SecrecyFinding]:
+    """Yield each § that is secret, that speaks of secrecy, or whose case has a marked record (rule O3)."""
     if snapshot["dnr"] in marks:
         front = _describe_register_mark(snapshot["dnr"], marks)
         yield _build_confidential_finding("dnr", "Första sidan", [front], marks[snapshot["dnr"]])
     for place, paragraph in enumerate(snapshot["paragrafer"]):
         registered = [_describe_register_mark(paragraph["dnr"], marks)] if paragraph["dnr"] in marks else []
-        grounds = [*registered, *dict.fromkeys(_iter_secrecy_grounds(paragraph))]
+        own = [ground for ground in secret if ground.number == paragraph["tal"]]
+        described = (_describe_ground(ground, is_registered=bool(registered)) for ground in own)
+        grounds = [*registered, *filter(None, dict.fromkeys([*_iter_secrecy_grounds(paragraph), *described]))]
         if grounds:
-            provisions = marks.get(paragraph["dnr"], ())
+            named = (ground.provision for ground in own if ground.mark_table != _PARAGRAPH)
+            provisions = [*marks.get(paragraph["dnr"], ()), *named]
             path = f"paragrafer.{place}"
             yield _build_confidential_finding(path, domain.describe_path(snapshot, path), grounds, provisions)
+
+
+def _describe_ground(ground: ParagraphGround, *, is_registered: bool) -> str:
+    """Return a sentence about the ground, or "" where the one about the register says it."""
+    if ground.is_own and ground.mark_table == _PARAGRAPH:
+        return _CLOSED_DOORS
+    if ground.is_own and ground.mark_table == "agenda_item":
+        return f"Ärendet är sekretessmarkerat på dagordningen ({ground.provision})."
+    if ground.is_own and is_registered:
+        return ""
+    return f"Paragrafen återger något som kan omfattas av sekretess ({ground.provision})."
 
 
 def _build_confidential_finding(
@@ -190,7 +218,7 @@ def _iter_secrecy_grounds(paragraph: Mapping[str, Any]) -> Iterator[str]:
     """Yield what in the text of the § speaks of secrecy."""
     for path, text in domain.iter_texts(paragraph):
         if _CLOSED.search(text):
-            yield "Ärendet behandlades inom stängda dörrar."
+            yield _CLOSED_DOORS
         secret = _SECRET.search(text)
         if secret:
             part = domain.get_path_part(f"paragrafer.0.{path}")
@@ -347,6 +375,11 @@ def _mask_paragraph(paragraph: Data, decision: Decision) -> None:
     paragraph.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
     paragraph.update({name: [] for name in domain.PARAGRAPH_LISTS})
     paragraph.update(rubrik=word, bakgrund=[{"stycke": word}])
+
+
+def is_wholly_masked(paragraph: Mapping[str, Any]) -> bool:
+    heading = paragraph["rubrik"]
+    return bool(domain.MASK.fullmatch(heading)) and domain.build_search_text(paragraph) == f"{heading}\n{heading}"
 
 
 def check_publishable(

@@ -28,6 +28,7 @@ from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services import opinions
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
+from app.kernel.database import secrecy
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -126,7 +127,7 @@ def list_files(session: Session, access: Access) -> tuple[list[ApplicationFile],
     files = application_queries.list_effective_attachments(session, access)
     names = {file.file_version.sha256: file.title for file in files}
     findings = screening.list_file_findings(session, names)
-    withheld = queries.list_confidential_files(session, names) | {
+    withheld = secrecy.map_file_grounds(session, names).keys() | {
         finding.sha256 for finding in screening.list_unapproved_findings(session, findings)
     }
     return (

@@ -29,7 +29,7 @@ from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
@@ -329,11 +329,9 @@ def is_confidential(session: Session, initiative: Initiative, versions: Sequence
 @db.prepared
 def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statement:
     marked = (
-        select(Record.id)
-        .join(RecordFile)
-        .where(RecordFile.file_version_id.in_(file_ids), Record.confidentiality_provision != "")
+        select(Record.id).join(RecordFile).where(RecordFile.file_version_id.in_(file_ids), secrecy.is_secret(Record.id))
     )
-    is_secret = initiatives.is_marked_case() | marked.exists()
+    is_secret = secrecy.is_secret(Initiative.id) | marked.exists()
     return select(Initiative.id).filter_by(id=initiative_id).where(is_secret)
 
 
@@ -343,9 +341,9 @@ def build_confidential_filter() -> ColumnElement[bool]:
         select(ReportVersion.report_id)
         .join(RecordFile, RecordFile.file_version_id == ReportVersion.file_version_id)
         .join(Record)
-        .where(Record.confidentiality_provision != "")
+        .where(secrecy.is_secret(Record.id))
     )
-    return initiatives.is_marked_case() | ProgressReport.id.in_(records)
+    return secrecy.is_secret(Initiative.id) | ProgressReport.id.in_(records)
 
 
 @dataclass(frozen=True, slots=True)

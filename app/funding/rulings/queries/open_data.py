@@ -14,7 +14,7 @@ from app.funding.applications.models import Application, Submission
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.text import sensitive
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
@@ -51,7 +51,7 @@ def list_public_grants(
         .scalar_subquery()
     )
     statement = (
-        select(Application, Case.number, Case.confidentiality_provision, Submission.content)
+        select(Application, Case.number, secrecy.is_secret(Application.id).label("is_secret"), Submission.content)
         .add_columns(cause.label("cause"), RecordedDecision.body_name)
         .join(Case, Case.id == Application.case_id)
         .join(Submission, Submission.application_id == Application.id)
@@ -69,7 +69,7 @@ def list_public_grants(
             row.Application,
             row.number,
             row.content,
-            is_open=not (row.confidentiality_provision or extends_confidential_case(row.Application)),
+            is_open=not row.is_secret,
             masked_texts=masked_texts,
             body_name=row.body_name,
             cause=row.cause or "",
@@ -139,14 +139,6 @@ def _is_name_public(application: Application, masked_texts: Mapping[Application,
     return all(_is_publishable(name, application, masked_texts) for name in names) and (
         earlier is None or _is_name_public(earlier, masked_texts)
     )
-
-
-def extends_confidential_case(application: Application) -> bool:
-    """Return whether an application continues one whose case is confidential (rule O2)."""
-    earlier = application.extends
-    if earlier is None:
-        return False
-    return bool(earlier.case and earlier.case.confidentiality_provision) or extends_confidential_case(earlier)
 
 
 def _build_public_grant(

@@ -41,11 +41,11 @@ def mark_changes(old: Context, new: Context) -> dict[int, str]:
     return marks
 
 
-def describe_changes(old: Context, new: Context) -> list[str]:
-    """Return one Swedish sentence for each change since the earlier summons."""
+def describe_changes(old: Context, new: Context, *, is_old_secret: bool = False) -> list[str]:
+    """Return one Swedish sentence for each change since the earlier summons. A secret one is not quoted (rule O3)."""
     return [
         *_describe_time_changes(old.get("tid", {}), new.get("tid", {})),
-        *_describe_item_changes(old, new),
+        *_describe_item_changes(old, new, is_old_secret=is_old_secret),
         *_describe_convened_changes(old, new),
         *_describe_annex_changes(old, new),
     ]
@@ -83,7 +83,7 @@ def _describe_time_changes(old: Mapping[str, str], new: Mapping[str, str]) -> It
             yield sentence.format(old=old.get(name) or "—", new=new.get(name) or "—")
 
 
-def _describe_item_changes(old: Context, new: Context) -> Iterable[str]:
+def _describe_item_changes(old: Context, new: Context, *, is_old_secret: bool) -> Iterable[str]:
     """Yield a sentence for each new, changed or removed item, and one for a new order."""
     old_items, new_items = _map_items_by_id(old), _map_items_by_id(new)
     for item_id, item in new_items.items():
@@ -93,7 +93,9 @@ def _describe_item_changes(old: Context, new: Context) -> Iterable[str]:
         elif parts := _list_changed_parts(old_items[item_id], item):
             yield f"{title}: {join_words(parts)} {_inflect_changed(parts)}."
     for item_id, item in old_items.items():
-        if item_id not in new_items:
+        if item_id not in new_items and (is_old_secret or item.get("sekretess")):
+            yield f"Ärende {item['nr']} i den förra kallelsen har utgått."
+        elif item_id not in new_items:
             yield f"Ärendet {item['rubrik']} har utgått."
     common_ids = [i for i in new_items if i in old_items]
     if common_ids != [i for i in old_items if i in new_items]:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import date, time
 from typing import Any
 
-from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
+from app.kernel.text.sensitive import MASKED, SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.kernel.text.stepper import Step
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import domain
@@ -362,6 +362,8 @@ def scan_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
         yield from secrecy_findings(item.get("sekretess", ""), place=place, where=where)
         texts = {name: value for name, value in item.items() if name not in _UNSCANNED_KEYS}
         yield from scan_data(texts, place=place, where=where)
+        if MASKED in item["rubrik"]:  # a name stands beside it
+            yield SensitiveFinding(SensitiveKind.PERSONAL_NUMBER, place, where, MASKED)
         yield from _scan_annexes(item["bilagor"])
     yield from _scan_annexes(context.get("ovriga_bilagor", ()))
 

@@ -13,7 +13,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
@@ -21,6 +21,7 @@ from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.agenda.domain.agenda import Origin, compute_item_labels
 from app.meetings.agenda.domain.references import parse_references
 from app.meetings.agenda.models import (
+    ANNEX_ITSELF,
     AgendaItem,
     Annex,
     ItemAuthor,
@@ -47,6 +48,7 @@ def list_annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
 
 @prepared
 def _select_annexes(*, meeting_id: int) -> Statement:
+    secret = secrecy.select_provisions(ANNEX_ITSELF)
     return (
         select(
             Annex.id,
@@ -58,9 +60,10 @@ def _select_annexes(*, meeting_id: int) -> Statement:
             FileVersion.media_type,
             FileVersion.size,
             FileVersion.sha256,
-            Annex.secrecy,
+            func.coalesce(secret.c.provision, "").label("secrecy"),
         )
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
+        .outerjoin(secret, secret.c.id == Annex.id)
         .where(Annex.meeting_id == meeting_id)
         .order_by(Annex.number)
     )
@@ -100,6 +103,7 @@ def map_annex_numbers(session: Session, item_id: int) -> dict[int, int]:
 @prepared
 def _select_item_rows(*, meeting_id: int) -> Statement:
     """Select one row for each proposed clause, and one for an agenda item without clauses."""
+    secret = secrecy.select_provisions(AgendaItem)
     return (
         select(
             AgendaItem.id,
@@ -116,7 +120,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
             func.coalesce(Case.number, "").label("case_number"),
             AgendaItem.version_id.label("version"),
             AgendaItem.sent_as,
-            func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "").label("secrecy"),
+            func.coalesce(secret.c.provision, "").label("secrecy"),
             AgendaItem.marked_up,
             AgendaItem.annex_references,
             AgendaItem.ruling,
@@ -125,6 +129,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
             *(getattr(AgendaItem, name).label(f"own_{name}") for name in ItemDetails.__slots__),
         )
         .outerjoin(Case, Case.id == AgendaItem.case_id)
+        .outerjoin(secret, secret.c.id == AgendaItem.id)
         .outerjoin(ProposalClause, ProposalClause.agenda_item_id == AgendaItem.id)
         .where(AgendaItem.meeting_id == meeting_id)
         .order_by(AgendaItem.position, AgendaItem.id, ProposalClause.position)

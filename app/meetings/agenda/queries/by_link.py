@@ -5,26 +5,25 @@ from datetime import date
 from operator import attrgetter
 from typing import Any
 
-from sqlalchemy import Select, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.organisation import queries as organisation
-from app.association.register.models import Case, Record, RecordFile
+from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding, Unscreened
+from app.documents.secrecy import queries as secret_files
 from app.kernel.core import clock
-from app.kernel.core.hooks import Hook
+from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.sensitive import SensitiveKind
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, list_summons_annexes
 from app.meetings.agenda.domain.journey import scan_summons
 from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.queries.sending import list_invitees
-
-marked_documents: Hook[[Session, Collection[str]], set[str]] = Hook()
-"""Answers with those of the files (SHA-256) that tell of something that is marked as secret now."""
 
 
 def list_link_reader_ids(session: Session, meeting: Meeting) -> set[int]:
@@ -93,6 +92,8 @@ def compute_withheld(
     flagged_places = {tuple(finding.place.split(":")[:2]) for finding in findings}
     unscreened = {finding.sha256 for finding in findings if isinstance(finding, Unscreened)}
     secret_item_ids = {item.id for item in load_agenda(session, meeting.id, ()) if item.secrecy}
+    if _is_marked_in_register(session, meeting):
+        secret_item_ids = {item["id"] for item in sent_items}
     withheld_items = [
         item
         for item in sent_items
@@ -102,7 +103,7 @@ def compute_withheld(
         *(annex.get("sha256", "") for item in withheld_items for annex in item["bilagor"]),
         *(annex["sha256"] for annex in summons_annexes if annex.get("sekretess")),
         *({finding.sha256 for finding in findings if isinstance(finding, FileFinding)} - unscreened),
-        *_list_secret_files(session, names, secret_item_ids),
+        *secret_files.map_provisions(session, names),
     }
     item_ids = frozenset(item["id"] for item in withheld_items)
     return Withheld(item_ids, frozenset(files | unscreened), frozenset(unscreened - files))
@@ -112,18 +113,25 @@ def select_annex_file_ids() -> Select[int]:
     return select(Annex.file_version_id)
 
 
-def _list_secret_files(session: Session, sha256s: Collection[str], secret_item_ids: Collection[int]) -> set[str]:
-    """Return the files marked as secret: as annex, by item, in the register or by source."""
-    as_annex = select(Annex.file_version_id).where((Annex.secrecy != "") | Annex.agenda_item_id.in_(secret_item_ids))
-    registered = (
-        select(RecordFile.file_version_id)
-        .join(Record, Record.id == RecordFile.record_id)
-        .join(Case, Case.id == Record.case_id)
-        .where((Record.confidentiality_provision != "") | (Case.confidentiality_provision != ""))
-    )
-    marked = FileVersion.id.in_(as_annex) | FileVersion.id.in_(registered)
-    statement = select(FileVersion.sha256).where(FileVersion.sha256.in_(sha256s), marked)
-    return set(session.scalars(statement)).union(*marked_documents(session, sha256s))
+def _is_marked_in_register(session: Session, meeting: Meeting) -> bool:
+    """Return whether the meeting's case, or the record of its newest summons, is secret."""
+    return db.fetch_rows(session, _select_marked_record(meeting_id=meeting.id)).first() is not None
+
+
+@db.prepared
+def _select_marked_record(*, meeting_id: int) -> db.Statement:
+    newest = select(func.max(Summons.file_version_id)).where(Summons.meeting_id == meeting_id).scalar_subquery()
+    registered = select(RecordFile.id).where(RecordFile.file_version_id == newest)
+    return registered.where(secrecy.is_secret(RecordFile.record_id))
+
+
+def map_frozen_marks(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
+    """Return the provisions that the summonses among these files print, also those of items that are gone since."""
+    files = select(FileVersion.sha256, FileVersion.data).join(Summons).where(FileVersion.sha256.in_(checksums))
+    return {
+        sha256: [finding.text for finding in scan_summons(data or {}) if finding.what is SensitiveKind.SECRECY]
+        for sha256, data in session.execute(files)
+    }
 
 
 def lock_emails_waiting_for_packet(session: Session, meeting_id: int) -> Sequence[OutboxMessage]:

@@ -90,7 +90,7 @@ class ItemRow(NamedTuple):
     added_late: bool = False
     case_id: int | None = None
     version: int = 0
-    secrecy: str = ""  # the provision that may apply to it or its case, else empty
+    secrecy: str = ""  # the provision by which it is secret, whatever the source, else empty
     frozen: bool = False  # read from a summons: the background is blocks as JSON, see `blocks`
     at: str = ""  # "ca kl. 10.15", as a summons says it
     references: tuple[Reference, ...] = ()
@@ -122,7 +122,7 @@ class ItemRow(NamedTuple):
     @property
     def numbers(self) -> tuple[str, ...]:
         """Anything that looks like a personnummer in the heading, which is shown publicly."""
-        return sensitive.truncated_personal_numbers(self.heading)
+        return sensitive.list_numbers_and_masks(self.heading)
 
     @property
     def secret(self) -> tuple[str, ...]:

@@ -8,7 +8,6 @@ from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_s
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import build_calendar_event
-from app.meetings.agenda.queries.by_link import marked_documents
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
     edit_item,

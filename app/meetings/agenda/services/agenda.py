@@ -26,7 +26,7 @@ from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.references import CitingText, Numbering
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import list_meetings_of_body
-from app.meetings.agenda.services import references
+from app.meetings.agenda.services import marks, references
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
@@ -398,6 +398,8 @@ def edit_item(
     if not saved:
         return item
     item.annex_references = text.to_json()
+    if old_values["secrecy"] and not item.secrecy:
+        marks.forget_original(session, item)
     proposal = (*ruled, *text.wording.clauses)
     if old_clauses != proposal:
         _write_clauses(session, item, proposal)
@@ -494,6 +496,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
         annex_references=item.read_text({annex.id: annex.number for annex in annexes}).to_json(),
     )
     case_id = item.case_id
+    marks.keep_item_marks(session, item, annexes)
     with changing_annexes(session, meeting):
         for annex in annexes:
             session.delete(annex)

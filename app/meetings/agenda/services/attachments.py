@@ -12,6 +12,7 @@ from app.association.saved_mail.domain import Destination
 from app.documents.files.domain import choose_annex_title
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.database import secrecy
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
@@ -53,6 +54,6 @@ def on_attachment_sent(session: Session, actor: Actor, key: str, record: Record,
     item = session.get_one(AgendaItem, int(key.removeprefix(_PREFIX)))
     queries.lock_meeting(session, item.meeting_id)
     meeting = session.get_one(Meeting, item.meeting_id)
-    provision = record.confidentiality_provision or record.case.confidentiality_provision
+    provision = secrecy.find_provision(session, record)
     papers = [(choose_annex_title("", file.filename), file.id, provision)]
     attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)

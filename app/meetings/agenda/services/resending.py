@@ -5,14 +5,12 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.outgoing import services as outgoing
-from app.documents.screening import queries as screening
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain import MeetingState, SummonsKind
-from app.meetings.agenda.domain.journey import scan_summons
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import SENT_AGAIN, Addressee, list_addressees
@@ -65,18 +63,13 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
     summons = queries.find_last_summons_with_document(session, meeting.id)
     if summons is None or not people:
         return []
-    needs_login = bool(
-        screening.list_unapproved_findings(session, scan_summons(summons.data))
-        or compute_withheld(session, meeting, summons.data).items
-    )
     rows = {row.person_id: row for row in summons.recipients}
-    summons_email = replace(
-        summoning.build_summons_email(session, meeting, SummonsKind.FIRST, link, None),
-        context=summons.data,
-        closed=needs_login,
-        file=None if needs_login else summons.file_version,
-        own_lines=outgoing.repeat_own_lines(session, sent_with=summons, about=[rows[p.person_id] for p in people]),
-    )
+    summons_email = summoning.build_summons_email(session, meeting, SummonsKind.FIRST, link, None)
+    summons_email = summoning.enclose(session, summons_email, summons)
+    if compute_withheld(session, meeting, summons.data).items:
+        summons_email = replace(summons_email, closed=True, file=None)
+    own_lines = outgoing.repeat_own_lines(session, sent_with=summons, about=[rows[p.person_id] for p in people])
+    summons_email = replace(summons_email, own_lines=own_lines)
     own_links = by_link.map_personal_links(session, meeting)
     for person in people:
         person_id = person.person_id

@@ -22,12 +22,13 @@ from app.documents.files.services import RenderedFile
 from app.documents.kinds import KALLELSE
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.secrecy import queries as secret_files
 from app.documents.word import Rendered
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, notifications, queries
@@ -183,9 +184,8 @@ def send_summons(
     freeze_item_numbers(session, context)
     kind = SummonsKind.REVISED if previous_summons else SummonsKind.FIRST
     summons = _create_summons(session, actor, meeting, kind, version, audience.letters, file=file, late=late)
-    needs_login = _screen_summons(session, actor, meeting, context, release_reason, unseen_files)
-    summons_email = build_summons_email(session, meeting, kind, link, previous_summons)
-    summons_email = replace(summons_email, context=context, closed=needs_login, file=None if needs_login else file)
+    _approve_findings(session, actor, meeting, context, release_reason, unseen_files)
+    summons_email = enclose(session, build_summons_email(session, meeting, kind, link, previous_summons), summons)
     if lines:
         summons_email = replace(summons_email, own_lines=lines)
         _register_own_lines(session, actor, meeting, summons, lines.text, len(audience.to_email))
@@ -245,23 +245,29 @@ def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Mee
     by_link.packet_wanted(session, actor, meeting)
 
 
-def _screen_summons(
+def enclose(session: Session, mailing: notifications.Mailing, summons: Summons) -> notifications.Mailing:
+    """Attach the summons to its e-mail, or close the e-mail if something in it needs a login (rules O3, GDPR)."""
+    findings = list(scan_summons(summons.data))
+    approval = secret_files.find_approval(session, findings)
+    file = db.require(summons.file_version)
+    is_secret = approval is None and secrecy.map_file_grounds(session, [file.sha256])
+    closed = bool(is_secret or screening_queries.list_unapproved_findings(session, findings))
+    return replace(mailing, context=summons.data, closed=closed, file=None if closed else file, approval=approval)
+
+
+def _approve_findings(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
     context: dict[str, Any],
     reason: str,
     unseen_files: Container[str],
-) -> bool:
-    """Approve findings with the given reason; return whether the summons needs a login.
-
-    Annexes always need one (rules O3, GDPR).
-    """
+) -> None:
+    """Approve the findings in the summons and its annexes with the given reason."""
     summons_findings = list(scan_summons(context))
     annexes = [annex for annex in agenda.list_annexes(session, meeting.id) if annex.sha256 not in unseen_files]
     annex_findings = screening_queries.list_file_findings(session, map_annex_names_by_sha256(annexes))
     screening.approve_findings(session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason)
-    return bool(screening_queries.list_unapproved_findings(session, summons_findings))
 
 
 def _confirm_lateness(session: Session, meeting: Meeting, *, accepted: bool) -> bool:

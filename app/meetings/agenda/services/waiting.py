@@ -15,13 +15,13 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, secrecy
 from app.kernel.text import cleaning
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
+from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, ItemCopy, Meeting, QuotedMatter, WaitingMatter
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, references
@@ -131,10 +131,18 @@ def copy_item(
     source = item_queries.get_item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
-    item = _add_item_from(session, actor, meeting, source, clauses, agenda.get_item_details(source), papers)
+    details = replace(agenda.get_item_details(source), secrecy=_choose_mark_of_copy(session, source))
+    item = _add_item_from(session, actor, meeting, source, clauses, details, papers)
+    session.add(ItemCopy(agenda_item_id=item.id, original_id=source.id))
     text = source.read_text(item_queries.map_annex_numbers(session, source.id))
     references.carry_references(session, item, text, _map_files(papers))
     return item
+
+
+def _choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
+    """Return the provision to put in a copy's own field, where the office can clear it. The case goes with the copy."""
+    grounds = secrecy.list_grounds(session, source)
+    return next((ground.provision for ground in grounds if ground[1:] != ("case_file", source.case_id)), "")
 
 
 def _map_files(source_annexes: Sequence[Annex]) -> dict[int, int]:
@@ -149,13 +157,14 @@ def _add_item_from(
     clauses: Iterable[str],
     details: ItemDetails,
     source_annexes: Iterable[Annex],
+    heading: str = "",
 ) -> AgendaItem:
     """Add an agenda item copied from another item or a waiting matter, with annexes."""
     item = agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
-        heading=source.heading,
+        heading=heading or source.heading,
         kind=source.kind,
         background=source.background,
         presenter=source.presenter,
@@ -175,6 +184,9 @@ _record_audit = audit_log.Recorder("waiting")
 
 matter_taken_up: Hook[[Session, Actor | None, WaitingMatter], None] = Hook()
 """Lets the package that queued a matter add its papers to the item."""
+
+matter_names: Hook[[Session, WaitingMatter], str] = Hook()
+"""The package that queued a decision to notify answers with its number alone: "Delegationsbeslut 2/2026"."""
 
 
 def enqueue_matter(
@@ -242,21 +254,27 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     matter = _lock_matter_still_waiting(session, waiting_id)
     if matter.body_id != meeting.body_id:
         raise NotFound
-    if matter.reason is WaitingReason.NOTIFICATION:
-        item = _add_to_notification_item(session, actor, meeting, matter)
+    is_secret = bool(secrecy.list_grounds(session, matter))
+    is_notification = matter.reason is WaitingReason.NOTIFICATION
+    if is_notification:
+        item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
     elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter):
         item = prepared_item
     else:
         earlier_item = matter.earlier_item
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
         papers = item_queries.list_item_annexes(session, earlier_item) if earlier_item else ()
-        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers)
+        is_secret_report = is_secret and matter.reason is WaitingReason.COMMISSION
+        heading = f"Redovisning av uppdrag, {matter.told}" if is_secret_report else ""
+        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers, heading)
         if earlier_item:  # the matter has the text of its §, which was written beside these annexes
             numbering = {annex.id: annex.number for annex in papers}
             earlier_text = earlier_item.read_text(numbering)
             text = earlier_text.edit(item.wording, numbering, numbering)
             references.carry_references(session, item, text, _map_files(papers))
     matter.agenda_item_id = item.id
+    if not (is_notification and is_secret):
+        session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
     matter_taken_up(session, actor, matter)
@@ -278,12 +296,18 @@ def _use_prepared_report_item(
     )
 
 
+def name_matter(session: Session, matter: WaitingMatter) -> str:
+    """Return what a decision to notify is called when none of its words may be printed (rule O3)."""
+    return f"{''.join(matter_names(session, matter)) or 'Ett beslut'}, som läses efter inloggning"
+
+
 def _add_to_notification_item(
-    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
+    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, *, is_secret: bool
 ) -> AgendaItem:
     """Add a bullet to the notification item, creating it if needed. Rättelser have an item of their own."""
     is_correction = matter.correction_id is not None
-    bullet = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
+    words = ", ".join(filter(None, (matter.heading, matter.told)))
+    bullet = {"punkt": name_matter(session, matter) if is_secret else words}
     item_ids = (
         other.agenda_item_id
         for other in queries.list_matters_on_agenda(session, meeting.id)
@@ -420,7 +444,9 @@ def _add_item_from_row(
         subordinate=row.subordinate,
         background=row.background if with_texts else "",
         clauses=row.clauses if with_texts else (),
-        details=replace(row.details, secrecy=row.secrecy),  # its case's mark too
+        details=replace(row.details, secrecy=row.secrecy),  # whatever its source
     )
+    if row.standing is StandingPart.NONE:
+        session.add(ItemCopy(agenda_item_id=item.id, original_id=row.id))
     references.carry_references(session, item, row.citing_text, {})
     return item

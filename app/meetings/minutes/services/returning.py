@@ -7,6 +7,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
@@ -42,8 +43,9 @@ def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
     """Return whether the § only lists delegated decisions that are to be notified."""
     lines = [line for line in paragraph.background.splitlines() if line.strip()]
     notified_headings = [
-        matter.heading
+        heading
         for matter in agenda_queries.list_matters_of_item(session, paragraph.agenda_item_id or 0)
         if matter.reason is WaitingReason.NOTIFICATION
+        for heading in (matter.heading, name_matter(session, matter))
     ]
     return bool(notified_headings) and all(any(heading in line for heading in notified_headings) for line in lines)

@@ -7,12 +7,15 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.kernel.database import secrecy
 from app.meetings.agenda.domain import AnnexOffer, StandingPart
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.signing import queries
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+
+_NOT_MARKS = ("paragraph", "masking")  # closed doors, and what was masked at publication
 
 
 def offer_previous_minutes(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
@@ -25,5 +28,8 @@ def offer_previous_minutes(session: Session, meeting: Meeting, items: Sequence[I
     if item is None or attested is None:
         return []
     earlier_meeting, attested_file_id, frozen_file_id = attested
-    secrecy = ", ".join(queries.list_provisions(session, earlier_meeting, attested_file_id, frozen_file_id))
-    return [AnnexOffer(item.id, f"Protokoll {earlier_meeting.day.text}", attested_file_id, secrecy)]
+    grounds = secrecy.map_grounds(session, secrecy.FILES, [attested_file_id, frozen_file_id])
+    # The file needs a login whatever the ground. Only a mark of the office's is printed, and closes the summons.
+    marks = (ground for of_file in grounds.values() for ground in of_file if ground.table not in _NOT_MARKS)
+    provisions = ", ".join(sorted({ground.provision for ground in marks}))
+    return [AnnexOffer(item.id, f"Protokoll {earlier_meeting.day.text}", attested_file_id, provisions)]

@@ -18,6 +18,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, queue_rendered
 from app.records.record_requests import documents, domain, queries
@@ -157,7 +158,13 @@ def sync_case_state(session: Session, actor: Actor, request: RecordRequest) -> N
         register.close_case(session, actor=actor, case_id=request.case_id)
 
 
-def send_email(session: Session, request: RecordRequest, email: Email, attached: Sequence[FileVersion]) -> None:
+def send_email(
+    session: Session,
+    request: RecordRequest,
+    email: Email,
+    attached: Sequence[FileVersion],
+    approval: Approval | None = None,
+) -> None:
     """Queue an e-mail to the requester with the files and an explanation of any seal."""
     queue_rendered(
         session,
@@ -167,4 +174,5 @@ def send_email(session: Session, request: RecordRequest, email: Email, attached:
         subject_type=RecordRequest.__tablename__,
         subject_id=request.id,
         attachments=[outbox.to_attachment(file) for file in attached],
+        approval=approval,
     )

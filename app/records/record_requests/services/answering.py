@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -10,13 +11,14 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
-from app.decisions.circulation.services.sensitivity import map_secrecy_in_files
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.secrecy import queries as secret_files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import secrecy
 from app.kernel.text import sensitive
 from app.kernel.text.sensitive import SensitiveFinding
 from app.records.record_requests import documents, domain, queries, services
@@ -37,17 +39,16 @@ def list_files(record: Record) -> list[FileVersion]:
 
 
 def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
-    """List a record's secrecy marks and the sensitive content found in its files."""
+    """List why a record or its files are secret, and the sensitive content in the files. This is the release's door."""
+    place = f"record:{record.id}"
     where = f"Handling {record.number}"
-    provision = record.confidentiality_provision or record.case.confidentiality_provision
     names = {file.sha256: where for file in list_files(record)}
-    return [
-        *sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where),
+    findings = [
+        *sensitive.secrecy_findings(secrecy.find_provision(session, record), place=place, where=where),
+        *secret_files.list_findings(session, names, place=place, where=where),
         *screening_queries.list_file_findings(session, names, scan_all=True),
-        *dict.fromkeys(
-            finding for file_findings in map_secrecy_in_files(session, names).values() for finding in file_findings
-        ),
     ]
+    return list(dict.fromkeys(findings))
 
 
 def answer_request(
@@ -115,7 +116,9 @@ def answer_request(
     services.record_audit(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
     services.register_in_case(session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies])
     if answer.delivery is Delivery.EMAIL:
-        services.send_email(session, request, email, [*released_files, *copies])
+        services.send_email(
+            session, request, email, [*released_files, *copies], secret_files.find_approval(session, findings)
+        )
 
 
 def _require_sendable_attachments(released_records: Sequence[Record], uploads: Sequence[Upload]) -> None:
@@ -140,6 +143,11 @@ def _scan_email(
     findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
     for number, upload in enumerate(uploads, start=1):
         media_type = files.detect_incoming_type(*upload)
-        findings += screening_queries.list_upload_findings(upload.content, media_type, f"Bifogad fil {number}")
+        where = f"Bifogad fil {number}"
+        sha256 = hashlib.sha256(upload.content).hexdigest()
+        findings += screening_queries.list_upload_findings(upload.content, media_type, where)
+        findings += secret_files.list_findings(session, [sha256], place=f"file:{sha256}", where=where)
+        own_provision = secrecy.find_provision(session, request.case)  # the file is registered there
+        findings += sensitive.secrecy_findings(own_provision, place=f"file:{sha256}", where=where)
     for finding in findings:
         yield replace(finding, place=f"request:{request.id}:{answer.email}:{finding.place}")

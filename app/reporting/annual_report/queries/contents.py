@@ -21,7 +21,7 @@ from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as report_queries
 from app.funding.rulings.queries import open_data
 from app.kernel.core.actor import Role
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.reporting.annual_report.domain import board, initiatives
 from app.reporting.annual_report.models import YearDocument, YearPicture
 
@@ -92,9 +92,8 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
     if not running_initiatives:
         return []
     open_ids = set(initiative_queries.map_public_ids(session).values())
-    open_ids |= {
-        row.id for row in running_initiatives if row.is_own and row.case and not row.case.confidentiality_provision
-    }
+    own_ids = {row.id for row in running_initiatives if row.is_own and row.case}
+    open_ids |= own_ids - secrecy.map_grounds(session, Initiative, own_ids).keys()
     marked_ids, marked_case_ids = _list_marked(session)
     describing = {
         row.id: _find_describing_application(row, last_day).id for row in running_initiatives if not row.is_own
@@ -132,7 +131,7 @@ def _list_marked(session: Session) -> tuple[set[int], set[int]]:
     rows = session.execute(
         select(Record.case_id, Application.id)
         .outerjoin(Application, Application.case_id == Record.case_id)
-        .where(Record.confidentiality_provision != "")
+        .where(secrecy.is_secret(Record.id))
     ).all()
     applications = {row.id for row in rows if row.id}
     return applications | {*open_data.get_masked_application_ids(session)}, {row.case_id for row in rows}

@@ -1,12 +1,18 @@
 """Frozen documents that name a secret initiative. They cannot be masked, so a person decides."""
 
+from collections.abc import Collection
 from enum import StrEnum
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.documents.files.models import FileVersion
 from app.documents.screening.queries import list_unapproved_findings
+from app.documents.sealing.models import PdfExport
+from app.documents.secrecy import queries as secret_files
 from app.funding.figures.domain.secrecy import find_names_in_paper
 from app.funding.initiatives.queries import list_names_hidden_by, list_secret_names
+from app.kernel.database.secrecy import FILES, Approval, map_grounds
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.models import YearDocument
@@ -20,16 +26,46 @@ class Outlet(StrEnum):
 
 
 def list_findings(session: Session, document: YearDocument, outlet: Outlet) -> list[SensitiveFinding]:
-    """List the secret names in a final document not approved for release (rule O3)."""
-    names = list_secret_names(session) if document.final_id else ()
-    if not names:
+    """List the secret names in a final document, and the marks on it, that are not approved for release (rule O3)."""
+    if not document.final_id:
         return []
-    place = f"year_document:{document.id}:{document.final_id}:{outlet}"
-    findings = (
-        SensitiveFinding(SensitiveKind.SECRECY, place, document.title, name)
-        for name in find_names_in_paper(queries.load_frozen_paper(document), names)
-    )
+    names = list_secret_names(session)
+    named = find_names_in_paper(queries.load_frozen_paper(document), names) if names else ()
+    findings = [*(_to_finding(document, outlet, name) for name in named), *_list_marks(session, document, outlet)]
     return list_unapproved_findings(session, findings)
+
+
+def _to_finding(document: YearDocument, outlet: Outlet, text: str) -> SensitiveFinding:
+    place = f"year_document:{document.id}:{document.final_id}:{outlet}"
+    return SensitiveFinding(SensitiveKind.SECRECY, place, document.title, text)
+
+
+def _list_marks(session: Session, document: YearDocument, outlet: Outlet) -> list[SensitiveFinding]:
+    """List the grounds of the final file. An e-mail has the auditors' reports too."""
+    file_ids = [
+        document.final_id or 0,
+        *(report.file_id for report in (document.audits if outlet is Outlet.MAIL else ())),
+    ]
+    grounds = map_grounds(session, FILES, file_ids).values()
+    return [_to_finding(document, outlet, ground.provision) for of_file in grounds for ground in of_file]
+
+
+def find_approval(session: Session, document: YearDocument, outlet: Outlet) -> Approval | None:
+    return secret_files.find_approval(session, _list_marks(session, document, outlet))
+
+
+def map_secret_mentions(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
+    """Return those of the files that are frozen documents which name a secret initiative."""
+    word_id = select(PdfExport.source_id).where(PdfExport.file_version_id == FileVersion.id).scalar_subquery()
+    is_its_file = FileVersion.id.in_([YearDocument.frozen_id, YearDocument.final_id]) | (
+        YearDocument.final_id == word_id
+    )
+    statement = select(FileVersion.sha256, YearDocument).join(YearDocument, is_its_file)
+    return {
+        sha256: ["nämner en insats med sekretess"]
+        for sha256, document in session.execute(statement.where(FileVersion.sha256.in_(checksums)))
+        if document.frozen_id and find_names_in_paper(queries.load_frozen_paper(document), list_secret_names(session))
+    }
 
 
 def is_public(session: Session, document: YearDocument) -> bool:

@@ -311,4 +311,5 @@ def public_file(year: int, name: str) -> ViewResponse:
     document = queries.find_document(db.session(), routes.KINDS_BY_SLUG[name], year)
     if document is None or not secrecy.is_public(db.session(), document):
         raise NotFound
-    return web.download_stored(queries.get_final_file(db.session(), document))
+    approval = secrecy.find_approval(db.session(), document, secrecy.Outlet.WEB)
+    return web.download_stored(queries.get_final_file(db.session(), document), approval)

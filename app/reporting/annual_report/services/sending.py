@@ -149,6 +149,7 @@ def _queue_email(
             {"sha256": file.sha256, "filename": filename, "media_type": file.media_type}
             for file, filename in zip(files, _name_attachments(files), strict=True)
         ],
+        approval=secrecy.find_approval(session, document, secrecy.Outlet.MAIL),
     )
     return YearSending(
         member_id=recipient.member_id,

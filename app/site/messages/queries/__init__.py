@@ -10,6 +10,7 @@ from app.association.register.domain import CaseState
 from app.association.register.models import Case
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiatives
+from app.kernel.database import secrecy
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.templating import SecretCase
 from app.site.messages.domain import Audience
@@ -42,13 +43,9 @@ def list_reached(session: Session, *, case_id: int, day: date, subject: str, tex
 
 
 def find_secrecy(session: Session, case: Case) -> SecretCase | None:
-    """Return the case if its own mark, or one on a related application or initiative, covers it (rule O3)."""
-    if case.confidentiality_provision:
+    """Return the case if it is secret, or its application is (rule O3)."""
+    if secrecy.list_grounds(session, case):
         return SecretCase(case.number)
     application_id = initiatives.find_application_id_for_case(session, case.id)
-    return initiatives.find_secret_case(session, Application.__tablename__, application_id) if application_id else None
-
-
-def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
-    message = session.get(OfficeMessage, row_id) if table == OfficeMessage.__tablename__ else None
-    return find_secrecy(session, session.get_one(Case, message.case_id)) if message else None
+    is_secret = application_id and secrecy.map_grounds(session, Application, [application_id])
+    return SecretCase(case.number) if is_secret else None

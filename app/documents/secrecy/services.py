@@ -1,0 +1,13 @@
+"""Keeping a file secret when the row that had the mark goes."""
+
+from collections.abc import Iterable
+
+from sqlalchemy.orm import Session
+
+from app.documents.secrecy.models import KeptMark
+
+
+def keep_secret(session: Session, file_ids: Iterable[int], provision: str) -> None:
+    for file_id in sorted(set(file_ids)):
+        if session.get(KeptMark, file_id) is None:
+            session.add(KeptMark(file_version_id=file_id, provision=provision))
