@@ -69,6 +69,7 @@ from app.meetings.review import wiring as review
 from app.meetings.signing import wiring as signing
 from app.records.archive import wiring as archive
 from app.records.erasure import wiring as erasure
+from app.records.exposure import wiring as exposure
 from app.records.personal_data import wiring as personal_data
 from app.records.record_requests import wiring as record_requests
 from app.records.retention import wiring as retention
@@ -154,6 +155,7 @@ PACKAGES = (
     search,
     existing_data,
     erasure,
+    exposure,
     handbook,
 )
 

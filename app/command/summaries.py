@@ -8,7 +8,7 @@ SUMMARIES = {
     "application": ("Export and import applications as JSON (docs/reference/application.schema.json)."),
     "approvers": "Manage the approvers of payments.",
     "archive": "Export and verify archive packages.",
-    "audit": "Seal and verify the audit log, and audit decisions.",
+    "audit": "Seal and verify the audit log, and audit decisions and secrecy.",
     "backup": "Back up database and files to the new directory TARGET, without downtime.",
     "bench": "Benchmark pages and documents against their budgets; fails if one is missed.",
     "books": "Inspect bookkeeping files.",

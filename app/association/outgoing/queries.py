@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Column, Row, Text, cast, null, or_, select
+from sqlalchemy import Column, Row, Text, cast, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
@@ -20,7 +20,7 @@ from app.kernel.database import db
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.message import Author
-from app.kernel.mail.outbox import SUBJECT_TABLES, OutboxMessage
+from app.kernel.mail.outbox import SUBJECT_TABLES, Clearance, OutboxMessage
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
 
 Rows = Mapping[str, Collection[int]]
@@ -36,7 +36,7 @@ class Receipt:
     name: str  # empty if the address is nobody's that Klubba knows
     what: str  # the program's own words: "Kallelse"
     sent_at: datetime | None  # None while it is queued
-    clearance: str | None
+    clearance: Clearance | None  # None if 1.0.0 or earlier queued it
     subject: tuple[str, int] = ("", 0)  # the type and id that it is filed under
     checksums: frozenset[str] = frozenset()  # of its attachments
 
@@ -104,7 +104,7 @@ def _find_case_id(session: Session, key: Column[int], row_id: int) -> int | None
 def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
     """List the e-mails that carried a file or the text of any of these rows, oldest first.
 
-    Left out are those that were withheld, only had a link, or were refused by the server.
+    Left out are those that were withheld, only had a link, or were refused. A row may be an e-mail itself.
     """
     files = select(FileVersion.sha256).where(FileVersion.id.in_(rows.get(FileVersion.__tablename__, ())))
     checksums = set(session.scalars(files.where(FileVersion.sha256 != ERASED_SHA256)))
@@ -143,12 +143,16 @@ def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
         OutboxMessage.subject_id,
         OutboxMessage.sent_at,
         OutboxMessage.failed_at,
-        getattr(OutboxMessage, "clearance", null()).label("clearance"),
+        OutboxMessage.clearance,
         cast(OutboxMessage.body, Text).contains(domain.WITHHELD_SENTENCE).label("says_withheld"),
     ).where(
         MAY_ARRIVE,
         OutboxMessage.recipient != ERASED_TEXT,
-        or_(cast(OutboxMessage.attachments, Text) != "[]", OutboxMessage.subject_type.in_(subject_types)),
+        or_(
+            cast(OutboxMessage.attachments, Text) != "[]",
+            OutboxMessage.subject_type.in_(subject_types),
+            OutboxMessage.id.in_(rows.get(OutboxMessage.__tablename__, ())),
+        ),
     )
     return session.execute(statement).all()
 
@@ -158,11 +162,13 @@ def _list_checksums(message: Row[Any]) -> frozenset[str]:
 
 
 def _has_text_of(message: Row[Any], rows: Rows) -> bool:
+    if message.id in rows.get(OutboxMessage.__tablename__, ()):
+        return True
     if message.subject_id not in rows.get(message.subject_type, ()):
         return False
     if message.subject_type in domain.SUBJECTS_WITHOUT_TEXT:
         return False
-    return not message.says_withheld if message.clearance is None else bool(message.clearance != "withheld")
+    return not message.says_withheld if message.clearance is None else message.clearance is not Clearance.WITHHELD
 
 
 def _map_names_by_address(session: Session) -> dict[str, str]:

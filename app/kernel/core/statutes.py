@@ -199,6 +199,7 @@ STATUTES = (
             "artikel 13": "Whom to ask about personal data.",
             "artikel 28": "Processors.",
             "artikel 30": "The record of processing.",
+            "artikel 33": "Reporting a personal data breach within 72 hours.",
             "artikel 37": "The data protection officer.",
         },
     ),

@@ -33,8 +33,8 @@ _POSTGRESQL_ADVICE = (
 
 log = logging.getLogger(__name__)
 
-upgraded: Hook[[], None] = Hook()
-"""Called outside any transaction when existing data has reached the newest schema."""
+upgraded: Hook[[], str | None] = Hook()
+"""Called outside any transaction when existing data has reached the newest schema. It may return a line to report."""
 
 restored: Hook[[], None] = Hook()
 """Called outside any transaction when a backup, perhaps of an older version, has been restored."""
@@ -71,7 +71,8 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
     if before:
         report(f"Databasen har uppgraderats från schema {before} till {after}.")
         if after == schema.head_revision():
-            _run_follow_ups(progress)
+            for line in _run_follow_ups(progress):
+                report(line)
     else:
         report(f"Databasen har skapats med schema {after}.")
 
@@ -91,13 +92,15 @@ def _start_count(progress: Progress, total: int) -> Callable[[], None]:
     return on_applied
 
 
-def _run_follow_ups(progress: Progress) -> None:
+def _run_follow_ups(progress: Progress) -> list[str]:
     step = "Kontrollerar tidigare uppgifter"
     subscribers = list(upgraded)
+    lines = []
     progress(step, 0, len(subscribers))
     for done, subscriber in enumerate(subscribers, start=1):
         try:
-            subscriber()
+            if line := subscriber():
+                lines.append(line)
         except Exception as error:  # the upgrade is committed, and the servers must still start
             message = "En kontroll efter uppgraderingen gick inte att göra."
             if problem := storage.diagnose_error(error):
@@ -105,6 +108,7 @@ def _run_follow_ups(progress: Progress) -> None:
             else:
                 log.exception(message)
         progress(step, done, len(subscribers))
+    return lines
 
 
 def _read_revision(engine: Engine) -> str:

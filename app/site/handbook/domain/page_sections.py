@@ -124,6 +124,7 @@ PAGE_SECTIONS = {
     "exports": "arsredovisning#lämna-uppgifter-till-uppföljning-finsam-och-scb",
     "figures": "rapporter#sammanställ-resultaten",
     "findings": "diarium#kontrollera-arkivet",
+    "exposure": "diarium#om-sekretess-kan-ha-röjts",
     "followup": "overenskommelse#följ-en-insats",
     "front": INDEX,
     "funding": "sokande#börja-på-en-ansökan",

@@ -106,6 +106,7 @@ def add_missing_objects(session):
     remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
     add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
+    add("exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     add("application_view", person_id=owner.person_id, name="Mina", query="")
     key = {"credential_id": "AQ", "public_key": "AQ", "sign_count": 0, "name": "Telefon"}
     add("passkey", user_id=owner.user_id, created_at=clock.now(), **key)
@@ -258,6 +259,7 @@ BY_ENDPOINT = {
         "SELECT u.person_id, i.id AS binding_id FROM outside_identity i JOIN user_account u ON u.id = i.user_id"
     ),
     "accounts.unbind_identity": query("SELECT id AS binding_id FROM outside_identity"),
+    "exposure.handle": query("SELECT id AS exposure_id FROM exposure"),
     "accounts.revoke_session": query(
         "SELECT s.id AS session_id FROM login_session s JOIN user_account u ON u.id = s.user_id "
         "WHERE u.email LIKE 'fatima@%'"

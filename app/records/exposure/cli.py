@@ -1,0 +1,36 @@
+"""The command ``klubba audit secrecy``; docs/operations/old-data.md describes its output."""
+
+from collections.abc import Iterator, Sequence
+
+import click
+from flask.cli import with_appcontext
+
+from app.kernel.database import db
+from app.records.exposure import queries, services
+from app.records.exposure.models import Exposure
+
+
+@click.command("secrecy")
+@with_appcontext
+def audit_secrecy() -> None:
+    """List what is secret and has been published or e-mailed; exit 1 until the office has handled it."""
+    services.run_check()
+    with db.new_session(read_only=True) as session:
+        exposures = [exposure for exposure in queries.list_exposures(session) if exposure.handled_at is None]
+        sendings = queries.map_sendings(session, exposures)
+        for exposure in exposures:
+            for columns in _iter_lines(exposure, sendings[exposure.id]):
+                click.echo("\t".join(" ".join(column.split()) or "–" for column in (exposure.reference, *columns)))
+    if exposures:
+        raise SystemExit(1)
+
+
+def _iter_lines(exposure: Exposure, sendings: Sequence[queries.Sending]) -> Iterator[tuple[str, str, str, str]]:
+    """Yield how it left, when, and the recipient's name and address."""
+    if exposure.on_web_from:
+        yield "Publicerat protokoll", f"{exposure.on_web_from}/{exposure.on_web_until}", "", ""
+    if exposure.listed_from:
+        yield "Publika listor över beslut", f"{exposure.listed_from}/{exposure.listed_until}", "", ""
+    for sending in sendings:
+        for receipt in sending.receipts:
+            yield sending.what, str(sending.sent_on or ""), receipt.name, receipt.address

@@ -1,0 +1,49 @@
+"""What has left of something secret, and the words for it. Pure."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import NamedTuple
+
+from app.kernel.core.actor import is_office, permission
+from app.kernel.text.swedish import join_words
+
+HANDLE_EXPOSURES = permission("exposure.handle", is_office)
+_NAMES_IN_A_TASK = 3
+
+
+class Period(NamedTuple):
+    first: date
+    last: date
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """How one secret thing has left."""
+
+    key: str
+    reference: str  # its number and day, never its heading
+    last_version_id: int = 0  # the last published version that showed it
+    meeting_id: int | None = None
+    case_id: int | None = None
+    on_web: Period | None = None
+    in_grant_list: Period | None = None
+    message_ids: frozenset[int] = frozenset()
+
+
+def span(periods: Iterable[Period]) -> Period | None:
+    """Return the first and the last day of some periods."""
+    days = [day for period in periods for day in period]
+    return Period(min(days), max(days)) if days else None
+
+
+def word_task(reference: str, *, was_public: bool, recipients: Sequence[str]) -> str:
+    names = list(recipients)
+    if len(names) > _NAMES_IN_A_TASK + 1:
+        names[_NAMES_IN_A_TASK:] = [f"{len(names) - _NAMES_IN_A_TASK} andra"]
+    ways = []
+    if was_public:
+        ways.append("visats på webben")
+    if names:
+        ways.append(f"skickats till {join_words(names)}")
+    return f"Bedöm om sekretess har röjts: {reference} har {' och '.join(ways) or 'skickats med e-post'}"

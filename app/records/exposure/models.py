@@ -1,0 +1,54 @@
+"""What the check has found to have left. It keeps numbers and days, and nothing of the secret text."""
+
+from datetime import date, datetime
+
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.kernel.database import holds
+from app.kernel.database.db import Base
+
+
+class Exposure(Base):
+    """Something secret that has been on the web or e-mailed. It stays although the mark goes."""
+
+    __tablename__ = "exposure"
+    __table_args__ = (
+        UniqueConstraint("key", "last_version_id"),
+        CheckConstraint("(handled_at IS NULL) = (handled_by = '')", name="handled_by_somebody"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    last_version_id: Mapped[int] = mapped_column(default=0)  # the last published version that showed it, if any
+    reference: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 5 den 20 januari 2017"
+    # No foreign keys: it is no part of the meeting or the case, and is not exported with them.
+    meeting_id: Mapped[int | None]
+    case_id: Mapped[int | None]
+    on_web_from: Mapped[date | None]
+    on_web_until: Mapped[date | None]
+    # among the decisions on applications, which are public without any publication
+    listed_from: Mapped[date | None]
+    listed_until: Mapped[date | None]
+    found_at: Mapped[datetime]
+    handled_at: Mapped[datetime | None]
+    handled_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
+
+    emails: Mapped[list["ExposureEmail"]] = relationship(order_by="ExposureEmail.message_id")
+
+
+class ExposureEmail(Base):
+    """An e-mail that carried it."""
+
+    __tablename__ = "exposure_email"
+
+    exposure_id: Mapped[int] = mapped_column(ForeignKey("exposure.id"), primary_key=True)
+    message_id: Mapped[int] = mapped_column(ForeignKey("outbox_message.id", ondelete="CASCADE"), primary_key=True)
+
+
+class ListedApplication(Base):
+    """An application that 1.0.0 or earlier decided. Its decision was public unless its case was marked."""
+
+    __tablename__ = "listed_application"
+
+    application_id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)

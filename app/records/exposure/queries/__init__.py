@@ -1,0 +1,100 @@
+"""The stored exposures, for the task, the page and the command."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import date
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, selectinload
+
+from app.association.accounts.models import Person
+from app.association.outgoing.queries import Receipt, list_receipts
+from app.decisions.public_minutes.models import PublishedVersion
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.mail.outbox import OutboxMessage
+from app.records.exposure.models import Exposure, ExposureEmail
+
+_IS_UNHANDLED = Exposure.handled_at.is_(None)
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    id: int
+    reference: str
+    found_on: date
+    was_public: bool
+    recipients: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class Sending:
+    """The e-mails of one kind that went on one day."""
+
+    what: str
+    sent_on: date | None  # None while they are queued
+    receipts: list[Receipt]
+
+
+@db.prepared
+def _select_summaries() -> db.Statement:
+    name = (
+        select(func.min(Person.given_name + " " + Person.family_name))
+        .where(func.lower(Person.email) == func.lower(OutboxMessage.recipient))
+        .scalar_subquery()
+    )
+    was_public = Exposure.on_web_from.is_not(None) | Exposure.listed_from.is_not(None)
+    return (
+        select(Exposure.id, Exposure.reference, Exposure.found_at, was_public)
+        .add_columns(func.coalesce(name, OutboxMessage.recipient))
+        .select_from(Exposure)
+        .outerjoin(ExposureEmail)
+        .outerjoin(OutboxMessage)
+        .where(_IS_UNHANDLED)
+        .order_by(Exposure.id, name.is_not(None), OutboxMessage.id)
+    )
+
+
+def list_summaries(session: Session) -> list[Summary]:
+    """List what is unhandled, in one statement. Recipients outside the association come first."""
+    summaries: dict[int, Summary] = {}
+    for exposure_id, reference, found_at, was_public, recipient in db.fetch_rows(session, _select_summaries()):
+        new = Summary(exposure_id, reference, clock.local_date(found_at), bool(was_public))
+        summary = summaries.setdefault(exposure_id, new)
+        if recipient not in {None, ERASED_TEXT, *summary.recipients}:
+            summary.recipients.append(recipient)
+    return list(summaries.values())
+
+
+def list_exposures(session: Session) -> Sequence[Exposure]:
+    return session.scalars(select(Exposure).options(selectinload(Exposure.emails)).order_by(Exposure.id)).all()
+
+
+def count_unhandled(session: Session) -> int:
+    return session.scalars(select(func.count()).select_from(Exposure).where(_IS_UNHANDLED)).one()
+
+
+def count_unpublished(session: Session) -> int:
+    return session.scalars(select(func.count(PublishedVersion.unpublished_at))).one()
+
+
+def lock_exposure(session: Session, exposure_id: int) -> Exposure:
+    return db.or_404(session.get(Exposure, exposure_id, with_for_update=True))
+
+
+def map_sendings(session: Session, exposures: Sequence[Exposure]) -> dict[int, list[Sending]]:
+    """Return who has received each, by its id."""
+    message_ids = {email.message_id for exposure in exposures for email in exposure.emails}
+    receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
+    return {exposure.id: _group_receipts(exposure, receipts) for exposure in exposures}
+
+
+def _group_receipts(exposure: Exposure, receipts: Sequence[Receipt]) -> list[Sending]:
+    message_ids = {email.message_id for email in exposure.emails}
+    groups: dict[tuple[str, date | None], list[Receipt]] = {}
+    for receipt in receipts:
+        if receipt.message_id in message_ids:
+            sent_on = clock.local_date(receipt.sent_at) if receipt.sent_at else None
+            groups.setdefault((receipt.what, sent_on), []).append(receipt)
+    return [Sending(what, sent_on, group) for (what, sent_on), group in groups.items()]

@@ -1,0 +1,86 @@
+"""Whether an e-mail is explained: a person gave a reason for it, or it left before the matter became secret."""
+
+from collections.abc import Collection, Iterable, Iterator
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.outgoing.queries import Receipt
+from app.association.register.models import RecordFile
+from app.decisions.public_minutes.models import Masking
+from app.documents.files.models import FileVersion
+from app.documents.screening import queries as screening
+from app.documents.screening.models import FindingApproval
+from app.kernel.core import clock
+from app.kernel.database.secrecy import Ground
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.records.record_requests.models import RecordRequest, RequestedRecord
+
+# What 1.0.0 asked a reason for where it had no provision. The approvals' keys were made from these words.
+_EARLIER_GROUNDS = ("Ärendet behandlades inom stängda dörrar.", "maskat vid publiceringen")
+
+
+def find_summons(session: Session, receipt: Receipt) -> Summons | None:
+    """Return the summons that an e-mail is the sending of."""
+    subject_type, subject_id = receipt.subject
+    if subject_type == SummonsRecipient.__tablename__:
+        subject_id = session.get_one(SummonsRecipient, subject_id).summons_id
+    elif subject_type != Summons.__tablename__:
+        return None
+    return session.get(Summons, subject_id)
+
+
+def is_before_ground(session: Session, receipt: Receipt, ground: Ground) -> bool:
+    """Say whether it left before the meeting at which the doors were closed, or whose minutes were masked."""
+    held_on = _find_meeting_day(session, ground)
+    if held_on is None:
+        return False
+    if summons := find_summons(session, receipt):
+        return session.get_one(Meeting, summons.meeting_id).held_on <= held_on
+    return receipt.sent_at is not None and clock.local_date(receipt.sent_at) < held_on
+
+
+def _find_meeting_day(session: Session, ground: Ground) -> date | None:
+    if ground.table == Paragraph.__tablename__:
+        return session.get_one(Meeting, session.get_one(Paragraph, ground.row_id).meeting_id).held_on
+    if ground.table == Masking.__tablename__:
+        version_id = session.get_one(Masking, ground.row_id).minutes_version_id
+        return session.get_one(MinutesVersion, version_id).meeting.held_on
+    return None
+
+
+def has_approval(
+    session: Session, receipt: Receipt, grounds: Iterable[Ground], checksums: Collection[str], paragraph_id: int | None
+) -> bool:
+    """Say whether somebody had approved e-mailing the §, or the requested record with one of these files."""
+    words = {*(ground.provision for ground in grounds), *_EARLIER_GROUNDS}
+    keys = [
+        screening.finding_key(SensitiveFinding(SensitiveKind.SECRECY, place, "", text))
+        for place in _iter_places(session, receipt, checksums, paragraph_id)
+        for text in words
+    ]
+    approvals = select(FindingApproval.id).where(FindingApproval.key.in_(keys))
+    before = approvals.where(FindingApproval.decided_at <= (receipt.sent_at or clock.now()))
+    return session.scalar(before.limit(1)) is not None
+
+
+def _iter_places(
+    session: Session, receipt: Receipt, checksums: Collection[str], paragraph_id: int | None
+) -> Iterator[str]:
+    subject_type, subject_id = receipt.subject
+    if subject_type != RecordRequest.__tablename__:
+        yield f"paragraph:{paragraph_id}"
+        return
+    request = f"request:{subject_id}:{receipt.address}"
+    yield f"{request}:paragraph:{paragraph_id}"
+    records = (
+        select(RequestedRecord.record_id)
+        .join(RecordFile, RecordFile.record_id == RequestedRecord.record_id)
+        .join(FileVersion, FileVersion.id == RecordFile.file_version_id)
+        .where(RequestedRecord.request_id == subject_id, FileVersion.sha256.in_(checksums))
+    )
+    for record_id in session.scalars(records):
+        yield f"{request}:record:{record_id}"

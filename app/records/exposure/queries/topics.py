@@ -1,0 +1,134 @@
+"""The secret items and §§, each with the summonses, minutes and extracts of its own meeting that have it."""
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+from itertools import groupby
+
+from sqlalchemy import select, union
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import Record, RecordFile
+from app.documents.sealing.models import PdfExport
+from app.kernel.database import secrecy
+from app.kernel.database.secrecy import Ground
+from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.domain.journey import scan_summons
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
+from app.meetings.corrections.models import Correction
+from app.meetings.minutes.domain.terms import format_label
+from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
+from app.meetings.packets.models import Packet
+from app.meetings.signing.models import AttestedDocument
+
+
+@dataclass(frozen=True, slots=True)
+class Topic:
+    """An item with its §. Either may be missing, and an item that has been removed has no grounds."""
+
+    meeting: Meeting
+    reference: str
+    item_id: int | None
+    paragraph: Paragraph | None
+    grounds: frozenset[Ground]
+    rows: Mapping[str, Collection[int]]
+
+    @property
+    def key(self) -> str:
+        """Stays the same when the item gets its §."""
+        if self.item_id is None and self.paragraph:
+            return f"meeting:{self.meeting.id}:paragraph:{self.paragraph.id}"
+        return f"meeting:{self.meeting.id}:item:{self.item_id}"
+
+
+def list_marked_places(summons: Summons) -> set[str]:
+    """Return the places, such as "agenda_item:7", that had a mark when the summons was sent."""
+    return {finding.place for finding in scan_summons(summons.data) if finding.what is SensitiveKind.SECRECY}
+
+
+def iter_topics(session: Session, wanted: Collection[Ground]) -> Iterator[Topic]:
+    """Yield those that are secret on any of these grounds."""
+    of_items = secrecy.map_grounds(session, AgendaItem)
+    of_paragraphs = secrecy.map_grounds(session, Paragraph)
+    is_secret = Paragraph.id.in_(of_paragraphs) | Paragraph.agenda_item_id.in_(of_items)
+    paragraphs = session.scalars(select(Paragraph).where(is_secret).order_by(Paragraph.id)).all()
+    without_paragraph = of_items.keys() - {paragraph.agenda_item_id for paragraph in paragraphs}
+    pairs = [(paragraph.agenda_item_id, paragraph) for paragraph in paragraphs]
+    for item_id, paragraph in (*pairs, *((item_id, None) for item_id in sorted(without_paragraph))):
+        item = session.get_one(AgendaItem, item_id) if item_id else None
+        grounds = frozenset([*of_items.get(item_id or 0, ()), *of_paragraphs.get(paragraph.id if paragraph else 0, ())])
+        row = paragraph or item
+        if row is not None and not grounds.isdisjoint(wanted):
+            meeting = session.get_one(Meeting, row.meeting_id)
+            reference = _name(session, meeting, item.sent_as if item else "", paragraph)
+            rows = _select_own_rows(session, meeting, secrecy.trace(session, row))
+            yield Topic(meeting, reference, item_id, paragraph, grounds, rows)
+
+
+def iter_removed_topics(session: Session) -> Iterator[Topic]:
+    """Yield the items that had a mark in a summons and are gone. The next summons named them by their headings."""
+    present = {(row.meeting_id, row.id) for row in session.execute(select(AgendaItem.meeting_id, AgendaItem.id))}
+    statement = (
+        select(Summons)
+        .join(Meeting)
+        .where(Summons.file_version_id.is_not(None), ~Meeting.is_imported)  # whose summonses have other ids
+        .options(joinedload(Summons.file_version))
+    )
+    every_summons = session.scalars(statement.order_by(Summons.meeting_id, Summons.version))
+    for meeting_id, group in groupby(every_summons, key=lambda summons: summons.meeting_id):
+        versions = list(group)
+        numbers = {
+            entry["id"]: entry["nr"]
+            for summons in versions
+            for entry in summons.data.get("arenden", ())
+            if (meeting_id, entry["id"]) not in present and f"agenda_item:{entry['id']}" in list_marked_places(summons)
+        }
+        for item_id, number in numbers.items():
+            has_it = [any(entry["id"] == item_id for entry in row.data.get("arenden", ())) for row in versions]
+            telling = [row for n, row in enumerate(versions) if has_it[n] or (n > 0 and has_it[n - 1])]
+            meeting = session.get_one(Meeting, meeting_id)
+            rows = {
+                "summons": {summons.id for summons in telling},
+                "file_version": _add_pdfs(session, {summons.file_version_id or 0 for summons in telling}),
+            }
+            yield Topic(meeting, f"{_name(session, meeting, number, None)} (utgått)", item_id, None, frozenset(), rows)
+
+
+def _name(session: Session, meeting: Meeting, item_number: str, paragraph: Paragraph | None) -> str:
+    day = format_day(meeting.held_on)
+    if paragraph is not None and paragraph.number:
+        year = meeting.held_on.year
+        pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+        return f"{format_label(pattern, paragraph.number, year)} den {day}"
+    return f"Ärende {item_number} i kallelsen till den {day}" if item_number else f"Ett ärende den {day}"
+
+
+def _select_own_rows(session: Session, meeting: Meeting, covered: dict[str, set[int]]) -> dict[str, set[int]]:
+    """Leave out what belongs to a later meeting, whose own item is a topic."""
+    summonses = select(Summons.id).filter_by(meeting_id=meeting.id)
+    versions = select(MinutesVersion.id).filter_by(meeting_id=meeting.id)
+    extracts = select(Extract.id).where(Extract.minutes_version_id.in_(versions))
+    files = union(
+        *(
+            select(model.file_version_id).filter_by(meeting_id=meeting.id)
+            for model in (Summons, Packet, Annex, MinutesVersion, Correction)
+        ),
+        *(
+            select(model.file_version_id).where(model.minutes_version_id.in_(versions))
+            for model in (AttestedDocument, Extract)
+        ),
+        select(RecordFile.file_version_id).join(Record).where(Record.case_id == meeting.case_id),
+    )
+    own = {
+        "summons": set(session.scalars(summonses)),
+        "minutes_version": set(session.scalars(versions)),
+        "extract": set(session.scalars(extracts)),
+        "file_version": _add_pdfs(session, set(filter(None, session.scalars(files)))),
+    }
+    return {kind: ids & covered.get(kind, set()) for kind, ids in own.items()}
+
+
+def _add_pdfs(session: Session, file_ids: set[int]) -> set[int]:
+    pdf_ids = session.scalars(select(PdfExport.file_version_id).where(PdfExport.source_id.in_(file_ids)))
+    return file_ids | set(filter(None, pdf_ids))

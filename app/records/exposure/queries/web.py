@@ -1,0 +1,79 @@
+"""When a secret § could be read on the web: in published minutes, or as a decision on an application."""
+
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Case, Record
+from app.decisions.public_minutes.domain import MASK
+from app.decisions.public_minutes.models import PublishedVersion
+from app.funding.applications.models import Application
+from app.kernel.core import clock
+from app.kernel.database import secrecy
+from app.kernel.database.secrecy import Ground
+from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.records.exposure.domain import Period
+from app.records.exposure.models import ListedApplication
+
+
+@dataclass(frozen=True, slots=True)
+class Showing:
+    """A § in one published version."""
+
+    version: PublishedVersion
+    grounds: frozenset[Ground]  # on which that version is secret
+    is_wholly_masked: bool
+    has_masks: bool
+
+
+def list_showings(session: Session, paragraph: Paragraph | None) -> list[Showing]:
+    if paragraph is None:
+        return []
+    grounds = secrecy.map_grounds(session, PublishedVersion)
+    versions = select(PublishedVersion).join(MinutesVersion).where(MinutesVersion.meeting_id == paragraph.meeting_id)
+    return [
+        Showing(version, frozenset(grounds.get(version.id, ())), bool(MASK.fullmatch(text["rubrik"])), _has_masks(text))
+        for version in session.scalars(versions.order_by(PublishedVersion.id))
+        for text in version.data["paragrafer"]
+        if text["tal"] == paragraph.number
+    ]
+
+
+def _has_masks(text: dict[str, Any]) -> bool:
+    return bool(MASK.search(json.dumps(text, ensure_ascii=False)))
+
+
+def get_period(version: PublishedVersion, today: date) -> Period:
+    """Return when a secret version was shown. It is off the web today at the latest."""
+    unpublished_on = clock.local_date(version.unpublished_at) if version.unpublished_at else today
+    return Period(clock.local_date(version.published_at), min(unpublished_on, version.unpublish_on or today))
+
+
+def list_secret_listed_grounds(session: Session) -> dict[int, set[Ground]]:
+    """Return the grounds of the applications that 1.0.0 showed, by the record of their decision.
+
+    It left out those whose case had a mark.
+    """
+    grounds = secrecy.map_grounds(session, Application)
+    statement = (
+        select(Application.decision_record_id, Application.id)
+        .join(ListedApplication, ListedApplication.application_id == Application.id)
+        .where(Application.id.in_(grounds))
+    )
+    return {
+        record_id: set(grounds[application_id])
+        for record_id, application_id in session.execute(statement)
+        if record_id and all(ground.table != Case.__tablename__ for ground in grounds[application_id])
+    }
+
+
+def get_listing_period(session: Session, record_id: int, showings: Sequence[Showing], today: date) -> Period:
+    """Return when a decision was listed: from the last signature until its § was published as masked."""
+    signed_on = clock.local_date(session.get_one(Record, record_id).registered_at)
+    masked_days = (clock.local_date(showing.version.published_at) for showing in showings if showing.is_wholly_masked)
+    return Period(signed_on, min(masked_days, default=today))

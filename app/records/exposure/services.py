@@ -1,0 +1,80 @@
+"""Storing what the check finds, and noting that the office has handled it (rule O3)."""
+
+from collections.abc import Iterable
+
+from sqlalchemy.orm import Session
+
+from app.config import COMMAND
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log, db
+from app.kernel.database.audit_chain import NIGHTLY_CHECK_HOUR
+from app.kernel.jobs import worker
+from app.kernel.text.swedish import pluralize
+from app.records.exposure import queries
+from app.records.exposure.domain import Finding
+from app.records.exposure.models import Exposure, ExposureEmail
+from app.records.exposure.queries.findings import list_findings
+
+_record_audit = audit_log.Recorder("exposure")
+
+
+def store_findings(session: Session, findings: Iterable[Finding]) -> None:
+    """Add what is new or has been published anew. Nothing is removed, since what has left cannot be called back."""
+    known = {exposure.key: exposure.last_version_id for exposure in queries.list_exposures(session)}
+    for finding in findings:
+        if finding.last_version_id <= known.get(finding.key, -1):
+            continue
+        exposure = Exposure(
+            key=finding.key,
+            last_version_id=finding.last_version_id,
+            reference=finding.reference,
+            meeting_id=finding.meeting_id,
+            case_id=finding.case_id,
+            found_at=clock.now(),
+            emails=[ExposureEmail(message_id=message_id) for message_id in sorted(finding.message_ids)],
+        )
+        if finding.on_web:
+            exposure.on_web_from, exposure.on_web_until = finding.on_web
+        if finding.in_grant_list:
+            exposure.listed_from, exposure.listed_until = finding.in_grant_list
+        session.add(exposure)
+
+
+def run_check() -> None:
+    """Find what has left and store it, without a write lock in the slow part."""
+    with db.new_session(read_only=True) as session:
+        findings = list_findings(session, clock.today())
+    if findings:
+        with db.new_transaction() as session:
+            store_findings(session, findings)
+
+
+def run_check_if_due() -> None:
+    """Check when the worker starts, each night, and when minutes have left the web."""
+    now = clock.local_now()
+    night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
+    with db.new_session(read_only=True) as session:
+        mark = (night, queries.count_unpublished(session))
+    worker.run_if_changed(run_check, mark)
+
+
+def check_after_upgrade() -> str | None:
+    """Run the check, and return a line for the operator if anything is unhandled."""
+    run_check()
+    with db.new_session(read_only=True) as session:
+        count = queries.count_unhandled(session)
+    if not count:
+        return None
+    return (
+        f"Uppgifter som kan omfattas av sekretess har visats på webben eller skickats med e-post i "
+        f"{pluralize(count, 'ett fall', 'fall')}. Meddela kansliet i dag. {COMMAND} audit secrecy visar listan."
+    )
+
+
+def mark_handled(session: Session, *, actor: Actor, exposure_id: int) -> None:
+    exposure = queries.lock_exposure(session, exposure_id)
+    if exposure.handled_at is None:
+        exposure.handled_at = clock.now()
+        exposure.handled_by = actor.name
+        _record_audit(session, actor, exposure, "handled", f"avslutade kontrollen av sekretess: {exposure.reference}")
