@@ -15,7 +15,7 @@ from app.documents.kinds import KINDS
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import filter_readable_ids
 from app.kernel.core.actor import Actor
-from app.kernel.database import db, holds
+from app.kernel.database import db, holds, secrecy
 from app.kernel.database.append_only import list_fixed_blanks
 from app.kernel.database.holds import Erased, Holding
 from app.kernel.text.swedish import join_words
@@ -26,7 +26,7 @@ from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import scanning
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
 from app.records.erasure.queries.links import DOCUMENT, FILE, Ref, get_table, map_owners, select_rows
-from app.records.erasure.queries.post import select_dropped_ids
+from app.records.erasure.queries.post import UnsearchedPost, count_unsearched, select_dropped_ids
 from app.records.erasure.queries.protection import map_lasting_protections
 from app.records.erasure.queries.scanning import CONTENT, Match
 
@@ -130,6 +130,7 @@ class Findings:
     passage: Passage
     groups: Sequence[Group]
     complete: bool
+    unsearched_post: UnsearchedPost
 
     @property
     def count(self) -> int:
@@ -207,6 +208,7 @@ def _name_some(names: Sequence[str]) -> str:
 
 def find_passage(session: Session, actor: Actor, passage: Passage) -> Findings:
     """Find the passage in everything that is stored, and group the hits by what they belong to."""
+    unsearched_post = count_unsearched(session, passage)  # first, or what the worker reads meanwhile is in neither
     scan = scanning.scan(session, passage)
     matches = _drop_repetitions(scan.matches)
     owners = map_owners(session, {_get_owner_key(match.ref) for match in matches})
@@ -218,7 +220,8 @@ def find_passage(session: Session, actor: Actor, passage: Passage) -> Findings:
     groups = [_build_group(linked, places, recused) for linked in _join_linked(hits)]
     groups.sort(key=lambda group: (min(list(Fate).index(hit.fate) for hit in group.hits), not group.places))
     crowded = [hit for hit in hits if hit.ref.table in scan.crowded_tables]
-    return Findings(passage, groups, complete=not any(_get_holding(hit).erased is Erased.BLANKED for hit in crowded))
+    is_complete = not any(_get_holding(hit).erased is Erased.BLANKED for hit in crowded)
+    return Findings(passage, groups, is_complete, unsearched_post)
 
 
 def _get_owner_key(ref: Ref) -> Ref:
@@ -380,10 +383,11 @@ def _build_group(hits: Sequence[Hit], places: Mapping[Ref, Place], recused: set[
 
 
 def _map_places(session: Session, rows: Collection[Ref], unreadable: Collection[Ref]) -> dict[Ref, Place]:
-    cases = dict(select_rows(session, rows, "case_file", "number", "heading", "confidentiality_provision"))
+    cases = dict(select_rows(session, rows, "case_file", "number", "heading"))
+    secret_ids = secrecy.map_grounds(session, "case_file", _list_keys(rows, "case_file"))
     places = {
-        ref: Place(ref, f"Ärende {number}, {heading}", f"ärende {number}", ref.key, bool(provision))
-        for ref, (number, heading, provision) in cases.items()
+        ref: Place(ref, f"Ärende {number}, {heading}", f"ärende {number}", ref.key, ref.key in secret_ids)
+        for ref, (number, heading) in cases.items()
     }
     for ref, (day,) in select_rows(session, rows, "meeting", "day"):
         places[ref] = Place(ref, f"Sammanträdet {day.isoformat()}", f"sammanträdet {day.isoformat()}", day)

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session
 
 from app.association.inbox import queries as inbox
@@ -19,6 +19,9 @@ from app.records.erasure.queries.links import FILE, Ref
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
 from app.site.search.queries.files import select_registered_file_ids
+
+_MAX_WAITING_READ = 20  # messages
+_MAX_WAITING_SIZE = 2_000_000  # bytes, of each
 
 
 class UnsearchedPost(NamedTuple):
@@ -36,10 +39,21 @@ def select_dropped_ids() -> Select[int]:
     return _select_files(EMAIL_KIND).where(FileVersion.id.not_in(select(RecordFile.file_version_id)))
 
 
-def search_dropped(session: Session, passage: Passage) -> Iterator[tuple[Ref, Excerpt]]:
-    """Read the dropped messages themselves. They are few, since each is kept for a day."""
-    statement = select_dropped_ids().add_columns(FileVersion.sha256).order_by(FileVersion.id.desc())
-    for file_id, sha256 in session.execute(statement).all():
+def _is_waiting(passage: Passage) -> ColumnElement[bool]:
+    """Whether the worker has yet to make a file searchable for this passage."""
+    if passage.bare_numbers:
+        return awaits_scan(FileVersion.sha256)
+    indexed = select(SearchFile.id).where(SearchFile.state != FileState.WAITING)
+    return FileVersion.id.in_(select_registered_file_ids()) & FileVersion.id.not_in(indexed)
+
+
+def search_messages(session: Session, passage: Passage) -> Iterator[tuple[Ref, Excerpt]]:
+    """Read the text of the dropped messages, which are kept for a day, and of the newest that wait for the worker."""
+    waiting = _select_files(EMAIL_KIND).where(_is_waiting(passage), FileVersion.size <= _MAX_WAITING_SIZE)
+    newest = waiting.order_by(FileVersion.id.desc()).limit(_MAX_WAITING_READ)
+    file_ids = [*session.scalars(select_dropped_ids()), *session.scalars(newest)]
+    statement = select(FileVersion.id, FileVersion.sha256).where(FileVersion.id.in_(file_ids))
+    for file_id, sha256 in session.execute(statement.order_by(FileVersion.id.desc())).all():
         try:
             text = emails.read_message(get_storage().get(sha256)).full_text
         except (FileNotFoundError, ValueError, emails.UnreadableMessage):  # the nightly check reports a damaged file
@@ -66,14 +80,12 @@ def _build_excerpt(passage: Passage, places: Collection[str]) -> Excerpt:
 
 
 def count_unsearched(session: Session, passage: Passage) -> UnsearchedPost:
-    files = _select_files(EMAIL_KIND, EMAIL_ATTACHMENT_KIND)
+    waiting_count = _count(session, _select_files(EMAIL_KIND, EMAIL_ATTACHMENT_KIND).where(_is_waiting(passage)))
     if passage.bare_numbers:
         fetched = select(InboxMessage.id).where(awaits_scan(InboxMessage.sha256))
-        return UnsearchedPost(_count(session, files.where(awaits_scan(FileVersion.sha256))) + _count(session, fetched))
-    indexed = select(SearchFile.id).where(SearchFile.state != FileState.WAITING)
-    unindexed = files.where(FileVersion.id.in_(select_registered_file_ids()), FileVersion.id.not_in(indexed))
+        return UnsearchedPost(waiting_count + _count(session, fetched))
     return UnsearchedPost(
-        waiting_count=_count(session, unindexed),
+        waiting_count=waiting_count,
         inbox_count=inbox.count_with_unread_content(session),
         dropped_count=_count(session, select_dropped_ids()),
     )

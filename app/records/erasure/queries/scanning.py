@@ -55,7 +55,7 @@ def scan(session: Session, passage: Passage) -> Scan:
     found = Scan()
     sources = [_scan_table(session, name, passage) for name in map_typed_columns()]
     sources += [_scan_messages(session, passage), _scan_index(session, passage), _scan_findings(session, passage)]
-    sources += [_to_matches(search(session, passage)) for search in (post.search_dropped, post.search_scans)]
+    sources += [_to_matches(search(session, passage)) for search in (post.search_messages, post.search_scans)]
     by_cell: dict[tuple[Ref, str], Match] = {}
     for source in sources:
         whole_refs: set[Ref] = set()

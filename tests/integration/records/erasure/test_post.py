@@ -13,6 +13,7 @@ from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.text.emails import read_message
 from app.records.erasure.domain import Fate
 from app.records.erasure.domain.passages import Passage
+from app.records.erasure.queries import scanning
 from app.records.erasure.queries.hits import find_passage
 from app.records.erasure.queries.post import count_unsearched
 from app.records.erasure.services.passages import blank_passage
@@ -86,6 +87,27 @@ def test_earlier_scans_are_made_again_and_the_page_says_so_meanwhile(
 
     assert count_unsearched(db_session, Passage(NUMBER)).waiting_count == 0
     assert len(list_hits(db_session, director)) == 1
+
+
+def test_a_message_is_found_by_its_text_as_soon_as_it_is_registered(db_session, director):
+    saved_mail.register(db_session, director, build_eml(f"Drevmalm, {NUMBER}"))
+
+    assert [len(list_hits(db_session, director, text)) for text in (NUMBER, "Drevmalm")] == [1, 1]
+
+
+def test_what_the_worker_scans_during_a_search_is_found_or_said_to_wait(db_session, director, monkeypatch):
+    saved_mail.register(db_session, director, ATTACHED)
+    scan = scanning.scan
+
+    def scan_before_the_worker(session, passage):
+        found = scan(session, passage)
+        run_worker(session)
+        return found
+
+    monkeypatch.setattr(scanning, "scan", scan_before_the_worker)
+    findings = find_passage(db_session, director, Passage(NUMBER))
+
+    assert (findings.count, findings.unsearched_post.waiting_count) == (0, 2)
 
 
 def test_words_in_post_that_awaits_the_index_are_not_said_to_be_missing(db_session, office, director):
