@@ -14,7 +14,7 @@ from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import KINDS_BY_EXTENSION, format_size, get_extension
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, too_large_message
@@ -120,9 +120,11 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     attachments = queries.list_attachments(session, original)
     usable_ids = {file.id for file in attachments if file.media_type in _ANNEX_TYPES and not file.is_erased}
     may_keep = actor.may(KEEP_REGISTER)
+    record = register.get_record(session, case_id=case_id, serial=serial)
     return render_template(
         "association/saved_mail/show.html",
-        record=register.get_record(session, case_id=case_id, serial=serial),
+        record=record,
+        provision=secrecy.find_provision(session, record),
         attachments=attachments,
         usable_ids=usable_ids,
         other_type_ids={file.id for file in attachments if get_extension(file.filename) not in KINDS_BY_EXTENSION},

@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
+from app.kernel.database import db
 from app.kernel.text import emails
 from app.kernel.text.table_reader import OLE_MAGIC
 
@@ -135,10 +136,13 @@ def pass_on_mark(
     session: Session, actor: Actor | None, kinship: Kinship, record: Record, *, is_new_case: bool = False
 ) -> None:
     """Mark a new record as its relative is marked. A case that was opened for it has its subject as heading."""
-    source = kinship.secret.marked if kinship.secret else None
-    if source is None or source is record.case:
+    if kinship.secret is None:
         return
-    mark = Confidentiality(source.confidentiality_provision, source.confidentiality_authority, clock.today())
+    ground = db.require(kinship.secret.ground)
+    if (ground.table, ground.row_id) == (record.case.__tablename__, record.case.id):
+        return
+    authority = kinship.secret.authority or organisation.get_association(session).name
+    mark = Confidentiality(ground.provision, authority, clock.today())
     _mark(session, actor, record, mark, with_case=is_new_case)
 
 

@@ -3,7 +3,8 @@
 Equal bytes prove that two messages are one. Anybody can write a Message-ID, so that only proposes a case and a mark.
 """
 
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from sqlalchemy.orm import Session
@@ -12,6 +13,7 @@ from app.association.outgoing.queries import find_case_id_of_sent
 from app.association.register import queries as register_queries
 from app.association.register.models import Case, Record
 from app.association.saved_mail import queries
+from app.kernel.database import secrecy
 from app.kernel.text.emails import Message, hash_message_id
 
 _MAX_REFERENCES = 100  # earlier messages of a thread that are looked up
@@ -28,16 +30,18 @@ class Relative:
     tie: Tie
     case: Case
     record: Record | None = None  # None for e-mail that Klubba has sent about the case
+    ground: secrecy.Ground | None = None  # on which it is secret
 
     @property
-    def marked(self) -> Record | Case | None:
-        return next((row for row in (self.record, self.case) if row and row.confidentiality_provision), None)
+    def authority(self) -> str:
+        """Who noted its own mark or its case's, or "" if the mark stands elsewhere."""
+        return (self.record.confidentiality_authority if self.record else "") or self.case.confidentiality_authority
 
 
 @dataclass(frozen=True, slots=True)
 class Kinship:
     closest: Relative | None
-    secret: Relative | None  # the closest that has a mark
+    secret: Relative | None  # the closest that is secret
 
     @property
     def case_id(self) -> int | None:
@@ -60,4 +64,11 @@ def find_kinship(session: Session, sha256: str, message: Message) -> Kinship:
     if case_id := find_case_id_of_sent(session, thread):
         twin_count = sum(relative.tie is not Tie.THREAD for relative in relatives)
         relatives.insert(twin_count, Relative(Tie.THREAD, register_queries.get_case(session, case_id)))
-    return Kinship(next(iter(relatives), None), next((relative for relative in relatives if relative.marked), None))
+    return Kinship(next(iter(relatives), None), _find_secret(session, relatives))
+
+
+def _find_secret(session: Session, relatives: Iterable[Relative]) -> Relative | None:
+    for relative in relatives:
+        if grounds := secrecy.list_grounds(session, relative.record or relative.case):
+            return replace(relative, ground=grounds[0])
+    return None
