@@ -65,7 +65,7 @@ def send() -> ViewResponse:
     token = form.token.data or ""
     if kind is None or not queries.filter_returned(db.session(), [domain.get_key(token)]):
         # The same answer for all, or it would tell whether a guessed token is valid.
-        return render_template("errors/_lapsed.html", reason=domain.SENTENCES["personal_link.lapsed"]), HTTPStatus.GONE
+        return render_template("association/personal_links/unknown.html"), HTTPStatus.GONE
     if form.validate_on_submit() and form.run_service(renewing.send_new_link, kind=kind, token=token):
         return redirect_to("personal_links.sent")
     return _render_returned(form, kind, token), form.error_status
