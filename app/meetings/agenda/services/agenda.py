@@ -398,7 +398,7 @@ def edit_item(
     if not saved:
         return item
     item.annex_references = text.to_json()
-    if old_values["secrecy"] and not item.secrecy:
+    if old_values.get("secrecy") and not item.secrecy:
         marks.forget_original(session, item)
     proposal = (*ruled, *text.wording.clauses)
     if old_clauses != proposal:
