@@ -1,25 +1,30 @@
-"""E-mail about a confidential case passes one gate, in ``queue_rendered`` (rule O3)."""
+"""All e-mail passes the outbox's door, in ``queue_mail`` (rule O3)."""
 
 import ast
 
 from jinja2 import nodes
 
-from app.kernel.mail.templating import secret_cases
+from app.kernel.database import secrecy
 from tests.architecture.shape import ROOT
 from tests.architecture.test_email_templates import TEMPLATES, list_with_includes, parse
 
 SENDING = {"queue_mail", "queue_rendered", "queue_reminder_email", "Awaited"}
-_FUNDING = "app.funding.initiatives.queries"
-# By sender: the module that tells the gate whether the row that its e-mail is filed under is secret.
+# By sender: the table that its e-mail is filed under, which the door asks about.
 GATED = {
-    "decisions/per_capsulam": "app.decisions.per_capsulam.queries",
-    "funding/applications": _FUNDING,
-    "funding/casework": _FUNDING,
-    "funding/payments": _FUNDING,
-    "funding/preparation": "app.funding.preparation.queries",
-    "funding/reports": _FUNDING,
-    "site/messages": "app.site.messages.queries",
+    "decisions/extracts": "extract",
+    "decisions/per_capsulam": "per_capsulam_decision",
+    "funding/applications": "application",
+    "funding/casework": "application",
+    "funding/payments": "initiative",
+    "funding/preparation": "preparation",
+    "funding/reports": "initiative",
+    "meetings/agenda": "summons",
+    "meetings/review": "minutes_version",
+    "site/messages": "office_message",
 }
+# These decide beforehand what to send, and the door refuses if they are wrong.
+REFUSED = {"decisions/extracts", "meetings/agenda"}
+# The door asks about the attachments of the others too. This is why their text needs no question.
 _NO_CASE = "its e-mail is about no case"
 _FIXED = "it names a meeting, and quotes no matter"
 _PUBLIC = "it sends what is public already"
@@ -28,19 +33,16 @@ NOT_GATED = {
     "association/personal_links": "it sends a link and fixed words",
     "association/reminders": "it sends for the others, and record_arrival asks the gate for each line of the digest",
     "decisions/budget_meeting": _PUBLIC,
-    "decisions/circulation": "minutes with anything secret are linked to and never attached",
-    "decisions/extracts": "a secret extract goes only with a recorded reason",
+    "decisions/circulation": _FIXED,
     "decisions/notice_board": _PUBLIC,
     "finance/budget": "the budget masks secret names",
     "funding/applying": "an invitation names no application; the rest goes through funding/applications",
     "funding/approvers": _NO_CASE,
     "funding/calls": _NO_CASE,
     "kernel/mail": "the gate itself",
-    "meetings/agenda": "a summons withholds each secret item by itself",
     "meetings/corrections": _FIXED,
-    "meetings/review": "it is about the minutes as a whole, and goes to those who write and sign them",
     "records/erasure": _NO_CASE,
-    "records/record_requests": "a secret record goes only with a recorded reason",
+    "records/record_requests": "it has the numbers of records, and what the office writes to the one who asked",
     "reporting/annual_report": "a document that names a secret initiative goes only with a recorded reason",
     "reporting/goals": _NO_CASE,
     "site/public": _PUBLIC,
@@ -50,6 +52,10 @@ OPEN_VALUES = {
     "amount", "appeal", "claim.account_words", "claim.due_on", "claim.initiative.case.number", "claim.outstanding",
     "day", "decision.deadline", "due_on", "last_day", "ore", "paid_on", "period.deadline", "period.is_late",
     "request.amount_words", "request.due_on", "request.giro", "request.number", "status", "today", "verb",
+}  # fmt: skip
+NEUTRAL_VALUES = {
+    "chair", "comments", "first_day", "is_late", "last_day", "link", "meeting", "paragraphs", "sender", "title",
+    "version.number", "version.paragraph_id",
 }  # fmt: skip
 
 
@@ -73,12 +79,10 @@ def test_every_sender_is_known_to_the_gate_or_has_a_reason(app):
     )
     silent = sorted((GATED.keys() | NOT_GATED.keys()) - senders)
     assert not silent, f"{silent} send no e-mail: take them out of GATED or NOT_GATED"
-    assert {subscriber.__module__ for subscriber in secret_cases} == set(GATED.values()), (
-        "each module that GATED names subscribes to secret_cases, and no other: do so in wiring.py, or correct GATED"
-    )
+    assert set(GATED.values()) <= secrecy.list_kinds(), "declare a link to each table in GATED, with secrecy.link"
     around = {package for package, name in calls if name == "queue_mail"}
-    assert around == {"kernel/mail", "meetings/agenda", "decisions/extracts"}, (
-        "send with queue_rendered: queue_mail does not pass the gate"
+    assert around == {"kernel/mail", *REFUSED}, (
+        "send with queue_rendered, which withholds a secret text: queue_mail refuses it"
     )
 
 
@@ -110,11 +114,26 @@ def test_an_open_text_prints_nothing_that_was_typed():
     )
 
 
+def list_set_names(template):
+    assignments = parse(template).find_all((nodes.Assign, nodes.AssignBlock))
+    return {assignment.target.name for assignment in assignments if isinstance(assignment.target, nodes.Name)}
+
+
+def test_a_neutral_email_prints_no_typed_text():
+    names = [str(path.relative_to(TEMPLATES)) for path in TEMPLATES.rglob("email/*.txt")]
+    printed = {value for name in names if "is_neutral" in list_set_names(name) for value in list_values(parse(name))}
+
+    assert printed - {"subject", "reason", "is_neutral"} == NEUTRAL_VALUES, (
+        "a template that sets is_neutral may print no typed text: set open_subject in its place, or list the value in "
+        "NEUTRAL_VALUES if it is a number, a day, a link, an officer's name or the program's own words"
+    )
+
+
 def test_every_email_that_can_be_withheld_says_what_it_is():
-    exempt = NOT_GATED.keys() - {"funding/applying"}
+    exempt = (NOT_GATED.keys() | REFUSED) - {"funding/applying"}
     names = [path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("email/[!_]*.txt")]
     has_subject = {
-        str(name): any(block.target.name == "open_subject" for block in parse(str(name)).find_all(nodes.AssignBlock))
+        str(name): bool({"open_subject", "is_neutral"} & list_set_names(str(name)))
         for name in names
         if "/".join(name.parts[:2]) not in exempt
     }

@@ -630,9 +630,8 @@ reject_unless(
 )
 append_only(Extract)
 
-secrecy.mark(
-    Paragraph.id, secrecy.CLOSED_DOORS, Paragraph.behind_closed_doors.is_(literal_column("true"))
-)  # as its index
+_DOORS_CLOSED = Paragraph.behind_closed_doors.is_(literal_column("true"))  # SQLite needs the index's own words
+secrecy.mark(Paragraph.id, secrecy.CLOSED_DOORS, _DOORS_CLOSED)
 secrecy.link(Paragraph.case_id, Paragraph.id)
 secrecy.link(Paragraph.agenda_item_id, Paragraph.id)
 secrecy.link(Paragraph.id, Paragraph.agenda_item_id)

@@ -12,7 +12,7 @@ from app.funding.applying import queries
 from app.funding.applying.forms import OwnNameForm
 from app.funding.applying.services import invitations
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
@@ -69,4 +69,5 @@ def answer(token: str) -> ViewResponse:
         part=PART_WORDS[invitation.part],
         has_login=has_login,
         is_invitee=is_invitee,
+        is_secret=not is_invitee and bool(secrecy.list_grounds(db.session(), invitation.application)),
     )

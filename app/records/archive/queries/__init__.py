@@ -11,6 +11,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.state_machine import JobState
+from app.kernel.database import secrecy
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.legacy_minutes.models import EarlierMinutes
@@ -52,7 +53,7 @@ def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]
     meeting_case_id = select(Meeting.case_id).where(Meeting.id == meeting_id)
     return session.scalars(
         select(Case)
-        .where(Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id), Case.confidentiality_provision != "")
+        .where(Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id), secrecy.is_secret(Case.id))
         .order_by(Case.id)
     ).all()
 

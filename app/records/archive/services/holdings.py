@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import date
 from pathlib import PurePath
@@ -21,9 +21,10 @@ from app.documents.files.domain import DOCX
 from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import WholeDocument
 from app.kernel.core import clock
+from app.kernel.database import secrecy
 from app.records.archive import domain, queries
 from app.records.archive.queries import rows as row_queries
-from app.records.archive.services.papers import build_confidentiality_mark
+from app.records.archive.services.papers import build_confidentiality_mark, build_inherited_marks
 from app.reporting.indicators.documents import report_chapters
 
 if TYPE_CHECKING:
@@ -37,12 +38,13 @@ _BY_DIRECTION = {  # the kind of record, and the ERMS terms for its date and its
 }
 _FOLDER = "data/uppgifter"
 _SURVEY_RESULTS = "Enkätresultat"
+_Grounds = Mapping[int, list[secrecy.Ground]]
 _UNSCREENED = "Uppgifterna är inte sekretessprövade och kan gälla sekretessmarkerade ärenden."
 
 
 def add_holdings(session: Session, package: domain.PackageFacts) -> domain.PackageFacts:
     """Return the package with its cases and rows; unchanged if the year has nothing at all."""
-    builder = _Builder(package)
+    builder = _Builder(package, secrecy.map_grounds(session, "record"), secrecy.map_grounds(session, secrecy.FILES))
     cases = tuple(builder.build_case(case, records) for case, records in queries.list_register(session, package.year))
     tables = [
         (kind, table, row_queries.list_rows(session, table, package.year)) for kind, table in row_queries.list_tables()
@@ -92,8 +94,10 @@ def _format_value(value: object) -> str:
 class _Builder:
     """Names the parts of one package, and remembers where each file's bytes are."""
 
-    def __init__(self, package: domain.PackageFacts) -> None:
+    def __init__(self, package: domain.PackageFacts, secret_records: _Grounds, secret_files: _Grounds) -> None:
         self._package = package
+        self._secret_records = secret_records
+        self._secret_files = secret_files
         self.paths = {file.sha256: file.path for file in package.files}
 
     def _identify(self, key: str) -> str:
@@ -133,11 +137,17 @@ class _Builder:
             decided_on=record.dated,
             date_type=date_type,
             agents=(domain.AgentFacts(agent_type, record.counterpart),) if record.counterpart.strip() else (),
-            marks=tuple(_list_record_marks(record)),
+            marks=(*_list_record_marks(record), *self._list_inherited_marks(record)),
             files=tuple(
                 self.place(file, f"{folder}/{record.serial:03d}-{number}") for number, file in enumerate(files, start=1)
             ),
         )
+
+    def _list_inherited_marks(self, record: Record) -> list[domain.MarkFacts]:
+        """List what makes a record or its files secret, apart from its own mark and its case's."""
+        of_files = (ground for row in record.files for ground in self._secret_files.get(row.file_version_id, ()))
+        stated = {("record", record.id), ("case_file", record.case_id)}
+        return build_inherited_marks([*self._secret_records.get(record.id, ()), *of_files], stated)
 
     def build_json(self, name: str, rows: list[row_queries.Row]) -> domain.FileFacts:
         content = json.dumps(rows, ensure_ascii=False, indent=1, default=_format_value).encode()

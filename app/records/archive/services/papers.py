@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from itertools import groupby
@@ -19,7 +19,7 @@ from app.decisions.per_capsulam import queries as per_capsulam
 from app.documents.files import queries as file_queries
 from app.documents.sealing import queries as sealing
 from app.kernel.core import clock, days
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.meetings.corrections import queries as corrections
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
@@ -69,6 +69,17 @@ class Bundle:
     case_number: str
     papers: tuple[Paper, ...]
     marks: tuple[domain.MarkFacts, ...] = ()
+
+
+def build_inherited_marks(
+    grounds: Iterable[secrecy.Ground], stated: Collection[tuple[str, int]]
+) -> list[domain.MarkFacts]:
+    """Return a mark for each provision that comes from another row than the ``stated`` ones (rule O3)."""
+    provisions = dict.fromkeys(ground.provision for ground in grounds if (ground.table, ground.row_id) not in stated)
+    return [
+        domain.MarkFacts(provision, "Handlingen återger något som kan omfattas av sekretess.")
+        for provision in provisions
+    ]
 
 
 def build_confidentiality_mark(case: Case) -> domain.MarkFacts:
@@ -261,6 +272,9 @@ def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> B
     papers = [_build_minutes_paper(session, version) for version in versions]
     papers += _list_correction_papers(session, meeting.id)
     papers += [paper for version in versions for paper in _list_posting_proof_papers(session, version)]
+    cases = queries.list_confidential_cases(session, meeting.id)
+    grounds = (ground for version in versions for ground in secrecy.list_grounds(session, version))
+    inherited = build_inherited_marks(grounds, {(case.__tablename__, case.id) for case in cases})
     return Bundle(
         key=f"meeting {meeting.id}",
         title=f"{meeting.body.name}, sammanträde {meeting.day.text}",
@@ -269,7 +283,7 @@ def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> B
         held_on=meeting.held_on,
         case_number=meeting.case.number,
         papers=tuple(papers),
-        marks=tuple(build_confidentiality_mark(case) for case in queries.list_confidential_cases(session, meeting.id)),
+        marks=(*map(build_confidentiality_mark, cases), *inherited),
     )
 
 

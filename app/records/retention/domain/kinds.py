@@ -186,7 +186,7 @@ KINDS = (
         "Avsändare, mottagare och handläggare",
         "Nummer, datum, namn och vad handlingen gäller",
         f"{_REGISTRY}. Ett urval kan publiceras, utan avsändare som är personer",
-        ("case_file", "case_link", "record", "document", "attached_file", "release", "office_message"),
+        ("case_file", "case_link", "record", "document", "attached_file", "kept_mark", "release", "office_message"),
     ),
     RecordKind(
         "Handlingar i övriga ärenden",
