@@ -46,8 +46,8 @@ def _select_summaries() -> db.Statement:
     )
     was_public = Exposure.on_web_from.is_not(None) | Exposure.listed_from.is_not(None)
     return (
-        select(Exposure.id, Exposure.reference, Exposure.found_at, was_public)
-        .add_columns(func.coalesce(name, OutboxMessage.recipient))
+        select(Exposure.id, Exposure.reference, Exposure.found_at, was_public.label("was_public"))
+        .add_columns(func.coalesce(name, OutboxMessage.recipient).label("recipient"))
         .select_from(Exposure)
         .outerjoin(ExposureEmail)
         .outerjoin(OutboxMessage)
@@ -59,11 +59,11 @@ def _select_summaries() -> db.Statement:
 def list_summaries(session: Session) -> list[Summary]:
     """List what is unhandled, in one statement. Recipients outside the association come first."""
     summaries: dict[int, Summary] = {}
-    for exposure_id, reference, found_at, was_public, recipient in db.fetch_rows(session, _select_summaries()):
-        new = Summary(exposure_id, reference, clock.local_date(found_at), bool(was_public))
-        summary = summaries.setdefault(exposure_id, new)
-        if recipient not in {None, ERASED_TEXT, *summary.recipients}:
-            summary.recipients.append(recipient)
+    for row in db.fetch_rows(session, _select_summaries()):
+        new = Summary(row.id, row.reference, clock.local_date(row.found_at), bool(row.was_public))
+        summary = summaries.setdefault(row.id, new)
+        if row.recipient not in {None, ERASED_TEXT, *summary.recipients}:
+            summary.recipients.append(row.recipient)
     return list(summaries.values())
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, false, func, literal, or_, select
+from sqlalchemy import ColumnElement, Row, Select, and_, false, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.models import MemberOrganisation
@@ -35,20 +35,22 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
         _is_about("extract", list(rows.get("extract", ()))),
         _is_about("circulation", list(_iter_attached_circulation_ids(session, rows))),
     )
-    receipts = {
-        message.id: Receipt(
-            message_id=message.id,
-            address=address or "",
-            name=name or _AUDIENCES.get(audience, ""),
-            what=name_email(message.subject_type),
-            sent_at=message.sent_at,
-            clearance=message.clearance,
-            subject=(message.subject_type, message.subject_id),
-        )
-        for message, name, address, audience in session.execute(_select_recipients().where(_IS_BLANKED, is_wanted))
-        if message.clearance is not Clearance.WITHHELD
-    }
+    found = session.execute(_select_recipients().where(_IS_BLANKED, is_wanted))
+    # A recipient is carried over to a revised summons with the same e-mail.
+    receipts = {row.id: _build_receipt(row) for row in found if row.clearance is not Clearance.WITHHELD}
     return list(receipts.values())
+
+
+def _build_receipt(row: Row[Any]) -> Receipt:
+    return Receipt(
+        message_id=row.id,
+        address=row.address or "",
+        name=row.name or _AUDIENCES.get(row.audience, ""),
+        what=name_email(row.subject_type),
+        sent_at=row.sent_at,
+        clearance=row.clearance,
+        subject=(row.subject_type, row.subject_id),
+    )
 
 
 def _is_about(subject_type: str, ids: list[int]) -> ColumnElement[bool]:
@@ -57,10 +59,12 @@ def _is_about(subject_type: str, ids: list[int]) -> ColumnElement[bool]:
 
 def _select_recipients() -> Select[*tuple[Any, ...]]:
     name = func.coalesce(SummonsRecipient.name, Dispatch.recipient, MemberOrganisation.name)
-    address = func.coalesce(SummonsRecipient.email, Dispatch.address, literal(""))
+    address = func.coalesce(SummonsRecipient.email, Dispatch.address)
     is_circulated = and_(OutboxMessage.subject_type == "circulation", OutboxMessage.subject_id == Circulation.id)
     return (
-        select(OutboxMessage, name, address, Circulation.audience)
+        select(OutboxMessage.id, OutboxMessage.subject_type, OutboxMessage.subject_id, OutboxMessage.sent_at)
+        .add_columns(OutboxMessage.clearance, name.label("name"), address.label("address"), Circulation.audience)
+        .select_from(OutboxMessage)
         .outerjoin(SummonsRecipient, SummonsRecipient.outbox_message_id == OutboxMessage.id)
         .outerjoin(Dispatch, Dispatch.outbox_message_id == OutboxMessage.id)
         .outerjoin(Circulation, is_circulated)
