@@ -1,4 +1,4 @@
-"""One query says what is secret, and each door asks it (rule O3, ADR 71).
+"""One query says what is secret, and each door asks it (rule O3; ADR 71).
 
 These checks read the code. ``tests/integration/kernel/secrecy`` tries the running product.
 """

@@ -1,4 +1,4 @@
-"""The one query that says what is secret, and on what ground (rule O3, ADR 71).
+"""The one query that says what is secret, and on what ground (rule O3; ADR 71).
 
 A package declares its marks and links beside its models. A link from one row to another means that the second one's
 own words or bytes may tell of the first. The query follows the links from the marks each time it is asked, so a later

@@ -154,12 +154,22 @@ def queue_rendered(
 
     If that row is secret, the name, the typed text and the attachments are withheld (rule O3).
     """
-    queue = partial(queue_mail, session, recipient=address, subject_type=subject_type, subject_id=subject_id)
-    try:
-        body = format_body(email, sender=sender, name=name)
-        return queue(
-            heading=email.subject, body=body, attachments=attachments, is_neutral=email.is_neutral, approval=approval
+
+    def queue(email: Email, attachments: Sequence[dict[str, str]]) -> OutboxMessage:
+        return queue_mail(
+            session,
+            recipient=address,
+            heading=email.subject,
+            body=format_body(email, sender=sender, name=name),
+            subject_type=subject_type,
+            subject_id=subject_id,
+            attachments=attachments,
+            is_neutral=email.is_neutral,
+            approval=approval,
         )
+
+    try:
+        return queue(email, attachments)
     except SecretTextError:
-        email = withhold(email, db.require(find_secret_case(session, subject_type, subject_id)))
-        return queue(heading=email.subject, body=format_body(email, sender=sender, name=name), is_neutral=True)
+        case = db.require(find_secret_case(session, subject_type, subject_id))
+        return queue(replace(withhold(email, case), is_neutral=True), ())

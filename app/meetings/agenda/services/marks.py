@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from app.documents.files.models import FileVersion
 from app.documents.secrecy.services import keep_secret
 from app.kernel.database import secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN
@@ -32,7 +31,7 @@ def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
     """Return the provision by which the row is secret, or ""."""
     provision = secrecy.find_provision(session, row)
     if provision:
-        keep_secret(session, secrecy.trace(session, row).get(FileVersion.__tablename__, ()), provision)
+        keep_secret(session, secrecy.trace(session, row).get(secrecy.FILES, ()), provision)
     return provision
 
 
