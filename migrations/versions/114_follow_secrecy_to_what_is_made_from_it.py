@@ -99,12 +99,13 @@ def _keep_marks_of_removed_items() -> None:
 def _record_what_was_shown() -> None:
     """Record the marks that a person has already decided about, for each published § that is not wholly masked.
 
-    Earlier releases asked about the §'s own case and about closed doors, and offered to unpublish when a case was
-    marked later. They never asked about the item's mark, so that counts only where the whole § was let stand.
+    Earlier releases asked about the §'s own case and about closed doors. They offered to unpublish when a case was
+    marked later, so minutes that are still up were left there by choice. They never asked about the item's mark,
+    which counts only where the whole § was let stand.
     """
     connection = op.get_bind()
     versions = sa.text(
-        "SELECT p.minutes_version_id, m.meeting_id, p.data FROM published_version AS p "
+        "SELECT p.minutes_version_id, m.meeting_id, p.data, p.unpublished_at FROM published_version AS p "
         "JOIN minutes_version AS m ON m.id = p.minutes_version_id ORDER BY p.id"
     ).columns(data=sa.JSON)
     paragraphs = sa.text(
@@ -119,7 +120,7 @@ def _record_what_was_shown() -> None:
         "WHERE later.minutes_version_id = m.minutes_version_id AND later.key = m.key AND later.id > m.id)"
     )
     shown: set[tuple[int, str, int]] = set()
-    for version_id, meeting_id, data in connection.execute(versions).all():
+    for version_id, meeting_id, data, unpublished_at in connection.execute(versions).all():
         paths = {
             printed["tal"]: f"paragrafer.{place}"
             for place, printed in enumerate(data["paragrafer"])
@@ -128,10 +129,11 @@ def _record_what_was_shown() -> None:
         }
         let_stand = set(connection.scalars(standing, {"version_id": version_id}))
         for row in connection.execute(paragraphs, {"meeting_id": meeting_id}):
+            was_let_stand = paths.get(row.number) in let_stand
             marks = {
-                "case_file": row.case_id,
+                "case_file": (was_let_stand or unpublished_at is None) and row.case_id,
                 "paragraph": row.behind_closed_doors and row.id,
-                "agenda_item": paths.get(row.number) in let_stand and row.item_id,
+                "agenda_item": was_let_stand and row.item_id,
             }
             shown |= {(row.id, table, mark_id) for table, mark_id in marks.items() if mark_id and row.number in paths}
     insert = sa.text("INSERT INTO shown_paragraph (paragraph_id, mark_table, mark_id) VALUES (:id, :table, :mark_id)")
