@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.outgoing import queries
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.association.register.services.readers import Exposure, Rows
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -18,6 +19,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
 from app.kernel.mail.templating import OwnLines, find_secret_case
 from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
@@ -88,3 +90,18 @@ def repeat_own_lines(session: Session, *, sent_with: HasIdentity, about: Sequenc
         return None
     files.link_sources(session, file, [(row, "") for row in about])
     return OwnLines(file.created_by, files.read_content(file).decode().removesuffix("\n"))
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """Name those who have got any of the rows by e-mail. Subscribes to the register's ``exposures``."""
+    names: dict[tuple[str, bool], set[str]] = {}
+    for receipt in queries.list_receipts(session, rows):
+        names.setdefault((receipt.what, receipt.sent_at is None), set()).add(receipt.recipient)
+    exposures = []
+    for (what, is_queued), recipients in names.items():
+        to = join_words(sorted(recipients))
+        readers = (
+            f"E-post till {to} är i kö." if is_queued else f"Skickat med e-post till {to}. Det kan inte återkallas."
+        )
+        exposures.append(Exposure(what, readers))
+    return exposures

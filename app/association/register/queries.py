@@ -19,7 +19,7 @@ from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
-from app.kernel.database import audit_log, db, text_search
+from app.kernel.database import audit_log, db, secrecy, text_search
 from app.kernel.database.db import Base, Statement
 from app.kernel.text import emails, search_terms
 
@@ -444,9 +444,8 @@ def list_linked_cases(session: Session, case_id: int) -> list[LinkedCase]:
     later = select(CaseLink.second_case_id).filter_by(first_case_id=case_id)
     earlier = select(CaseLink.first_case_id).filter_by(second_case_id=case_id)
     cases = list_unvoided_cases(session, Case.id.in_(later.union(earlier)))
-    return [
-        LinkedCase(case.id, case.number, None if case.confidentiality_provision else case.heading) for case in cases
-    ]
+    secret = secrecy.map_grounds(session, Case, [case.id for case in cases])
+    return [LinkedCase(case.id, case.number, None if case.id in secret else case.heading) for case in cases]
 
 
 def lock_link(session: Session, case_id: int, other_id: int) -> CaseLink | None:

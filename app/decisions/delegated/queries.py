@@ -1,6 +1,6 @@
 """Queries about decisions outside meetings, with a deterministic order."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from sqlalchemy import Select, exists, select
 from sqlalchemy.orm import Session, joinedload
@@ -76,3 +76,8 @@ def list_for_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]
         .where(DelegatedDecision.case_id == case_id)
         .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.id.desc())
     ).all()
+
+
+def list_decisions_by_ids(session: Session, ids: Collection[int]) -> Sequence[DelegatedDecision]:
+    statement = select(DelegatedDecision).where(DelegatedDecision.id.in_(ids))
+    return session.scalars(statement.order_by(DelegatedDecision.id)).all()

@@ -21,6 +21,7 @@ from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Delegation, UrgentDecision
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
@@ -331,3 +332,10 @@ def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
     if matter.delegated_decision_id:
         return queries.get_decision(session, matter.delegated_decision_id).label
     return matter.heading if matter.minutes_version_id else ""  # a committee's minutes are named by day and §§
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """List the decisions that the board reads. Subscribes to the register's ``exposures``."""
+    decisions = queries.list_decisions_by_ids(session, rows.get("delegated_decision", ()))
+    readers = "Styrelsen och revisorerna läser beslutet efter inloggning."
+    return [Exposure(f"Delegationsbeslut: {decision.heading}", readers) for decision in decisions]

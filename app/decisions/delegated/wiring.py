@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services import number_series
 from app.association.register.services import case_deadlines, case_panels
+from app.association.register.services.readers import exposures
 from app.decisions.delegated import domain, routes, services
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -24,6 +25,7 @@ def init_app(app: Flask) -> None:
     workspace_panels.subscribe(routes.build_notification_panel)
     case_deadlines.subscribe(routes.map_case_deadlines)
     case_panels.subscribe(routes.build_case_panel)
+    exposures.subscribe(services.list_exposures)
     menu.add_item(
         app,
         "Möten",

@@ -1,6 +1,6 @@
 """Queries about decisions per capsulam, with a deterministic order."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import and_, or_, select
@@ -226,3 +226,11 @@ def _eager_options() -> tuple[ORMOption, ...]:
 
 def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
     return session.get_one(PerCapsulamDecision, matter.per_capsulam_id).label if matter.per_capsulam_id else ""
+
+
+def list_sent_with(session: Session, ids: Collection[int], file_ids: Collection[int]) -> Sequence[PerCapsulamDecision]:
+    """List the sent questions that have one of the ids, or one of the files as a paper."""
+    holders = select(PerCapsulamPaper.decision_id).where(PerCapsulamPaper.file_version_id.in_(file_ids))
+    is_meant = PerCapsulamDecision.id.in_(ids) | PerCapsulamDecision.id.in_(holders)
+    statement = select(PerCapsulamDecision).where(is_meant, PerCapsulamDecision.sent_at.is_not(None))
+    return session.scalars(statement.order_by(PerCapsulamDecision.id)).all()

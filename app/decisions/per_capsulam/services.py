@@ -16,6 +16,7 @@ from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import PerCapsulam
 from app.association.register.domain.rulings import MatterRuling, ruling_to_json
+from app.association.register.services.readers import Exposure, Rows
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
 from app.decisions.matters.services import between, gate
@@ -581,3 +582,10 @@ def list_decision_series(session: Session, year: int) -> list[NumberSeries]:
     return (
         [NumberSeries(domain.build_counter_name(year), Numbered.OUTSIDE, prompt, format_number)] if is_enabled else []
     )
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """List the questions that the board reads. Subscribes to the register's ``exposures``."""
+    questions = queries.list_sent_with(session, rows.get("per_capsulam_decision", ()), rows.get("file_version", ()))
+    readers = "Styrelsen och revisorerna läser frågan och dess handlingar efter inloggning."
+    return [Exposure(f"Beslut per capsulam: {question.heading}", readers) for question in questions]

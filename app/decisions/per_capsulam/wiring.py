@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services import number_series
 from app.association.register.services import case_panels
+from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
 from app.decisions.per_capsulam import domain, queries, routes, services
 from app.documents.sealing.services import may_read_pdf
@@ -22,6 +23,7 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(services.list_decision_series)
     tasks.subscribe(routes.list_per_capsulam_tasks)
     case_panels.subscribe(routes.build_case_panel)
+    exposures.subscribe(services.list_exposures)
     may_read_pdf.subscribe(routes.may_read_pdf)
     audit_chain.verifications.subscribe(services.verify_answers)
     worker.periodic_tasks.subscribe(services.watch_deadlines)

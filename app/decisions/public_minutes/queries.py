@@ -391,6 +391,13 @@ def list_secret_versions(session: Session) -> Sequence[PublishedVersion]:
     return session.scalars(statement.order_by(PublishedVersion.id)).all()
 
 
+def list_covered_minutes_ids(session: Session, case: Case) -> set[int]:
+    """Return the ids of the minutes that a mark on the case takes off the web."""
+    version_ids = secrecy.trace(session, case).get(PublishedVersion.__tablename__, ())
+    statement = select(PublishedVersion.minutes_version_id).where(PublishedVersion.id.in_(version_ids))
+    return set(session.scalars(statement.where(PublishedVersion.unpublished_at.is_(None))))
+
+
 def list_corrected_since(session: Session, minutes_version_id: int, moment: datetime) -> list[tuple[int, datetime]]:
     """Return the numbers of the §§ corrected after a moment, and when each was last corrected."""
     rows = session.execute(

@@ -396,10 +396,14 @@ def unpublish_meeting(session: Session, *, actor: Actor, meeting_id: int, reason
 
 
 def list_titles_for_case(session: Session, case: Case) -> list[str]:
-    """List the meeting and label of each published § that is about or names the case."""
+    """List the meeting and label of each published § that is about or names the case, and what else its mark covers."""
+    mentions = queries.list_paragraphs_mentioning(session, case.number, clock.today())
+    covered_ids = queries.list_covered_minutes_ids(session, case) - {row.minutes_version_id for row, _ in mentions}
+    published = queries.list_published_minutes(session, clock.today()) if covered_ids else ()
+    covered = [row for row in published if row.minutes_version_id in covered_ids]
     return [
-        f"{row.body_name} den {format_day(row.meeting_on)}, {label}"
-        for row, label in queries.list_paragraphs_mentioning(session, case.number, clock.today())
+        *(f"{row.body_name} den {format_day(row.meeting_on)}, {label}" for row, label in mentions),
+        *(f"{row.body_name} den {format_day(row.meeting_on)}" for row in covered),
     ]
 
 

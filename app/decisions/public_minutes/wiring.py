@@ -2,7 +2,13 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels, decisions_published, published_minutes, unpublish_minutes
+from app.association.register.services import (
+    case_panels,
+    decisions_published,
+    keep_minutes_published,
+    published_minutes,
+    unpublish_minutes,
+)
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
 from app.kernel.core import errors, hooks
@@ -24,6 +30,7 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.build_marked_case_panel)
     published_minutes.subscribe(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)
+    keep_minutes_published.subscribe(services.keep_published)
     decisions_published.subscribe(routes.map_published_urls)
     hooks.tasks.subscribe(routes.list_publishing_tasks)
     menu.add_item(

@@ -1,6 +1,6 @@
 """Queries for the applicant's side: drafts, submissions, comments and questions."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date, datetime
 
 from sqlalchemy import ColumnElement, Select, exists, func, or_, select
@@ -155,6 +155,14 @@ def get_attachment(session: Session, application_id: int, file_id: int) -> Appli
     """Return an attachment that has not been removed; raises NotFound."""
     matches = (file for file in list_attachments(session, application_id) if file.id == file_id)
     return db.or_404(next(matches, None))
+
+
+def list_applications_with(session: Session, ids: Collection[int], file_ids: Collection[int]) -> Sequence[Application]:
+    """List the submitted applications that have one of the ids, or have had one of the files attached."""
+    holders = select(ApplicationFile.application_id).where(ApplicationFile.file_version_id.in_(file_ids))
+    statement = select(Application).where(Application.id.in_(ids) | Application.id.in_(holders))
+    statement = statement.where(Application.case_id.is_not(None), ~Application.moved_in)
+    return session.scalars(statement.order_by(Application.id)).all()
 
 
 def list_unnoted_declined_grants(session: Session) -> Sequence[Application]:

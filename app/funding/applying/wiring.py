@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
 from app.funding.applying.domain import checks
 from app.funding.applying.domain import completions as completion_rules
@@ -18,7 +19,7 @@ from app.funding.applying.routes import (
     start,
     submissions,
 )
-from app.funding.applying.services import attachments, declines
+from app.funding.applying.services import attachments, declines, detaching
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
@@ -33,5 +34,6 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations))
     register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
     register.matter_called.subscribe(declines.put_decline_on_agenda)
+    exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

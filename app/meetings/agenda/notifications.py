@@ -192,6 +192,14 @@ def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
     )
 
 
+def detach_packet(message: OutboxMessage, sha256: str) -> None:
+    """Take a packet off a queued summons e-mail again."""
+    message.attachments = [attachment for attachment in message.attachments if attachment["sha256"] != sha256]
+    message.body = message.body.replace(
+        _describe_attachments(with_packet=True), _describe_attachments(with_packet=False)
+    )
+
+
 def render_reminder(meeting: Meeting, summons: Summons) -> Email:
     """Render the reminder of an unopened summons; the recipient's link is added after it."""
     return render_email(

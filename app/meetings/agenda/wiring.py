@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.organisation.services import seat_used
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
 from app.association.saved_mail import services as saved_mail
 from app.documents.files.services import register_renderer
@@ -28,9 +29,11 @@ from app.meetings.agenda.routes import (  # add pages
     planning,
     summons,
     tasks,
+    withdrawing,
     workspace,
 )
 from app.meetings.agenda.services import attachments, reminders, replying, returned_links, summoning
+from app.meetings.agenda.services.withdrawing import list_exposures
 
 
 def init_app(app: Flask) -> None:
@@ -48,6 +51,7 @@ def init_app(app: Flask) -> None:
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
+    exposures.subscribe(list_exposures)
     saved_mail.destinations.subscribe(attachments.list_items)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     outgoing_files.subscribe(select_annex_file_ids)

@@ -1,6 +1,6 @@
 """Queries on packets, in deterministic order."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import date
 
 from sqlalchemy import select
@@ -11,7 +11,7 @@ from app.documents.files.models import FileVersion, PdfCopy
 from app.kernel.core.state_machine import JobState
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME
-from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.packets.models import Packet
 
 
@@ -24,6 +24,18 @@ def find_newest_packet(
         statement = statement.where(Packet.of_draft.is_(False))
     newest_first = statement.order_by(Packet.id.desc()).limit(1)
     return session.scalar(newest_first.options(joinedload(Packet.file_version)))
+
+
+def list_shared_packets(session: Session, meeting_id: int) -> Sequence[Packet]:
+    """List the finished packets of a summons that was sent, the oldest first."""
+    statement = select(Packet).filter_by(meeting_id=meeting_id, state=JobState.DONE, of_draft=False)
+    return session.scalars(statement.order_by(Packet.id).options(joinedload(Packet.file_version))).all()
+
+
+def list_summons_subjects(session: Session, meeting_id: int, versions: Collection[int]) -> set[tuple[str, int]]:
+    """Return what the e-mails of these versions of the summons are filed under."""
+    statement = select(Summons.id).where(Summons.meeting_id == meeting_id, Summons.version.in_(versions))
+    return {(Summons.__tablename__, summons_id) for summons_id in session.scalars(statement)}
 
 
 def find_unconverted_annex(session: Session, skipped_sha256s: Collection[str], today: date) -> FileVersion | None:

@@ -22,6 +22,7 @@ from app.meetings.agenda.domain import PaperPanel
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.packets import domain, queries, services
 from app.meetings.packets.models import Packet
+from app.meetings.packets.services.withdrawing import is_closed
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -56,6 +57,9 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
     newest_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make)
     finished_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make, states={JobState.DONE})
     contents = services.build_contents(session, meeting)
+    closed = finished_packet is not None and is_closed(session, finished_packet)
+    if closed and not may_make:
+        finished_packet = None
     page = render_template(
         "meetings/packets/packet.html",
         meeting=meeting,
@@ -67,6 +71,7 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
         done=finished_packet,
         size=format_size(finished_packet.file_version.size) if finished_packet and finished_packet.file_version else "",
         old=finished_packet is not None and finished_packet.fingerprint != contents.fingerprint(),
+        closed=closed,
         refusal=error_message,
     )
     return page, 422 if error_message else 200
@@ -94,7 +99,9 @@ def packet_file(day: date) -> ViewResponse:
     meeting = _get_readable_meeting(day)
     drafts = require_actor().may(MAKE_PACKETS, meeting)
     finished_packet = queries.find_newest_packet(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
-    return stream_stored(db.or_404(finished_packet.file_version if finished_packet else None))
+    if finished_packet is None or (not drafts and is_closed(db.session(), finished_packet)):
+        raise NotFound
+    return stream_stored(db.require(finished_packet.file_version))
 
 
 def build_packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:

@@ -2,11 +2,13 @@
 
 from flask import Flask
 
+from app.association.register.services.readers import exposures
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import by_link
+from app.meetings.agenda.services import by_link, readable_annexes_changed
 from app.meetings.packets import cli, domain, routes, services
+from app.meetings.packets.services import withdrawing
 
 
 def init_app(app: Flask) -> None:
@@ -16,6 +18,8 @@ def init_app(app: Flask) -> None:
     worker.awaited_jobs.subscribe(make_packets)
     worker.long_jobs.subscribe(copy_annexes)
     by_link.packet_wanted.subscribe(services.on_packet_wanted)
+    readable_annexes_changed.subscribe(withdrawing.on_readable_annexes_changed)
+    exposures.subscribe(withdrawing.list_exposures)
 
 
 def make_packets() -> bool:

@@ -14,6 +14,7 @@ from app.association.register.domain import CaseDeadline, CaseState, RecordDirec
 from app.association.register.forms import CaseForm, CorrectRecordForm, FilingForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
+from app.association.register.services import readers
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
 from app.documents.screening.queries.messages import screen_messages
@@ -290,17 +291,30 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
             services.unmark_case(session, actor=require_actor(), **target)
         message = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
         return flash_and_redirect(message, "registry.case", case_id=case.id)
+    answers = () if record else services.published_minutes(db.session(), case)
+    published = [title for titles in answers for title in titles]
     if form.validate_on_submit() and form.run_service(
         services.mark_case,
         actor=require_actor(),
         mark=form.to_dataclass(domain.Confidentiality),
         unpublish=form.unpublish.data,
+        keep_published=bool(published) and "published_shown" in request.form,
+        withdrawals=read_withdrawal_choice(),
         **target,
     ):
         return flash_and_redirect("Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id)
-    answers = () if record else services.published_minutes(db.session(), case)
-    published = [title for titles in answers for title in titles]
-    return form.render("association/register/mark_form.html", case=case, record=record, published=published)
+    return form.render(
+        "association/register/mark_form.html",
+        case=case,
+        record=record,
+        published=published,
+        exposures=readers.list_exposures_of(db.session(), record or case),
+    )
+
+
+def read_withdrawal_choice() -> readers.WithdrawalChoice:
+    """Return what was posted from the component ``still_read``."""
+    return readers.WithdrawalChoice(request.form.getlist("offered"), request.form.getlist("withdraw"))
 
 
 @pages.get(_FILE)

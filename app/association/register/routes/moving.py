@@ -4,8 +4,8 @@ from flask import request
 
 from app.association.register import domain, queries
 from app.association.register.forms import OtherCaseForm
-from app.association.register.routes import pages
-from app.association.register.services import moving
+from app.association.register.routes import pages, read_withdrawal_choice
+from app.association.register.services import moving, readers
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -28,11 +28,22 @@ def move_record(case_id: int, serial: int) -> ViewResponse:
         obstacle = format_error(error)
     if form.validate_on_submit() and (
         moved := form.run_for_result(
-            moving.move_record, actor=require_actor(), case_id=case_id, serial=serial, to_case_id=form.case_id.data
+            moving.move_record,
+            actor=require_actor(),
+            case_id=case_id,
+            serial=serial,
+            to_case_id=form.case_id.data,
+            withdrawals=read_withdrawal_choice(),
         )
     ):
         return _redirect_after_move(moved.number, moved.case_id)
-    return form.render("association/register/move_record.html", record=record, case=record.case, obstacle=obstacle)
+    return form.render(
+        "association/register/move_record.html",
+        record=record,
+        case=record.case,
+        obstacle=obstacle,
+        exposures=() if obstacle else readers.list_exposures_of(session, record),
+    )
 
 
 def _redirect_after_move(number: str, case_id: int) -> ViewResponse:

@@ -21,6 +21,7 @@ from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import domain, queries
 from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case, Record, RecordFile
+from app.association.register.services import readers
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -90,6 +91,9 @@ published_minutes: Hook[[Session, Case], list[str]] = Hook()
 
 unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
 """Takes those minutes off the web, since the case has been marked (rule O3)."""
+
+keep_minutes_published: Hook[[Session, Actor, Case], None] = Hook()
+"""Called when the office has seen those minutes named, and has chosen to leave them on the web."""
 
 
 def map_decision_urls(
@@ -521,16 +525,19 @@ def mark_case(
     mark: domain.Confidentiality,
     serial: int | None = None,
     unpublish: bool = False,
+    keep_published: bool = False,
+    withdrawals: readers.WithdrawalChoice = readers.AS_ADVISED,
 ) -> None:
     """Mark a case or a record as confidential (rule O3), optionally unpublishing minutes.
 
-    With ``serial``, that record is marked instead of the case.
+    With ``serial``, that record is marked instead of the case. ``keep_published`` is a person's choice.
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
     """
     case, marked, label = _get_mark_target(session, case_id, serial)
     domain.check_confidentiality(mark, today=clock.today())
+    readers.withdraw(session, actor, readers.list_exposures_of(session, marked), withdrawals)
     ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
     marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
     marked.confidentiality_marked_on = mark.marked_on
@@ -538,6 +545,8 @@ def mark_case(
     _record_audit(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
     if unpublish and actor:
         unpublish_minutes(session, actor, case)
+    elif keep_published and actor:
+        keep_minutes_published(session, actor, case)
 
 
 def unmark_case(session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None) -> None:

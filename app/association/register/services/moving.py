@@ -3,15 +3,18 @@
 A record's number is sealed (rule O7). So a move registers it anew and strikes the old row, which keeps no typed text.
 """
 
+from typing import Any
+
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.register import queries
 from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
-from app.association.register.services import allocate_serial
+from app.association.register.services import allocate_serial, readers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, secrecy
 
 _record_audit = audit_log.Recorder("registry")
 _KEPT = ("direction", "dated", "counterpart", "content", "registered_at", "registered_by", "moved_in")
@@ -25,21 +28,29 @@ def check_movable(session: Session, record: Record) -> None:
         raise DomainError("registry.move_bound")
 
 
-def move_record(session: Session, *, actor: Actor, case_id: int, serial: int, to_case_id: int) -> Record:
-    """Return the record in its new case. A mark on it, or else on the case that it leaves, goes with it (rule O3)."""
+def move_record(
+    session: Session,
+    *,
+    actor: Actor,
+    case_id: int,
+    serial: int,
+    to_case_id: int,
+    withdrawals: readers.WithdrawalChoice = readers.AS_ADVISED,
+) -> Record:
+    """Return the record in its new case. It is marked there if it is secret now (rule O3)."""
     old = queries.get_record(session, case_id=case_id, serial=serial)
     session.refresh(old, with_for_update={"of": Record})
     if old.struck_at is not None:
         raise DomainError("registry.already_moved")
     check_movable(session, old)
     target = _get_other_case(session, case_id, to_case_id)
-    marked = old if old.confidentiality_provision else old.case
+    readers.withdraw(session, actor, readers.list_exposures_of(session, old), withdrawals)
     new = Record(
         serial=allocate_serial(session, target),
         case=target,
         files=[RecordFile(file_version_id=link.file_version_id) for link in old.files],
         **{name: getattr(old, name) for name in _KEPT},
-        **{name: getattr(marked, name) for name in _MARK},
+        **_build_mark(session, old),
     )
     session.add(new)
     session.flush()
@@ -50,6 +61,18 @@ def move_record(session: Session, *, actor: Actor, case_id: int, serial: int, to
     for case in (old.case, target):
         _record_audit(session, actor, case, "move_record", f"flyttade handlingen {old.number} till {new.number}")
     return new
+
+
+def _build_mark(session: Session, record: Record) -> dict[str, Any]:
+    """Return the mark that keeps a record secret in another case; nothing if it is not secret."""
+    grounds = secrecy.list_grounds(session, record)
+    if not grounds:
+        return {}
+    for marked in (record, record.case):
+        if (grounds[0].table, grounds[0].row_id) == (marked.__tablename__, marked.id):
+            return {name: getattr(marked, name) for name in _MARK}
+    values = (grounds[0].provision, organisation.get_association(session).name, clock.today())
+    return dict(zip(_MARK, values, strict=True))
 
 
 def link_cases(session: Session, *, actor: Actor, case_id: int, other_id: int) -> None:

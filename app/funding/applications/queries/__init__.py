@@ -149,7 +149,7 @@ def list_all_attachments(session: Session, application_id: int) -> Sequence[Appl
     return session.scalars(
         select(ApplicationFile)
         .where(ApplicationFile.application_id == application_id)
-        .options(joinedload(ApplicationFile.file_version))
+        .options(joinedload(ApplicationFile.file_version), joinedload(ApplicationFile.detachment))
         .order_by(ApplicationFile.id)
     ).all()
 
@@ -160,13 +160,17 @@ def list_attachments(session: Session, application_id: int) -> list[ApplicationF
 
 
 def list_submitted_attachments(session: Session, submission: Submission) -> list[ApplicationFile]:
-    """List a submission's attachments, one per distinct file content."""
+    """List a submission's attachments, one per distinct file content, without those that the office has detached."""
     by_sha256 = {
         attachment.file_version.sha256: attachment
         for attachment in list_all_attachments(session, submission.application_id)
     }
     submitted_hashes = {file_entry["sha256"] for file_entry in submission.content["files"]}
-    return [attachment for sha256, attachment in by_sha256.items() if sha256 in submitted_hashes]
+    return [
+        attachment
+        for sha256, attachment in by_sha256.items()
+        if sha256 in submitted_hashes and not attachment.detachment
+    ]
 
 
 def list_effective_attachments(session: Session, access: Access) -> list[ApplicationFile]:

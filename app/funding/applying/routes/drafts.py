@@ -25,13 +25,18 @@ from app.funding.applications.domain.tailoring import (
 from app.funding.applications.forms.rows import rebuild_form_after_row_action
 from app.funding.applications.forms.section import SectionForm, build_section_form, pack_fingerprints
 from app.funding.applications.models import Application, ApplicationSection
-from app.funding.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
+from app.funding.applications.policies import (
+    COMMENT_APPLICATION,
+    HANDLE_APPLICATION,
+    READ_APPLICATION,
+    WRITE_APPLICATION,
+)
 from app.funding.applying import queries, routes
 from app.funding.applying.domain.checks import Progress, SectionState, compute_progress
 from app.funding.applying.domain.completions import map_section_titles
 from app.funding.applying.forms import AttachmentForm
 from app.funding.applying.forms.budget import BudgetForm, build_budget_form
-from app.funding.applying.routes import collaborators
+from app.funding.applying.routes import collaborators, detaching
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import check_answers
 from app.kernel.core import clock
@@ -344,7 +349,12 @@ def file(application: Application, access: Access, file_id: int) -> ViewResponse
 @application_routes.pages.route(f"{_FILE}/ta-bort", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> ViewResponse:
-    """Ask for confirmation, then remove an attachment."""
+    """Ask for confirmation, then remove an attachment. The office detaches one from a submitted application."""
+    application = application_queries.get_application(db.session(), application_id)
+    access = application_queries.load_access(db.session(), application)
+    may_write = require_actor().may(WRITE_APPLICATION, access) and access.can_edit_page(FILES)
+    if require_actor().may(HANDLE_APPLICATION, access) and not may_write and not application.moved_in:
+        return detaching.detach_file(application, access, file_id)
     application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if not access.can_edit_page(FILES):

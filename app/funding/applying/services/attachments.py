@@ -15,6 +15,7 @@ from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applying.services import drafts
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
@@ -40,8 +41,9 @@ def on_attachment_sent(session: Session, actor: Actor, key: str, record: Record,
     """What was submitted stays as it was; the file is listed beside it."""
     if not key.startswith(_PREFIX):
         return
-    if record.confidentiality_provision:
-        raise DomainError("saved_mail.marked")
     application = queries.get_application_for_update(session, int(key.removeprefix(_PREFIX)))
+    grounds = {*secrecy.list_grounds(session, record), *secrecy.list_grounds(session, file)}
+    if grounds - {*secrecy.list_grounds(session, application)}:  # its readers know what makes it secret itself
+        raise DomainError("saved_mail.marked")
     drafts.check_new_file(session, application.id, file.filename)
     drafts.attach_and_log(session, actor, application, choose_annex_title("", file.filename), file)

@@ -76,6 +76,7 @@ def _restore_attachments(
     missing_hashes = submitted_hashes - {file.file_version.sha256 for file in attached}
     # The same file may have been removed and added more than once; restore its latest row.
     to_restore = {file.file_version.sha256: file for file in files if file.file_version.sha256 in missing_hashes}
+    to_restore = {sha256: file for sha256, file in to_restore.items() if not file.detachment}
     for file in added:
         file.removed_at = clock.now()
     for file in to_restore.values():

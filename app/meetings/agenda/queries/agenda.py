@@ -32,6 +32,7 @@ from app.meetings.agenda.models import (
 )
 from app.meetings.agenda.queries.budget import adopts_budget
 from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, list_meetings_where
+from app.meetings.agenda.queries.withdrawn import is_withdrawn
 
 AUTOSAVED = "agenda_item.autosaved"
 MAX_ITEM_EVENTS = 50
@@ -61,6 +62,7 @@ def _select_annexes(*, meeting_id: int) -> Statement:
             FileVersion.size,
             FileVersion.sha256,
             func.coalesce(secret.c.provision, "").label("secrecy"),
+            is_withdrawn(Annex.meeting_id, Annex.file_version_id).label("is_withdrawn"),
         )
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
         .outerjoin(secret, secret.c.id == Annex.id)

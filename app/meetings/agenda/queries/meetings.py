@@ -63,6 +63,7 @@ class AnnexRow(NamedTuple):
     size: int
     sha256: str
     secrecy: str = ""  # the provision that may apply, else empty
+    is_withdrawn: bool = False  # only the office reads it
 
     @property
     def size_words(self) -> str:
@@ -236,6 +237,7 @@ class SentPapers(NamedTuple):
     items: tuple[ItemRow, ...]
     annexes: tuple[AnnexRow, ...]  # also those that belong to no item
     kept_count: int = 0  # how many items of the newest summons are still on the agenda
+    withdrawn: tuple[AnnexRow, ...] = ()  # these are in neither ``annexes`` nor ``items``
 
 
 class Papers(NamedTuple):

@@ -1,26 +1,27 @@
 """The papers as the summons sent them, which everyone but the office reads (rule SUM).
 
 The agenda can still be edited after the summons. What was sent is frozen with the summons, and its
-annexes are registered with it; nothing is copied for the readers.
+annexes are registered with it; nothing is copied for the readers. A withdrawn annex is left out.
 """
 
 import json
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from sqlalchemy import Select, Text, cast, func, select
+from sqlalchemy import Row, Select, Text, cast, func, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
 from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
 from app.meetings.agenda.domain.changes import COLUMNS
-from app.meetings.agenda.models import AgendaItem, Meeting, Summons
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
 from app.meetings.agenda.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
+from app.meetings.agenda.queries.withdrawn import filter_readable, is_withdrawn
 
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches
 _IS_SENT = AgendaItem.sent_as != ""
@@ -55,7 +56,7 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
     use_draft = as_draft or unsent
     sent = None if use_draft else find_sent_papers(session, meeting)
     if sent is None:
-        annex_rows = list_annexes(session, meeting.id)
+        annex_rows = filter_readable(list_annexes(session, meeting.id), for_office=as_draft)
         return Papers(load_agenda(session, meeting.id, annex_rows), annex_rows, format_time_and_place(meeting))
     current_time = format_time_and_place(meeting)
     # Pages show the current day, so do not put another day's hours beside it.
@@ -84,7 +85,10 @@ def find_sent_papers(session: Session, meeting: Meeting, version: int | None = N
     if newest is None:
         return None
     summons_version, file_id, context_json, kept_count = newest
-    files = session.execute(_select_summons_files(meeting.case_id, file_id)).all()
+    rows = session.execute(_select_summons_files(meeting, file_id)).all()
+    # The board reads a secret annex only while it is on the agenda.
+    closed_ids = secrecy.map_grounds(session, FileVersion, [row.id for row in rows if row.is_removed])
+    files = [_build_file_row(row, is_closed=row.id in closed_ids) for row in rows]
     return _parse_sent_papers(summons_version, context_json or "{}", files)._replace(kept_count=kept_count)
 
 
@@ -94,16 +98,17 @@ def get_annex_for_reader(
     """Return the annex with a number, as this reader sees the papers; raises NotFound.
 
     With ``version`` it is the annex sent with that summons. An annex that the office has removed
-    since is still available to readers of the summons. Once the meeting has begun, the numbers are
-    those of the minutes.
+    since is available to readers of the summons until it is withdrawn. Once the meeting has begun, the
+    numbers are those of the minutes. ``as_draft`` is for the office.
     """
     if version is None:
-        as_draft = as_draft or meeting.state not in AGENDA_OPEN
-        annex_row = find_annex_by_number(load_papers(session, meeting, as_draft=as_draft).annexes, number)
+        papers = load_papers(session, meeting, as_draft=as_draft or meeting.state not in AGENDA_OPEN)
+        annex_row = find_annex_by_number(filter_readable(papers.annexes, for_office=as_draft), number)
         if annex_row is not None:
             return annex_row
-    sent = find_sent_papers(session, meeting, version)
-    return db.or_404(find_annex_by_number(sent.annexes, number) if sent else None)
+    sent = db.or_404(find_sent_papers(session, meeting, version))
+    annexes = filter_readable((*sent.annexes, *sent.withdrawn), for_office=as_draft)
+    return db.or_404(find_annex_by_number(annexes, number))
 
 
 def find_sent_context_json(session: Session, meeting_id: int) -> str | None:
@@ -124,22 +129,35 @@ def _select_summons_document(meeting_id: int, version: int) -> Select[*tuple[Any
     )
 
 
-def _select_summons_files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
+def _select_summons_files(meeting: Meeting, file_id: int) -> Select[*tuple[Any, ...]]:
     """Select the files that were registered with a summons, in annex order."""
     summons = aliased(RecordFile)
+    current = aliased(FileVersion)
+    on_agenda = select(current.document_id).join(Annex, Annex.file_version_id == current.id)
     return (
         select(FileVersion.id, FileVersion.filename, FileVersion.media_type, FileVersion.size, FileVersion.sha256)
+        .add_columns(is_withdrawn(meeting.id, FileVersion.id).label("is_withdrawn"))
+        .add_columns(
+            FileVersion.document_id.not_in(on_agenda.where(Annex.meeting_id == meeting.id)).label("is_removed")
+        )
         .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
         .join(Record, Record.id == RecordFile.record_id)
         .join(summons, summons.record_id == Record.id)
-        .where(Record.case_id == case_id, summons.file_version_id == file_id, FileVersion.id != file_id)
+        .where(Record.case_id == meeting.case_id, summons.file_version_id == file_id, FileVersion.id != file_id)
         .order_by(RecordFile.id)
     )
 
 
-def _parse_sent_papers(version: int, context_json: str, files: Sequence[tuple[Any, ...]]) -> SentPapers:
+def _build_file_row(file: Row[*tuple[Any, ...]], *, is_closed: bool) -> AnnexRow:
+    """Return a sent file as an annex that has no place yet."""
+    row = AnnexRow(0, 0, "", None, file.id, file.filename, file.media_type, file.size, file.sha256)
+    return row._replace(is_withdrawn=is_closed or bool(file.is_withdrawn))
+
+
+def _parse_sent_papers(version: int, context_json: str, files: Sequence[AnnexRow]) -> SentPapers:
     context = json.loads(context_json)
-    annex_rows = tuple(_parse_annexes(context, files))
+    all_rows = tuple(_parse_annexes(context, files))
+    annex_rows = filter_readable(all_rows)
     return SentPapers(
         version,
         context.get("tid", {}),
@@ -147,6 +165,7 @@ def _parse_sent_papers(version: int, context_json: str, files: Sequence[tuple[An
         Convened(*(_parse_convenees(context.get(column, ())) for column in COLUMNS)),
         tuple(_parse_item(item, position, annex_rows) for position, item in enumerate(context.get("arenden", ()), 1)),
         tuple(sorted(annex_rows, key=lambda annex: annex.number)),
+        withdrawn=tuple(annex for annex in all_rows if annex.is_withdrawn),
     )
 
 
@@ -157,7 +176,7 @@ def _parse_convenees(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...
     )
 
 
-def _parse_annexes(context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]) -> Iterator[AnnexRow]:
+def _parse_annexes(context: Mapping[str, Any], files: Sequence[AnnexRow]) -> Iterator[AnnexRow]:
     """Yield every annex that the summons names with its file.
 
     A summons of 0.1.0 names no checksums: there the files come in the numbers' order.
@@ -167,13 +186,15 @@ def _parse_annexes(context: Mapping[str, Any], files: Sequence[tuple[Any, ...]])
     ]
     listed_annexes += [(None, annex) for annex in context.get("ovriga_bilagor", ())]
     listed_annexes.sort(key=lambda pair: int(pair[1]["nr"]))
-    files_by_sha256 = {file[-1]: file for file in files}
-    in_order = files if len(files) == len(listed_annexes) else [None] * len(listed_annexes)
+    files_by_sha256 = {file.sha256: file for file in files}
+    in_order: Sequence[AnnexRow | None] = files if len(files) == len(listed_annexes) else [None] * len(listed_annexes)
     for (item_id, annex), file_by_position in zip(listed_annexes, in_order, strict=True):
-        file = files_by_sha256.get(annex.get("sha256", ""), file_by_position)
+        file = file_by_position  # two files may have the same bytes, and only one be withdrawn
+        if file is None or file.sha256 != annex.get("sha256"):
+            file = files_by_sha256.get(annex.get("sha256", ""), file)
         if file is not None:
-            annex_row = AnnexRow(0, int(annex["nr"]), annex["titel"], item_id, *file)
-            yield annex_row._replace(secrecy=annex.get("sekretess", ""))
+            provision = annex.get("sekretess", "")
+            yield file._replace(number=int(annex["nr"]), title=annex["titel"], item_id=item_id, secrecy=provision)
 
 
 def _parse_item(item: Mapping[str, Any], position: int, annex_rows: Sequence[AnnexRow]) -> ItemRow:

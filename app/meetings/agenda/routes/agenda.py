@@ -8,6 +8,7 @@ from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.register.services import readers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
@@ -22,9 +23,10 @@ from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_sta
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.agenda.routes import annex_pages, parts, references, sheet
 from app.meetings.agenda.services import agenda as agenda_services
-from app.meetings.agenda.services import annexes, offers, waiting
+from app.meetings.agenda.services import annexes, offers, waiting, withdrawing
 from app.meetings.minutes.queries.frozen import is_signer_for_annex
 
 _AGENDA = "/<day:day>/dagordning"
@@ -180,6 +182,7 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
     if web.wants_json():
         url = url_for("meetings.item", day=meeting.day, item_id=item.id)
         regions = sheet.render_regions(meeting) | references.render_region(form, item)
+        regions |= sheet.render_readers_region(item)
         return web.autosave_ok(form, version=item.version_id, address=url, regions=regions)
     references.apply_button(form, item)
     if any(request.files.getlist("file")):
@@ -192,6 +195,10 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
         _announce_position(meeting, item.id)
     if key := request.form.get("offer"):
         form.run_service(offers.accept_offer, actor=require_actor(), meeting=meeting, key=key)
+    if "withdraw" in request.form and form.run_for_result(
+        _withdraw_ticked, readers.list_exposures_of(db.session(), item)
+    ):
+        flash("Återkallelsen är gjord.", "success")
     if request.form.get("do") == "save":
         flash(f"Ärendet ”{item.heading}” är sparat.", "success")
     form.flash_errors()
@@ -204,14 +211,23 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
     """Confirm, then remove an item from the agenda."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     item_row = _get_item_row_or_404(meeting, item_id)
+    stored_item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    exposures = withdrawing.list_removal_exposures(db.session(), meeting, stored_item)
     if request.method == "POST":
         with db.transaction() as session:
             agenda_services.remove_item(session, actor=require_actor(), meeting=meeting, item_id=item_id)
-        return web.flash_and_redirect(
-            f"Ärendet ”{item_row.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
-        )
-    back_url = parts.item_url(day, item_id)
-    return render_template("meetings/agenda/remove_item.html", meeting=meeting, item=item_row, back=back_url)
+            is_withdrawn = _withdraw_ticked(session, exposures)
+        message = f"Ärendet ”{item_row.heading}” är borttaget från dagordningen."
+        if is_withdrawn:
+            message += " De valda bilagorna är återkallade."
+        return web.flash_and_redirect(message, "meetings.agenda", day=day)
+    context = {"meeting": meeting, "item": item_row, "exposures": exposures, "back": parts.item_url(day, item_id)}
+    return render_template("meetings/agenda/remove_item.html", **context)
+
+
+def _withdraw_ticked(session: Session, exposures: Sequence[readers.Exposure]) -> bool:
+    ticked = request.form.getlist("withdraw")
+    return withdrawing.withdraw_ticked(session, actor=require_actor(), among=exposures, ticked=ticked)
 
 
 def _get_item_row_or_404(meeting: Meeting, item_id: int) -> queries.ItemRow:
@@ -306,7 +322,9 @@ def _get_readable_annex(day: date, number: int, version: int | None) -> queries.
     """Return an annex that the user may read; a signer may even after their seat has ended."""
     session = db.session()
     meeting = queries.get_meeting_on(session, day)
-    annex_row = item_queries.find_annex_by_number(item_queries.list_annexes(session, meeting.id), number)
+    annex_row = item_queries.find_annex_by_number(
+        filter_readable(item_queries.list_annexes(session, meeting.id)), number
+    )
     if version or annex_row is None or not is_signer_for_annex(session, require_actor(), annex_row):
         may_plan = require_actor().may(PLAN_MEETINGS, routes.get_authorized_meeting(day, READ_AGENDA))
         annex_row = queries.get_annex_for_reader(session, meeting, number, as_draft=may_plan, version=version)
@@ -320,14 +338,20 @@ def edit_annex(day: date, number: int) -> ViewResponse:
     """Give an annex another title, or mark it as one that may be secret."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     annex_row = _get_annex_or_404(meeting, number)
-    form = forms.RenameForm(obj=annex_row, version=annex_row.id)
+    stored_annex = item_queries.get_annex(db.session(), meeting_id=meeting.id, number=number)
+    form = forms.RenameForm(obj=stored_annex, version=annex_row.id)  # with its own mark, not one that covers it
     if form.is_stale():  # numbers move
         return web.redirect_to("meetings.agenda", day=day)
     back_url = parts.item_url(day, annex_row.item_id)
+    exposures = []
+    if domain.is_agenda_shared(meeting.state, meeting.calendar_sequence):
+        exposures = readers.list_exposures_of(db.session(), stored_annex)
     if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
         flash("Bilagan är ändrad.", "success")
+        form.run_service(_withdraw_ticked, exposures)
         return sheet.redirect_to_item(day, annex_row.item_id)
-    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=annex_row, back=back_url)
+    context = {"meeting": meeting, "annex": annex_row, "exposures": exposures, "back": back_url}
+    return form.render("meetings/agenda/rename_annex.html", **context)
 
 
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
@@ -339,15 +363,18 @@ def remove_annex(day: date, number: int) -> ViewResponse:
     form = VersionForm(version=annex_row.id)
     if form.is_stale():
         return web.redirect_to("meetings.agenda", day=day)
+    stored_annex = item_queries.get_annex(db.session(), meeting_id=meeting.id, number=number)
+    exposures = withdrawing.list_removal_exposures(db.session(), meeting, stored_annex)
     if request.method == "POST":
         with db.transaction() as session:
             annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
-        flash(f"Bilagan ”{annex_row.title}” är borttagen.", "success")
+            outcome = "borttagen och återkallad" if _withdraw_ticked(session, exposures) else "borttagen"
+        flash(f"Bilagan ”{annex_row.title}” är {outcome}.", "success")
         return sheet.redirect_to_item(day, annex_row.item_id)
     back_url = parts.item_url(day, annex_row.item_id)
     items = item_queries.load_agenda(db.session(), meeting.id)
     quotes = [quote for item in items for quote in item.citing_text.quote_references(annex_row.id)]
-    context = {"meeting": meeting, "annex": annex_row, "quotes": quotes, "back": back_url}
+    context = {"meeting": meeting, "annex": annex_row, "quotes": quotes, "exposures": exposures, "back": back_url}
     return form.render("meetings/agenda/remove_annex.html", **context)
 
 
@@ -432,7 +459,7 @@ def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
     """Let a co-author download one of the item's annexes."""
     meeting, item = _get_writable_item_or_404(day, item_id)
     annex_row = _get_annex_or_404(meeting, number)
-    if annex_row.item_id != item.id:
+    if annex_row.item_id != item.id or not filter_readable([annex_row], for_office=require_actor().may(PLAN_MEETINGS)):
         raise NotFound
     return web.download_stored(annex_row)
 

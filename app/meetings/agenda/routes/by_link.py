@@ -11,6 +11,7 @@ from app.kernel.http.web import ViewResponse, download_stored, show_inline
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, redact_summons
+from app.meetings.agenda.domain.withdrawing import hide_withdrawn_titles
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, agenda
 from app.meetings.agenda.queries.by_link import compute_link_expiry, compute_withheld
@@ -69,13 +70,14 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
     """Show the newest summons without what may be secret."""
     meeting, summons, person_id = _resolve_link(meeting_id, token)
     withheld_parts, annexes = _split_withheld(meeting, summons)
+    withdrawn = db.or_404(find_sent_papers(db.session(), meeting, summons.version)).withdrawn
     url_values: dict[str, Any] = {"meeting_id": meeting_id, "token": token}
     return render_template(
         "meetings/agenda/by_link.html",
         meeting=meeting,
         cancelled=meeting.state is MeetingState.CANCELLED,
         moved=is_moved(meeting, summons),
-        d=redact_summons(summons.data, withheld_parts),
+        d=hide_withdrawn_titles(redact_summons(summons.data, withheld_parts), {row.number for row in withdrawn}),
         closed=withheld_parts,
         files=annexes,
         links={

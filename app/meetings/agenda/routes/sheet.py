@@ -11,10 +11,11 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
 from app.association.register import services as register
+from app.association.register.services import readers
 from app.documents.files.domain import ACCEPT
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.http import web
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form
@@ -22,11 +23,13 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, services
 from app.meetings.agenda.domain import PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minutes
+from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.by_link import list_link_reader_ids
 from app.meetings.agenda.queries.meetings import MeetingWhole
+from app.meetings.agenda.queries.shared_annexes import list_shared_annexes
 from app.meetings.agenda.routes import parts, planning
 from app.meetings.agenda.services.agenda import find_new_position
 
@@ -97,6 +100,9 @@ def render_sheet(
         kinds=KIND_WORDS,
         since=parts.get_changes_since_summons(whole),
         offers=offers,
+        left_annexes=[annex for annex in list_shared_annexes(session, meeting) if annex.is_left_readable],
+        standings=STANDING_WORDS,
+        exposures=_list_readers_if_marked(stored_item) if stored_item else (),
         doubtful_ids={item.id for item in facts.items if any(remark.is_warning for remark in item.remarks)},
         waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
@@ -117,6 +123,19 @@ def render_regions(meeting: Meeting) -> dict[str, str]:
     whole = sending.load_meeting_whole(session, meeting)
     checks = _list_checks(session, whole, _build_facts(session, whole))
     return {"kontroller": render_template("meetings/agenda/_checks.html", checks=checks)}
+
+
+def render_readers_region(item: AgendaItem) -> dict[str, str]:
+    """Return who reads the open item, as a part of the page that autosave renews."""
+    return {"lasare": render_template("meetings/agenda/_item_readers.html", exposures=_list_readers_if_marked(item))}
+
+
+def _list_readers_if_marked(item: AgendaItem) -> list[readers.Exposure]:
+    """List who reads an item that has a mark, once the agenda has been sent."""
+    session = db.session()
+    if not domain.is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):
+        return []
+    return readers.list_exposures_of(session, item) if secrecy.list_grounds(session, item) else []
 
 
 def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:

@@ -22,6 +22,7 @@ from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, queries, services
 from app.meetings.agenda.domain import changes, journey, replying
+from app.meetings.agenda.domain.withdrawing import hide_withdrawn_titles
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
@@ -280,12 +281,15 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
         db.session(), current_summons=summons_row, person_id=person_id
     )
     record_opened(summons_row.id)
+    context = changes.mark_changes_since_read(last_read.data, summons_row.data) if last_read else summons_row.data
+    withdrawn = sent_contents.withdrawn if sent_contents else ()
     return render_template(
         "meetings/agenda/summons_read.html",
         meeting=meeting,
         packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
         summons=summons_row,
-        context=changes.mark_changes_since_read(last_read.data, summons_row.data) if last_read else summons_row.data,
+        context=hide_withdrawn_titles(context, {annex_row.number for annex_row in withdrawn}),
+        office=require_actor().may(PLAN_MEETINGS, meeting),
         news=changes.describe_changes(last_read.data, summons_row.data) if last_read else (),
         read_at=read_at,
         newest=newest_version,

@@ -22,6 +22,7 @@ from app.meetings.agenda.services.annexes import (
     remove_paragraph_annex,
     set_ruling_annex,
 )
+from app.meetings.agenda.services.by_link import detach_queued_packets
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
@@ -40,6 +41,7 @@ from app.meetings.agenda.services.waiting import (
     take_case_off_agenda,
     take_up_matter,
 )
+from app.meetings.agenda.services.withdrawing import readable_annexes_changed
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()
 """Answers with what minutes and publication show on the meeting's page."""

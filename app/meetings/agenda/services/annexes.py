@@ -13,6 +13,7 @@ from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_open, next_annex_number
+from app.meetings.agenda.services.marks import keep_annex_mark
 
 _record_audit = audit_log.Recorder("agenda")
 
@@ -89,6 +90,7 @@ def attach_stored_files(
             annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
             _insert_annex(session, actor, meeting, item_id, annex)
         elif existing_annex.file_version_id != version_id:
+            keep_annex_mark(session, existing_annex)
             existing_annex.file_version_id = version_id
             _audit_annex(session, actor, meeting, existing_annex, "annex_renewed", "bytte ut")
 
@@ -170,6 +172,7 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     """Remove an annex from the meeting; its file is kept only if it has been sent."""
     ensure_agenda_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
+    keep_annex_mark(session, annex)
     with changing_annexes(session, meeting):
         session.delete(annex)
     _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")

@@ -21,7 +21,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain.by_link import MAX_PACKET_BYTES
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda, by_link
+from app.meetings.agenda.queries import agenda, by_link, shared_annexes
 from app.meetings.agenda.services import tokens
 
 if TYPE_CHECKING:
@@ -120,3 +120,14 @@ def send_without_packet(session: Session, meeting: Meeting, reason: str) -> None
     if emails:
         sentence = f"skickade kallelsen utan handlingspaketet, eftersom {reason}"
         _record_audit(session, None, meeting, "packet_left_out", sentence)
+
+
+def detach_queued_packets(session: Session, meeting: Meeting, checksums: Collection[str]) -> None:
+    """Take these packets off the summons's e-mails that have not left."""
+    detached = False
+    for email in shared_annexes.lock_unsent_summons_emails(session, meeting.id):
+        for sha256 in {attachment["sha256"] for attachment in email.attachments}.intersection(checksums):
+            notifications.detach_packet(email, sha256)
+            detached = True
+    if detached:
+        _record_audit(session, None, meeting, "packet_left_out", "tog bort handlingspaketet ur e-post som var i kö")

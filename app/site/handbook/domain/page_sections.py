@@ -153,6 +153,7 @@ PAGE_SECTIONS = {
     "meetings.reply": "ledamot#svara-på-kallelsen",
     "meetings.reply_for": "sammantrade#följ-svaren",
     "meetings.sent_summons": "ledamot#läs-handlingarna",
+    "meetings.shared_annexes": "sammantrade#återkalla-en-bilaga",
     "meetings.summons": "sammantrade#skicka-kallelsen",
     "meetings.summons_outside": "sammantrade#registrera-något-som-redan-har-skett",
     "meetings.wish": "ledamot#föreslå-ett-ärende",

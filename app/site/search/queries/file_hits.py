@@ -18,6 +18,7 @@ from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.agenda.queries.sent import load_papers
+from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.legacy_minutes.policies import READ_EARLIER
 from app.site.search.domain import Holder, SearchDocument
@@ -115,7 +116,7 @@ def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Itera
             if uses_current_agenda
             else load_papers(session, meeting, as_draft=False).annexes
         )
-        for annex in rows:
+        for annex in filter_readable(rows, for_office=PLAN_MEETINGS.allows(actor)):
             if annex.file_version_id in ids:
                 name, place = f"Bilaga {annex.number}", (Holder.ANNEX, meeting.day, annex.number)
                 yield SearchDocument(annex.file_version_id, "", meeting.held_on, name, place=place)

@@ -10,14 +10,27 @@ from datetime import date, datetime
 from functools import lru_cache
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, case, false, func, not_, or_, select, true, union_all
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    and_,
+    case,
+    false,
+    func,
+    not_,
+    or_,
+    select,
+    true,
+    union_all,
+)
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
 from app.association.register.domain import READ_REGISTER
-from app.association.register.models import Case, Record, RecordFile
+from app.association.register.models import Record, RecordFile
 from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.per_capsulam.policies import READ_PER_CAPSULAM
@@ -36,9 +49,11 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.reports import queries as reports
 from app.funding.reports.models import ProgressReport
 from app.kernel.core.actor import Actor, Permission
+from app.kernel.database import secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
+from app.meetings.agenda.queries.withdrawn import is_withdrawn
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.legacy_minutes.policies import READ_EARLIER
@@ -160,8 +175,10 @@ def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
         .join(Meeting, Meeting.id == Annex.meeting_id)
         .where(_build_meeting_condition(READ_AGENDA, actor, bodies))
     )
+    confidential_ids = _select_confidential_files()
     if not PLAN_MEETINGS.allows(actor):
-        annexes = annexes.where(_is_annex_sent(), Annex.file_version_id.not_in(_select_confidential_files()))
+        annexes = annexes.where(_is_annex_sent(), Annex.file_version_id.not_in(confidential_ids))
+        annexes = annexes.where(~is_withdrawn(Annex.meeting_id, Annex.file_version_id))
     if READ_REGISTER.allows(actor):
         record_files = select_registered_file_ids()
     else:
@@ -171,8 +188,8 @@ def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
             .join(Record, Record.id == RecordFile.record_id)
             .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
             .where(EarlierMinutes.body_id.in_(readable_bodies), Record.moved_in, Record.struck_at.is_(None))
-            .where(EarlierMinutes.id.not_in(legacy_minutes.select_secret_minutes_ids()))
-            .where(RecordFile.file_version_id.not_in(_select_confidential_files()))
+            .where(EarlierMinutes.id.not_in(_hoist(legacy_minutes.select_secret_minutes_ids())))
+            .where(RecordFile.file_version_id.not_in(confidential_ids))
         )
     return select(union_all(record_files, annexes).subquery().c[0])
 
@@ -200,22 +217,17 @@ def _is_annex_sent() -> ColumnElement[bool]:
 
 
 def _select_confidential_files() -> Ids:
-    """Select the files whose bytes are marked confidential as annex, item or record.
-
-    Attested minutes and groups' reports take their marks from many cases, so they always count.
-    """
-    cases = select(Case.id).where(Case.confidentiality_provision != "")
-    items = select(AgendaItem.id).where((AgendaItem.secrecy != "") | AgendaItem.case_id.in_(cases))
-    records = select(Record.id).where((Record.confidentiality_provision != "") | Record.case_id.in_(cases))
-    marked = union_all(
-        select(Annex.file_version_id).where((Annex.secrecy != "") | Annex.agenda_item_id.in_(items)),
-        select(RecordFile.file_version_id).where(RecordFile.record_id.in_(records)),
-        select(AttestedDocument.file_version_id),
-        select(GroupMeeting.file_version_id),
-    ).subquery()
+    """Select the secret files. Attested minutes and groups' reports tell of many cases, so their bytes always count."""
+    compiled = union_all(select(AttestedDocument.file_version_id), select(GroupMeeting.file_version_id)).subquery()
     twin = aliased(FileVersion)
-    checksums = select(twin.sha256).where(twin.id.in_(select(marked.c[0])))
-    return select(FileVersion.id).where(FileVersion.sha256.in_(checksums))
+    checksums = select(twin.sha256).where(twin.id.in_(select(compiled.c[0])))
+    secret = secrecy.select_grounds(FileVersion)
+    return _hoist(union_all(select(secret.c.id), select(FileVersion.id).where(FileVersion.sha256.in_(checksums))))
+
+
+def _hoist(ids: Ids | CompoundSelect[int]) -> Ids:
+    """Move a select that asks about secrecy to the top of the statement. SQLite cannot parse it deeply nested."""
+    return select(ids.cte().c[0])
 
 
 def _map_readable_legacy_minutes(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
@@ -223,7 +235,8 @@ def _map_readable_legacy_minutes(actor: Actor, bodies: tuple[int, ...]) -> dict[
     minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(readable_bodies))
     paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
     if not READ_REGISTER.allows(actor):
-        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(legacy_minutes.select_secret_minutes_ids()))
+        secret_ids = _hoist(legacy_minutes.select_secret_minutes_ids())
+        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(secret_ids))
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 
@@ -240,12 +253,11 @@ def _map_readable_reports_and_requests(actor: Actor) -> dict[Kind, Ids]:
     )
     may_read = _build_initiative_condition(actor)
     return {
-        Kind.REPORT: select(ProgressReport.id)
-        .join(Initiative)
-        .where(may_read, or_(may_open_marked, not_(reports.build_confidential_filter()))),
-        Kind.REQUISITION: select(PaymentRequest.id)
-        .join(Initiative)
-        .where(may_read, or_(may_open_marked, not_(payments.build_confidential_filter()))),
+        kind: _hoist(select(key).join(Initiative).where(may_read, or_(may_open_marked, not_(is_confidential))))
+        for kind, key, is_confidential in (
+            (Kind.REPORT, ProgressReport.id, reports.build_confidential_filter()),
+            (Kind.REQUISITION, PaymentRequest.id, payments.build_confidential_filter()),
+        )
     }
 
 

@@ -1,0 +1,68 @@
+"""Who outside the office can still read something that is marked, moved or removed, and its withdrawal."""
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db, secrecy
+
+Rows = Mapping[str, Collection[int]]
+"""Ids by the name of their table, as ``secrecy.trace`` returns them."""
+
+
+@dataclass(frozen=True, slots=True)
+class Withdrawal:
+    """A way to stop the readers. A page ticks one that ``is_advised``."""
+
+    key: str
+    label: str
+    is_advised: bool
+    run: Callable[[Session, Actor | None], None]
+
+
+@dataclass(frozen=True, slots=True)
+class Exposure:
+    """One place where something is read, and by whom. ``endpoint`` is the office's page for it."""
+
+    what: str
+    readers: str
+    withdrawal: Withdrawal | None = None
+    endpoint: str = ""
+    url_values: Mapping[str, object] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class WithdrawalChoice:
+    """The keys that a page offered, and those that were ticked. What it did not offer follows the advice."""
+
+    offered: Collection[str] = ()
+    ticked: Collection[str] = ()
+
+    def includes(self, withdrawal: Withdrawal) -> bool:
+        return withdrawal.key in self.ticked or (withdrawal.is_advised and withdrawal.key not in self.offered)
+
+
+AS_ADVISED = WithdrawalChoice()
+
+exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
+"""Answers with where any of the rows can be read outside the office, or has been e-mailed."""
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """List who can read the rows, with what can be withdrawn first."""
+    found = [exposure for answer in exposures(session, rows) for exposure in answer]
+    return sorted(found, key=lambda exposure: exposure.withdrawal is None)
+
+
+def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
+    """List who can read a case, a record, an item, an annex or a file, or what is made from it."""
+    return list_exposures(session, secrecy.trace(session, row))
+
+
+def withdraw(session: Session, actor: Actor | None, among: Iterable[Exposure], choice: WithdrawalChoice) -> None:
+    for exposure in among:
+        if exposure.withdrawal and choice.includes(exposure.withdrawal):
+            exposure.withdrawal.run(session, actor)

@@ -1,0 +1,46 @@
+"""The pages on which the office takes a misfiled attachment off an application, or puts it back."""
+
+from flask import render_template, request
+
+from app.association.register.services import readers
+from app.funding.applications import routes as application_routes
+from app.funding.applications.domain import Access
+from app.funding.applications.models import Application
+from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.applying.services import detaching
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor
+from app.kernel.http.web import GET_POST, ViewResponse
+
+
+@application_routes.application_view(f"{application_routes.ONE}/koppla-bort-bilaga", HANDLE_APPLICATION, GET_POST)
+def handled_files(application: Application, access: Access) -> ViewResponse:
+    """List the attachments that can be detached; a POST puts a detached one back."""
+    if request.method == "POST":
+        _set_detached(application, request.form.get("file_id", 0, type=int), detached=False)
+        return application_routes.redirect_to_page("applications.handled_files", application.id, "Bilagan är tillbaka.")
+    files = detaching.list_handled_attachments(db.session(), access)
+    return render_template("funding/applying/handled_files.html", application=application, files=files)
+
+
+def detach_file(application: Application, access: Access, file_id: int) -> ViewResponse:
+    """Say who reads an attachment, then detach it. The caller has checked that the user handles the application."""
+    attachment = detaching.get_handled_attachment(db.session(), access, file_id)
+    if request.method == "POST":
+        _set_detached(application, file_id, detached=True)
+        message = f"Bilagan ”{attachment.title}” är bortkopplad från ansökan."
+        return application_routes.redirect_to_page("applications.handled_files", application.id, message)
+    exposures = readers.list_exposures(db.session(), {"file_version": {attachment.file_version_id}})
+    return render_template(
+        "funding/applying/detach_file.html",
+        application=application,
+        attached=attachment,
+        elsewhere=[exposure for exposure in exposures if exposure.url_values.get("application_id") != application.id],
+    )
+
+
+def _set_detached(application: Application, file_id: int, *, detached: bool) -> None:
+    with db.transaction() as session:
+        detaching.set_detached(
+            session, require_actor(), application_id=application.id, file_id=file_id, detached=detached
+        )

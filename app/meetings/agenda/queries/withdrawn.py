@@ -1,0 +1,19 @@
+"""The one check that keeps a withdrawn annex from everybody but the office."""
+
+from collections.abc import Iterable
+
+from sqlalchemy import ColumnElement, exists
+from sqlalchemy.orm import QueryableAttribute
+
+from app.meetings.agenda.models import WithdrawnAnnex
+from app.meetings.agenda.queries.meetings import AnnexRow
+
+
+def is_withdrawn(meeting_id: int | QueryableAttribute[int], file_id: QueryableAttribute[int]) -> ColumnElement[bool]:
+    """Build the SQL condition that the office has withdrawn a file from a meeting."""
+    return exists().where(WithdrawnAnnex.meeting_id == meeting_id, WithdrawnAnnex.file_version_id == file_id)
+
+
+def filter_readable(annexes: Iterable[AnnexRow], *, for_office: bool = False) -> tuple[AnnexRow, ...]:
+    """Return the annexes that may be read. Every way to an annex passes here."""
+    return tuple(annex for annex in annexes if for_office or not annex.is_withdrawn)

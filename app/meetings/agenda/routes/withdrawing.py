@@ -1,0 +1,43 @@
+"""The office's page of the annexes that others can read, where one is withdrawn or shared again."""
+
+from datetime import date
+
+from flask import render_template, request
+
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse, flash_and_redirect
+from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
+from app.meetings.agenda.routes import get_authorized_meeting, pages
+from app.meetings.agenda.services import withdrawing
+
+_SHARED = "/<day:day>/utskickade-bilagor"
+
+
+@pages.get(_SHARED)
+@requires(PLAN_MEETINGS)
+def shared_annexes(day: date) -> ViewResponse:
+    """List every file that the meeting has shared as an annex."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    return render_template(
+        "meetings/agenda/shared_annexes.html",
+        meeting=meeting,
+        annexes=list_shared_annexes(db.session(), meeting),
+        withdrawn_ids=list_withdrawn_file_ids(db.session(), meeting.id),
+        standings=STANDING_WORDS,
+    )
+
+
+@pages.post(_SHARED)
+@requires(PLAN_MEETINGS)
+def withdraw_annex(day: date) -> ViewResponse:
+    """Withdraw a file, or with ``do=undo`` share it again."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    withdrawn = request.form.get("do") != "undo"
+    file_id = request.form.get("file_id", 0, type=int)
+    with db.transaction() as session:
+        withdrawing.set_withdrawn(session, require_actor(), meeting=meeting, file_id=file_id, withdrawn=withdrawn)
+    message = "Bilagan är återkallad. Den finns kvar i diariet." if withdrawn else "Återkallelsen är ångrad."
+    return flash_and_redirect(message, "meetings.shared_annexes", day=day)

@@ -1,0 +1,65 @@
+"""Keep a packet that may hold a withdrawn annex from everybody but the office."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.outgoing.queries import list_receipts
+from app.association.register.services.readers import Exposure, Rows
+from app.kernel.core.actor import Actor
+from app.kernel.database.secrecy import FILES
+from app.kernel.text.swedish import join_words
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.queries import shared_annexes
+from app.meetings.packets import queries
+from app.meetings.packets.models import Packet
+from app.meetings.packets.services import build_contents, request_packet
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def is_closed(session: Session, packet: Packet) -> bool:
+    """Tell whether the packet may hold a withdrawn annex. One of today's papers has none."""
+    meeting = packet.meeting
+    if packet.fingerprint == build_contents(session, meeting).fingerprint():
+        return False
+    return any(annex.row.is_withdrawn for annex in shared_annexes.list_shared_annexes(session, meeting))
+
+
+def on_readable_annexes_changed(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Take outdated packets off the e-mails that have not left, and have a new one made."""
+    packets = queries.list_shared_packets(session, meeting.id)
+    if not packets:
+        return
+    contents = build_contents(session, meeting)
+    outdated = [packet for packet in packets if packet.fingerprint != contents.fingerprint()]
+    checksums = {packet.file_version.sha256 for packet in outdated if packet.file_version}
+    agenda_services.detach_queued_packets(session, meeting, checksums)
+    if packets[-1] in outdated and contents.chapters:
+        request_packet(session, actor=actor, meeting=meeting)
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """Say where an annex among the rows can be fetched in a packet, and who has got such a packet by e-mail."""
+    found = []
+    for meeting in shared_annexes.list_meetings_with(session, rows):
+        packets = queries.list_shared_packets(session, meeting.id)
+        shared = shared_annexes.list_shared_annexes(session, meeting) if packets else ()
+        versions = {version for annex in shared if annex.is_among(rows) for version in annex.versions}
+        if not versions:
+            continue
+        sentences = []
+        if not is_closed(session, packets[-1]):
+            sentences.append("Det hämtas efter inloggning. När en bilaga återkallas stängs det och görs om.")
+        # The e-mails of a packet that is among the rows are listed with all others.
+        file_ids = {packet.file_version_id or 0 for packet in packets} - {*rows.get(FILES, ())}
+        subjects = queries.list_summons_subjects(session, meeting.id, versions)
+        receipts = list_receipts(session, {FILES: file_ids})
+        if names := sorted({row.recipient for row in receipts if row.subject in subjects and row.sent_at}):
+            sentences.append(f"Det har skickats med e-post till {join_words(names)} och kan inte återkallas där.")
+        if sentences:
+            found.append(Exposure(f"Handlingspaketet till sammanträdet {meeting.day.text}", " ".join(sentences)))
+    return found
