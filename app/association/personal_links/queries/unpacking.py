@@ -109,8 +109,9 @@ class _Searcher:
     def _read_text(self, text: bytes) -> None:
         for start in range(0, len(text), _CHUNK_SIZE):
             self._check_time()
-            if len(self.keys) < _MAX_KEYS:
-                chunk = text[start : start + _CHUNK_SIZE + _OVERLAP]
+            chunk = text[start : start + _CHUNK_SIZE + _OVERLAP]
+            is_within_attachment = len(chunk) > _CHUNK_SIZE and not _END_OF_BASE64.search(chunk)
+            if len(self.keys) < _MAX_KEYS and not is_within_attachment:
                 self.keys |= find_keys(chunk.replace(b"\r\n", b"\n"), self._shapes)
 
     def _check_time(self) -> None:
@@ -175,7 +176,7 @@ def _iter_encoded(content: bytes) -> Iterator[bytes]:
         )
     yield from _iter_mime_parts(text)
     if b"=\n" in text:  # quoted-printable whose header is missing, or that holds headers itself
-        yield binascii.a2b_qp(text)
+        yield binascii.a2b_qp(text[:_MEGABYTE])
     yield from _iter_compressed_rtf(content)
     if b"pkcs7-mime" in text:
         with suppress(emails.UnreadableMessage):
