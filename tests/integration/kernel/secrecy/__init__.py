@@ -1,0 +1,1 @@
+"""The markers of secrecy: nothing that is marked leaves Klubba."""
