@@ -89,7 +89,7 @@ class _Check:
         files = select(FileVersion.sha256).where(FileVersion.id.in_(topic.rows["file_version"]))
         checksums = set(session.scalars(files))
         for sha256 in checksums:
-            self.claimed.update((sha256, ground) for ground in topic.grounds or self.file_grounds.get(sha256, ()))
+            self.claimed.update((sha256, ground) for ground in topic.grounds or self.file_grounds.get(sha256, set()))
         receipts = [receipt for receipt in list_receipts(session, topic.rows) if _is_in_question(receipt)]
         summonses = {receipt: reasons.find_summons(session, receipt) for receipt in receipts}
         # A summons that had the mark was attached only if the sender gave a reason.

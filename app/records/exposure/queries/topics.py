@@ -3,8 +3,9 @@
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import groupby
+from typing import Any
 
-from sqlalchemy import select, union
+from sqlalchemy import CompoundSelect, select, union
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation import queries as organisation
@@ -109,7 +110,7 @@ def _select_own_rows(session: Session, meeting: Meeting, covered: dict[str, set[
     summonses = select(Summons.id).filter_by(meeting_id=meeting.id)
     versions = select(MinutesVersion.id).filter_by(meeting_id=meeting.id)
     extracts = select(Extract.id).where(Extract.minutes_version_id.in_(versions))
-    files = union(
+    files: CompoundSelect[Any] = union(
         *(
             select(model.file_version_id).filter_by(meeting_id=meeting.id)
             for model in (Summons, Packet, Annex, MinutesVersion, Correction)
