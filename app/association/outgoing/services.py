@@ -12,10 +12,10 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.register.services.readers import Exposure, Rows
 from app.documents.files import services as files
+from app.documents.secrecy.queries import list_mentioned_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
 from app.kernel.mail.templating import OwnLines, find_secret_case
 from app.kernel.text.sensitive import personal_number_spans
@@ -24,17 +24,14 @@ from app.kernel.text.swedish import join_words
 if TYPE_CHECKING:
     from app.association.register.models import Record
 
-secret_names_in: Hook[[Session, str], Sequence[str]] = Hook()
-"""Answers with the names of secret applications and initiatives that a text mentions."""
-
 
 def check_typed_text(session: Session, text: str, *, field: str, about: Iterable[HasIdentity]) -> None:
     """Refuse a text that plain e-mail must not carry. ``about`` are the rows that the e-mail is filed under."""
     for row in about:
         if case := find_secret_case(session, row.__tablename__, row.id):
             raise DomainError("outgoing.secret_case", field=field, number=case.number)
-    for names in filter(None, secret_names_in(session, text)):
-        raise DomainError("outgoing.secret_name", field=field, name=names[0])
+    for name in list_mentioned_names(session, text):
+        raise DomainError("outgoing.secret_name", field=field, name=name)
     for start, end in personal_number_spans(text):
         raise DomainError("outgoing.personal_number", field=field, number=text[start:end])
 

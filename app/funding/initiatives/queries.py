@@ -22,7 +22,6 @@ from app.funding.applications.domain import WriterPart
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Line, Topic, sum_by_year
 from app.funding.applications.queries import TOPIC
-from app.funding.figures.domain.secrecy import find_names
 from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
@@ -310,11 +309,6 @@ def _select_names(is_secret: ColumnElement[bool], own_ids: Select[int]) -> db.St
         select(application.name, null()).where(application.id.in_(their_applications)),
         select(application.name, null()).where(is_secret),
     )
-
-
-def find_secret_names(session: Session, text: str) -> list[str]:
-    """List the secret names that a text mentions."""
-    return find_names([text], list_secret_names(session))
 
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:

@@ -2,9 +2,9 @@
 
 from flask import Flask
 
-from app.association.outgoing.services import secret_names_in
 from app.association.register.services import case_panels
 from app.decisions.public_minutes.queries import case_names, related_cases
+from app.documents.secrecy.queries import secret_names
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
 from app.funding.reports.domain import SEE_ALL
@@ -21,7 +21,7 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
     related_cases.subscribe(queries.list_related_cases)
-    secret_names_in.subscribe(queries.find_secret_names)
+    secret_names.subscribe(queries.list_secret_names)
     menu.add_item(
         app,
         "Ansökningar",

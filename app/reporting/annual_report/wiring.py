@@ -49,4 +49,3 @@ def init_app(app: Flask) -> None:
         permission=READ_DOCUMENT,
         covers=("annual_report.",),
     )
-    in_frozen_text.subscribe(map_secret_mentions)

@@ -6,6 +6,7 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.documents.files.domain import DOCX
+from app.documents.secrecy.queries import map_provisions
 from app.finance.budget import documents, forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.budget.domain.consulting import STANCE_LABELS, summarize_answers
@@ -16,6 +17,7 @@ from app.funding.figures.services import render_word
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
@@ -167,6 +169,7 @@ def by_link(token: str) -> ViewResponse:
         view=view,
         has_expired=consulting.has_link_expired(view.consultation),
         proposal=proposal,
+        is_file_secret=bool(map_provisions(db.session(), [view.consultation.proposal.sha256])),
         token=token,
         words=STANCE_LABELS,
     )
@@ -176,4 +179,7 @@ def by_link(token: str) -> ViewResponse:
 @requires(PUBLIC)
 def proposal_by_link(token: str) -> ViewResponse:
     """Download the budget proposal through a member's link, without a login."""
-    return download_stored(queries.get_member_view_by_token(db.session(), token).consultation.proposal)
+    proposal = queries.get_member_view_by_token(db.session(), token).consultation.proposal
+    if map_provisions(db.session(), [proposal.sha256]):
+        raise NotFound
+    return download_stored(proposal)

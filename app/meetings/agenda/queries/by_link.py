@@ -15,6 +15,7 @@ from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding, Unscreened
 from app.documents.secrecy import queries as secret_files
+from app.documents.secrecy.models import KeptMark
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
@@ -91,9 +92,7 @@ def compute_withheld(
         findings = [finding for finding in findings if type(finding) is not FileFinding]
     flagged_places = {tuple(finding.place.split(":")[:2]) for finding in findings}
     unscreened = {finding.sha256 for finding in findings if isinstance(finding, Unscreened)}
-    secret_item_ids = {item.id for item in load_agenda(session, meeting.id, ()) if item.secrecy}
-    if _is_marked_in_register(session, meeting):
-        secret_item_ids = {item["id"] for item in sent_items}
+    secret_item_ids = _list_secret_item_ids(session, meeting, {item["id"] for item in sent_items})
     withheld_items = [
         item
         for item in sent_items
@@ -113,16 +112,24 @@ def select_annex_file_ids() -> Select[int]:
     return select(Annex.file_version_id)
 
 
-def _is_marked_in_register(session: Session, meeting: Meeting) -> bool:
-    """Return whether the meeting's case, or the record of its newest summons, is secret."""
-    return db.fetch_rows(session, _select_marked_record(meeting_id=meeting.id)).first() is not None
+def _list_secret_item_ids(session: Session, meeting: Meeting, sent_ids: set[int]) -> set[int]:
+    """Return the items that are secret now. A mark on the newest summons' record, or its case, covers them all.
+
+    If a secret item has been removed since that summons, none of the removed ones is shown.
+    """
+    items = load_agenda(session, meeting.id, ())
+    marks = db.fetch_rows(session, _select_summons_marks(meeting_id=meeting.id)).one()
+    removed_ids = sent_ids - {item.id for item in items} if marks.is_kept else set()
+    return sent_ids if marks.is_registered else removed_ids | {item.id for item in items if item.secrecy}
 
 
 @db.prepared
-def _select_marked_record(*, meeting_id: int) -> db.Statement:
+def _select_summons_marks(*, meeting_id: int) -> db.Statement:
     newest = select(func.max(Summons.file_version_id)).where(Summons.meeting_id == meeting_id).scalar_subquery()
     registered = select(RecordFile.id).where(RecordFile.file_version_id == newest)
-    return registered.where(secrecy.is_secret(RecordFile.record_id))
+    is_registered = registered.where(secrecy.is_secret(RecordFile.record_id)).exists()
+    is_kept = select(KeptMark).where(KeptMark.file_version_id == newest).exists()
+    return select(is_registered.label("is_registered"), is_kept.label("is_kept"))
 
 
 def map_frozen_marks(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:

@@ -1,14 +1,10 @@
 """Frozen documents that name a secret initiative. They cannot be masked, so a person decides."""
 
-from collections.abc import Collection
 from enum import StrEnum
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.documents.files.models import FileVersion
 from app.documents.screening.queries import list_unapproved_findings
-from app.documents.sealing.models import PdfExport
 from app.documents.secrecy import queries as secret_files
 from app.funding.figures.domain.secrecy import find_names_in_paper
 from app.funding.initiatives.queries import list_names_hidden_by, list_secret_names
@@ -52,20 +48,6 @@ def _list_marks(session: Session, document: YearDocument, outlet: Outlet) -> lis
 
 def find_approval(session: Session, document: YearDocument, outlet: Outlet) -> Approval | None:
     return secret_files.find_approval(session, _list_marks(session, document, outlet))
-
-
-def map_secret_mentions(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
-    """Return those of the files that are frozen documents which name a secret initiative."""
-    word_id = select(PdfExport.source_id).where(PdfExport.file_version_id == FileVersion.id).scalar_subquery()
-    is_its_file = FileVersion.id.in_([YearDocument.frozen_id, YearDocument.final_id]) | (
-        YearDocument.final_id == word_id
-    )
-    statement = select(FileVersion.sha256, YearDocument).join(YearDocument, is_its_file)
-    return {
-        sha256: ["nämner en insats med sekretess"]
-        for sha256, document in session.execute(statement.where(FileVersion.sha256.in_(checksums)))
-        if document.frozen_id and find_names_in_paper(queries.load_frozen_paper(document), list_secret_names(session))
-    }
 
 
 def is_public(session: Session, document: YearDocument) -> bool:

@@ -26,6 +26,7 @@ OTHERS = {
     "per_capsulam_answer.frozen_sha256",
     "per_capsulam_decision.frozen_sha256",
     "published_version.sha256",
+    "unchecked_post.sha256",
     "year_document.figures_sha256",
     "year_signature.sha256",
 }
