@@ -54,7 +54,7 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """List who can read the rows, with what can be withdrawn first."""
     found = [exposure for answer in exposures(session, rows) for exposure in answer]
-    return sorted(found, key=lambda exposure: exposure.withdrawal is None)
+    return sorted(found, key=lambda exposure: (exposure.withdrawal is None, not exposure.endpoint))
 
 
 def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:

@@ -1,0 +1,31 @@
+"""Minutes stay on the web in spite of a case's mark only if the office saw them named and chose so."""
+
+import pytest
+
+from app.association.register import services as register
+from app.decisions.public_minutes import queries
+from app.kernel.core import clock
+from app.meetings.minutes.models import Paragraph
+from tests.factories import cycle
+from tests.integration.decisions.public_minutes.minutes import PLACE, draft_with_background
+
+
+@pytest.mark.parametrize(
+    ("left_out", "published"),
+    [((), 0), (("unpublish",), 1), (("unpublish", "published_shown"), 0)],
+    ids=["as offered", "declined", "never shown"],
+)
+def test_the_mark_page_keeps_minutes_published_by_choice(
+    db_session, world, office, browser, publish, left_out, published
+):
+    case = register.open_case(db_session, actor=office, heading="Hyresavtal")
+    meeting = draft_with_background(db_session, world, "Om hyran.")
+    db_session.get_one(Paragraph, cycle.load_minutes_facts(db_session, meeting).paragraphs[PLACE].id).case_id = case.id
+    cycle.freeze_and_sign(db_session, world, meeting)
+    publish(meeting)
+    path = f"/diarium/{case.id}/sekretess"
+    data = {name: value for name, value in browser.get(path).form().items() if name not in left_out}
+
+    assert browser.post(path, data=data | {"provision": "19 kap. 3 § OSL"}).status_code == 303
+
+    assert len(queries.list_published_minutes(db_session, clock.today())) == published
