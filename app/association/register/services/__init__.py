@@ -526,18 +526,19 @@ def mark_case(
     serial: int | None = None,
     unpublish: bool = False,
     keep_published: bool = False,
-    withdrawals: readers.WithdrawalChoice = readers.AS_ADVISED,
+    withdrawals: readers.WithdrawalChoice | None = None,
 ) -> None:
     """Mark a case or a record as confidential (rule O3), optionally unpublishing minutes.
 
-    With ``serial``, that record is marked instead of the case. ``keep_published`` is a person's choice.
+    With ``serial``, that record is marked instead of the case. The last two are a person's choices on the page.
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
     """
     case, marked, label = _get_mark_target(session, case_id, serial)
     domain.check_confidentiality(mark, today=clock.today())
-    readers.withdraw(session, actor, readers.list_exposures_of(session, marked), withdrawals)
+    if withdrawals:
+        readers.withdraw(session, actor, marked, withdrawals)
     ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
     marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
     marked.confidentiality_marked_on = mark.marked_on

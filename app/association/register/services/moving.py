@@ -35,7 +35,7 @@ def move_record(
     case_id: int,
     serial: int,
     to_case_id: int,
-    withdrawals: readers.WithdrawalChoice = readers.AS_ADVISED,
+    withdrawals: readers.WithdrawalChoice | None = None,
 ) -> Record:
     """Return the record in its new case. It is marked there if it is secret now (rule O3)."""
     old = queries.get_record(session, case_id=case_id, serial=serial)
@@ -44,7 +44,8 @@ def move_record(
         raise DomainError("registry.already_moved")
     check_movable(session, old)
     target = _get_other_case(session, case_id, to_case_id)
-    readers.withdraw(session, actor, readers.list_exposures_of(session, old), withdrawals)
+    if withdrawals:
+        readers.withdraw(session, actor, old, withdrawals)
     new = Record(
         serial=allocate_serial(session, target),
         case=target,

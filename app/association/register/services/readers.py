@@ -1,6 +1,6 @@
 """Who outside the office can still read something that is marked, moved or removed, and its withdrawal."""
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
@@ -38,14 +38,12 @@ class Exposure:
 class WithdrawalChoice:
     """The keys that a page offered, and those that were ticked. What it did not offer follows the advice."""
 
-    offered: Collection[str] = ()
-    ticked: Collection[str] = ()
+    offered: Collection[str]
+    ticked: Collection[str]
 
     def includes(self, withdrawal: Withdrawal) -> bool:
         return withdrawal.key in self.ticked or (withdrawal.is_advised and withdrawal.key not in self.offered)
 
-
-AS_ADVISED = WithdrawalChoice()
 
 exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 """Answers with where any of the rows can be read outside the office, or has been e-mailed."""
@@ -62,7 +60,8 @@ def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
     return list_exposures(session, secrecy.trace(session, row))
 
 
-def withdraw(session: Session, actor: Actor | None, among: Iterable[Exposure], choice: WithdrawalChoice) -> None:
-    for exposure in among:
+def withdraw(session: Session, actor: Actor | None, row: db.Base, choice: WithdrawalChoice) -> None:
+    """Run the chosen withdrawals of a row. Call this before the row is marked or moved."""
+    for exposure in list_exposures_of(session, row):
         if exposure.withdrawal and choice.includes(exposure.withdrawal):
             exposure.withdrawal.run(session, actor)

@@ -86,7 +86,7 @@ def test_a_marked_case_takes_files_from_post_but_not_from_a_marked_record(
 
     with pytest.raises(DomainError, match=r"saved_mail\.marked"):
         attach_from_post(db_session, office_actor, application, record)
-    assert queries.list_attachments(db_session, application.id) == []
+    assert len(queries.list_attachments(db_session, application.id)) == 1
 
 
 def test_the_office_detaches_a_file_and_puts_it_back(db_session, office, owner, application, record, file_url):
