@@ -17,17 +17,17 @@ MARK = re.compile(r"confidentiality_(provision|marked_on)|behind_closed_doors|\.
 # Who else may name a mark's column. No exit decides by it.
 NAMES_A_MARK = {
     "sets, shows, copies or exports the mark itself": """
-        app/association/register app/association/saved_mail app/imports/existing_data/services/register.py
+        app/association/register app/imports/existing_data/services/register.py
         app/meetings/agenda/services/agenda.py app/meetings/agenda/services/annexes.py
         app/meetings/agenda/services/marks.py app/meetings/agenda/services/offers.py
         app/meetings/agenda/services/waiting.py app/meetings/minutes/exchange.py
         app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/added_files.py
         app/meetings/minutes/services/outcomes.py app/reporting/annual_report/services/adopting.py
-        templates/association/register templates/association/saved_mail templates/meetings/agenda/rename_annex.html
+        templates/association/register templates/meetings/agenda/rename_annex.html
         templates/meetings/minutes/add_file.html
     """,
     "states who set a mark and when": """
-        app/decisions/public_minutes/routes.py app/records/archive/services app/records/erasure/queries/hits.py
+        app/decisions/public_minutes/routes.py app/records/archive/services
     """,
     "records that the doors were closed, in the minutes and on the wall": """
         app/meetings/minutes/domain app/meetings/minutes/queries/writing.py templates/meetings/minutes/_course.html

@@ -26,6 +26,7 @@ from app.decisions.public_minutes.domain import (
 from app.decisions.public_minutes.domain.masking import find_names
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, is_own_mask
 from app.documents.sealing.models import PdfExport
+from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
@@ -303,18 +304,25 @@ def map_masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
     return {DecisionCited(record_id, label): masked_text for record_id, label, masked_text in rows}
 
 
-def list_versions_on_day(session: Session, day: date) -> list[PublishedVersion]:
-    """List all versions of a meeting's published minutes, newest first, even unpublished."""
-    return list(
-        session.scalars(
-            select(PublishedVersion)
-            .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
-            .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-            .where(Meeting.day == day)
-            .order_by(PublishedVersion.minutes_version_id.desc(), PublishedVersion.number.desc())
-            .options(joinedload(PublishedVersion.word), joinedload(PublishedVersion.minutes_version))
-        )
+def map_versions_on_day(session: Session, day: date, today: date) -> dict[PublishedVersion, date | None]:
+    """Map all versions of a meeting's published minutes, newest first, to the day they left the web, if they have."""
+    rows = session.execute(
+        select(PublishedVersion, secrecy.is_secret(PublishedVersion.id))
+        .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
+        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
+        .where(Meeting.day == day)
+        .order_by(PublishedVersion.minutes_version_id.desc(), PublishedVersion.number.desc())
+        .options(joinedload(PublishedVersion.word), joinedload(PublishedVersion.minutes_version))
     )
+    return {version: _find_end_date(version, today, is_secret=is_secret) for version, is_secret in rows}
+
+
+def _find_end_date(version: PublishedVersion, today: date, *, is_secret: bool) -> date | None:
+    if version.unpublished_at is not None:
+        return clock.local_date(version.unpublished_at)
+    if version.unpublish_on is not None and version.unpublish_on <= today:
+        return version.unpublish_on
+    return today if is_secret else None
 
 
 def list_versions(session: Session, minutes_version_id: int) -> list[PublishedVersion]:
@@ -473,7 +481,7 @@ def map_logged_hashes(session: Session) -> dict[int, str]:
     return {row["published_version_id"]: row["sha256"] for row in rows}
 
 
-def get_version_by_number(versions: Sequence[PublishedVersion], number: int) -> PublishedVersion:
+def get_version_by_number(versions: Iterable[PublishedVersion], number: int) -> PublishedVersion:
     """Return the version with a number; raises NotFound."""
     return db.or_404(next((version for version in versions if version.number == number), None))
 

@@ -137,42 +137,36 @@ def _render_search_results(query: str) -> ViewResponse:
 @requires(PUBLIC)
 def newest(year: int, day: date) -> ViewResponse:
     """Show the newest published version of a day's minutes."""
-    versions = _list_versions_or_404(year, day)
-    return _render_version(day, versions, versions[0])
+    versions = _map_versions_or_404(year, day)
+    return _render_version(day, versions, next(iter(versions)))
 
 
 @public.get(_VERSION)
 @requires(PUBLIC)
 def version(year: int, day: date, number: int) -> ViewResponse:
     """Show one version of published minutes at its permanent URL."""
-    versions = _list_versions_or_404(year, day)
+    versions = _map_versions_or_404(year, day)
     return _render_version(day, versions, queries.get_version_by_number(versions, number))
 
 
-def _list_versions_or_404(year: int, day: date) -> list[PublishedVersion]:
-    """Return the versions of a day, the newest first; 404 for what was never published (O5)."""
-    versions = queries.list_versions_on_day(db.session(), day)
+def _map_versions_or_404(year: int, day: date) -> dict[PublishedVersion, date | None]:
+    """Return a day's versions, newest first, with the days they left the web; 404 if never published (O5)."""
+    versions = queries.map_versions_on_day(db.session(), day, clock.today())
     if not versions or year != day.year:
         raise NotFound
     return versions
 
 
-def _find_end_date(published: PublishedVersion) -> date | None:
-    """Return since when a version is no longer published, or None."""
-    if published.unpublished_at is not None:
-        return clock.local_date(published.unpublished_at)
-    if published.unpublish_on is not None and published.unpublish_on <= clock.today():
-        return published.unpublish_on
-    return clock.today() if secrecy.list_grounds(db.session(), published) else None
-
-
-def _render_version(day: date, versions: Sequence[PublishedVersion], published: PublishedVersion) -> ViewResponse:
+def _render_version(
+    day: date, versions: Mapping[PublishedVersion, date | None], published: PublishedVersion
+) -> ViewResponse:
     """Render a published version, or a 410 page if it is no longer published."""
-    since = _find_end_date(published)
-    newer = versions[0] if versions[0] is not published else None
+    since = versions[published]
+    latest, *earlier = versions
+    newer = latest if latest is not published else None
     context = {"day": day, "publication": published, "newer": newer, "title": format_minutes_title(published.body_name)}
     if since is not None:
-        newer_is_shown = newer is not None and _find_end_date(newer) is None
+        newer_is_shown = newer is not None and versions[newer] is None
         page = render_template(
             "decisions/public_minutes/gone.html", **context, since=since, newer_is_shown=newer_is_shown
         )
@@ -185,7 +179,7 @@ def _render_version(day: date, versions: Sequence[PublishedVersion], published: 
         corrected=_list_later_corrections(published),
         pdf=export.file_version if export else None,
         decided=[] if newer else _list_decision_lines(day, published),
-        older=[other for other in versions[1:] if newer is None and _find_end_date(other) is None],
+        older=[other for other in earlier if newer is None and versions[other] is None],
     )
     return _add_noindex(make_response(page)) if newer else page
 
@@ -214,8 +208,9 @@ def _add_noindex(response: Response) -> Response:
 @requires(PUBLIC)
 def word(year: int, day: date, number: int) -> ViewResponse:
     """Download the masked minutes as a Word file without metadata."""
-    published = queries.get_version_by_number(_list_versions_or_404(year, day), number)
-    if _find_end_date(published) is not None:
+    versions = _map_versions_or_404(year, day)
+    published = queries.get_version_by_number(versions, number)
+    if versions[published] is not None:
         return version(year, day, number)
     return download_stored(published.word)
 
@@ -224,8 +219,9 @@ def word(year: int, day: date, number: int) -> ViewResponse:
 @requires(PUBLIC)
 def pdf(year: int, day: date, number: int) -> ViewResponse:
     """Download the masked minutes as an accessible PDF; 404 until the worker has made it."""
-    published = queries.get_version_by_number(_list_versions_or_404(year, day), number)
-    if _find_end_date(published) is not None:
+    versions = _map_versions_or_404(year, day)
+    published = queries.get_version_by_number(versions, number)
+    if versions[published] is not None:
         return version(year, day, number)
     export = queries.find_public_pdf(db.session(), published)
     if export is None or export.file_version is None:
@@ -345,7 +341,7 @@ def _render_publishing(
 
 def _is_already_published(published: list[Any], treatment: services.MaskingReview) -> bool:
     """Say whether what would be published now is what the public reads already."""
-    is_live = published and _find_end_date(published[0]) is None
+    is_live = published and published[0].unpublished_at is None and not secrecy.list_grounds(db.session(), published[0])
     return bool(is_live) and published[0].sha256 == treatment.sha256
 
 

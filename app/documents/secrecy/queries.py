@@ -15,7 +15,7 @@ from app.kernel.database import secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, compile_names, secrecy_findings
 
-in_frozen_text: Hook[[Session, Collection[str]], Mapping[str, Collection[str]]] = Hook()
+in_frozen_text: Hook[[Session, Collection[str]], Mapping[str, Collection[SensitiveFinding]]] = Hook()
 """Answers with what the words of generated documents (SHA-256) say of secrecy, beyond what links lead to."""
 
 secret_names: Hook[[Session], Collection[str]] = Hook()
@@ -33,11 +33,11 @@ def list_mentioned_names(session: Session, text: str) -> list[str]:
     return [name for name in _list_secret_names(session) if compile_names([name]).search(text)]
 
 
-def _map_mentions(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
+def _list_mentioning(session: Session, checksums: Collection[str]) -> set[str]:
     """Return those of Klubba's own documents and messages that mention a secret name. A PDF is read as its source."""
     names = _list_secret_names(session)
     if not names:
-        return {}
+        return set()
     source = aliased(FileVersion)
     rows = session.execute(
         select(FileVersion.sha256, FileVersion.data, source.data.label("source_data"), Document.kind)
@@ -47,12 +47,12 @@ def _map_mentions(session: Session, checksums: Collection[str]) -> dict[str, lis
         .where(FileVersion.sha256.in_(checksums), FileVersion.sha256 != ERASED_SHA256)
     )
     pattern = compile_names(names)
-    mentions = {}
+    mentioning = set()
     for row in rows:
         message = _read_message(row.sha256) if row.kind == MESSAGE_KIND else ""
         if any(map(pattern.search, _iter_strings([row.data, row.source_data, message]))):
-            mentions[row.sha256] = [_MENTIONS]
-    return mentions
+            mentioning.add(row.sha256)
+    return mentioning
 
 
 def _read_message(sha256: str) -> str:
@@ -70,28 +70,28 @@ def _iter_strings(data: Any) -> Iterator[str]:
             yield from _iter_strings(value)
 
 
-def map_provisions(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
-    """Return why each of the secret ones among these files is secret, by SHA-256."""
-    linked = secrecy.map_file_grounds(session, checksums)
-    worded = [*in_frozen_text(session, checksums), _map_mentions(session, checksums)] if checksums else []
-    provisions = {
-        sha256: [
-            *(ground.provision for ground in linked.get(sha256, ())),
-            *(provision for answer in worded for provision in answer.get(sha256, ())),
-        ]
-        for sha256 in checksums
-    }
-    return {sha256: list(dict.fromkeys(found)) for sha256, found in provisions.items() if found}
+def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return the secret ones among these files."""
+    if not checksums:
+        return set()
+    worded = {sha256 for answer in in_frozen_text(session, checksums) for sha256, found in answer.items() if found}
+    return {*secrecy.map_file_grounds(session, checksums), *worded, *_list_mentioning(session, checksums)}
 
 
 def list_findings(session: Session, checksums: Collection[str], *, place: str, where: str) -> list[SensitiveFinding]:
-    """Return one finding for each provision that applies to any of the files."""
-    provisions = (provision for found in map_provisions(session, checksums).values() for provision in found)
-    return [
-        finding
-        for provision in dict.fromkeys(provisions)
-        for finding in secrecy_findings(provision, place=place, where=where)
+    """List why any of the files is secret. Minutes and summonses name the § or the item, in place of ``where``."""
+    if not checksums:
+        return []
+    worded = [
+        finding for answer in in_frozen_text(session, checksums) for found in answer.values() for finding in found
     ]
+    linked = secrecy.map_file_grounds(session, checksums).values()
+    provisions = [ground.provision for grounds in linked for ground in grounds]
+    if _list_mentioning(session, checksums):
+        provisions.append(_MENTIONS)
+    others = (provision for provision in provisions if not any(provision in finding.text for finding in worded))
+    findings = (finding for provision in others for finding in secrecy_findings(provision, place=place, where=where))
+    return list(dict.fromkeys([*worded, *findings]))
 
 
 def find_approval(session: Session, findings: Iterable[SensitiveFinding]) -> secrecy.Approval | None:

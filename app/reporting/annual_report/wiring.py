@@ -5,7 +5,6 @@ from flask import Flask
 from app.association.register import services as register
 from app.association.reminders.services import awaited
 from app.documents.sealing.services import may_read_pdf
-from app.documents.secrecy.queries import in_frozen_text
 from app.finance.books.services import book_users
 from app.finance.budget.services.consulting import plan_papers
 from app.finance.statements.queries import frozen_tables, signed_tables
@@ -17,7 +16,6 @@ from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
-from app.reporting.annual_report.queries.secrecy import map_secret_mentions
 from app.reporting.annual_report.routes import audits, contents, deciding, writing  # their views join the blueprint
 from app.reporting.annual_report.services import adopting, matter, sending, signing
 

@@ -46,12 +46,12 @@ def list_extract_findings(session: Session, meeting: Meeting, numbers: Collectio
     return list(dict.fromkeys(findings))
 
 
-def map_frozen_secrecy(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
+def map_frozen_secrecy(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
     """Return the secrecy in those of these files that are signed minutes or extracts. A file's scan finds the rest."""
     signed = {sha256: (version, None) for sha256, version in queries.map_signed_versions(session, checksums).items()}
     return {
         sha256: [
-            finding.text
+            finding
             for finding in list_sensitive_findings(session, version, numbers)
             if finding.what is SensitiveKind.SECRECY
         ]

@@ -6,7 +6,7 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.documents.files.domain import DOCX
-from app.documents.secrecy.queries import map_provisions
+from app.documents.secrecy.queries import list_secret_files
 from app.finance.budget import documents, forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.budget.domain.consulting import STANCE_LABELS, summarize_answers
@@ -169,7 +169,7 @@ def by_link(token: str) -> ViewResponse:
         view=view,
         has_expired=consulting.has_link_expired(view.consultation),
         proposal=proposal,
-        is_file_secret=bool(map_provisions(db.session(), [view.consultation.proposal.sha256])),
+        is_file_secret=bool(list_secret_files(db.session(), [view.consultation.proposal.sha256])),
         token=token,
         words=STANCE_LABELS,
     )
@@ -180,6 +180,6 @@ def by_link(token: str) -> ViewResponse:
 def proposal_by_link(token: str) -> ViewResponse:
     """Download the budget proposal through a member's link, without a login."""
     proposal = queries.get_member_view_by_token(db.session(), token).consultation.proposal
-    if map_provisions(db.session(), [proposal.sha256]):
+    if list_secret_files(db.session(), [proposal.sha256]):
         raise NotFound
     return download_stored(proposal)

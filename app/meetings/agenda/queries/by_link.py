@@ -19,7 +19,7 @@ from app.documents.secrecy.models import KeptMark
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, list_summons_annexes
 from app.meetings.agenda.domain.journey import scan_summons
 from app.meetings.agenda.models import Annex, Meeting, Summons
@@ -102,7 +102,7 @@ def compute_withheld(
         *(annex.get("sha256", "") for item in withheld_items for annex in item["bilagor"]),
         *(annex["sha256"] for annex in summons_annexes if annex.get("sekretess")),
         *({finding.sha256 for finding in findings if isinstance(finding, FileFinding)} - unscreened),
-        *secret_files.map_provisions(session, names),
+        *secret_files.list_secret_files(session, names),
     }
     item_ids = frozenset(item["id"] for item in withheld_items)
     return Withheld(item_ids, frozenset(files | unscreened), frozenset(unscreened - files))
@@ -132,11 +132,11 @@ def _select_summons_marks(*, meeting_id: int) -> db.Statement:
     return select(is_registered.label("is_registered"), is_kept.label("is_kept"))
 
 
-def map_frozen_marks(session: Session, checksums: Collection[str]) -> dict[str, list[str]]:
-    """Return the provisions that the summonses among these files print, also those of items that are gone since."""
+def map_frozen_marks(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
+    """Return the marks that the summonses among these files print, also those of items that are gone since."""
     files = select(FileVersion.sha256, FileVersion.data).join(Summons).where(FileVersion.sha256.in_(checksums))
     return {
-        sha256: [finding.text for finding in scan_summons(data or {}) if finding.what is SensitiveKind.SECRECY]
+        sha256: [finding for finding in scan_summons(data or {}) if finding.what is SensitiveKind.SECRECY]
         for sha256, data in session.execute(files)
     }
 

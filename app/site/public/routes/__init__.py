@@ -140,7 +140,7 @@ def show(day: date, place: str) -> ViewResponse:
         if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place):
             return _render_decision_page(row, row.label, row.immediate, [row.award], corrected_at=row.corrected_at)
     # Unpublished: the minutes' own page says since when.
-    if public_minutes.list_versions_on_day(session, day):
+    if public_minutes.map_versions_on_day(session, day, clock.today()):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
     raise NotFound
 

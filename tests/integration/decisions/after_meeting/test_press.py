@@ -23,6 +23,7 @@ from app.decisions.circulation.services import send_minutes
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import queries as published
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.queries import list_secret_files
 from app.funding.agreements import services as agreements
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts
@@ -33,7 +34,6 @@ from app.kernel.core.errors import DomainError
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.services import marked_documents
 from app.meetings.minutes.models import Paragraph
 from app.meetings.signing.models import AttestedDocument
 from app.records.record_requests.services.answering import list_findings
@@ -281,7 +281,7 @@ def test_rule_o3_closed_doors_hold_back_every_part_of_the_minutes(db_session, wo
     assert (refused.status_code, "stängda dörrar" in refused.words) == (422, True)
 
     signed = db_session.get_one(FileVersion, db_session.scalars(select(AttestedDocument.file_version_id)).one())
-    assert set().union(*marked_documents(db_session, [signed.sha256])) == {signed.sha256}
+    assert list_secret_files(db_session, [signed.sha256]) == {signed.sha256}
     frozen_id = notice_board.list_attested_versions(db_session, meeting.id)[0].file_version_id
     record_id = db_session.scalars(select(RecordFile.record_id).filter_by(file_version_id=frozen_id)).first()
     assert [found.where for found in list_findings(db_session, db_session.get_one(Record, record_id))] == ["§ 5"]
