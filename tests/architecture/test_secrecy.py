@@ -26,8 +26,9 @@ NAMES_A_MARK = {
         templates/association/register templates/meetings/agenda/rename_annex.html
         templates/meetings/minutes/add_file.html
     """,
-    "states who set a mark and when": """
-        app/decisions/public_minutes/routes.py app/records/archive/services
+    "states who set a mark and when": "app/records/archive/services",
+    "a panel on the page of a marked case, about that mark": """
+        app/decisions/public_minutes/routes.py app/reporting/annual_report/routes/__init__.py
     """,
     "records that the doors were closed, in the minutes and on the wall": """
         app/meetings/minutes/domain app/meetings/minutes/queries/writing.py templates/meetings/minutes/_course.html

@@ -21,7 +21,6 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_auditor
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import audit_log, db
-from app.kernel.database.secrecy import list_grounds
 from app.kernel.http import ui, web
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
@@ -376,7 +375,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 
 def build_withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the office's panel of documents that a case's secrecy keeps off the web (rule O3)."""
-    if not (actor.may(domain.WRITE_DOCUMENT) and list_grounds(session, case)):
+    if not (case.confidentiality_provision and actor.may(domain.WRITE_DOCUMENT)):
         return CasePanel()
     note = "Dokumentet nämner en insats med sekretess."
     links = tuple(

@@ -106,7 +106,6 @@ def add_missing_objects(session):
     remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
     add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
-    add("exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     add("application_view", person_id=owner.person_id, name="Mina", query="")
     key = {"credential_id": "AQ", "public_key": "AQ", "sign_count": 0, "name": "Telefon"}
     add("passkey", user_id=owner.user_id, created_at=clock.now(), **key)
@@ -153,6 +152,7 @@ def store_pdf(session, actor, data=None):
 
 
 def add_meeting_objects(session, director):
+    insert_row(session, "exposure", key="prov", reference="§ 1 den 1 mars 2026", found_at=clock.now())
     """Add a removed item, a packet, PDF copies, a public meeting and minutes that were imported."""
     add, now, pdf = partial(insert_row, session), clock.now(), store_pdf(session, director)
     drafting, summoned = (
