@@ -11,7 +11,7 @@ from app.kernel.database import db
 from tests.integration.kernel.secrecy.journey import CONTROL, Journey
 from tests.integration.kernel.secrecy.markers import Door, Markers
 from tests.integration.kernel.secrecy.outside import list_public_rules
-from tests.integration.kernel.secrecy.sources import SCENARIOS, SOURCES, find_source_columns
+from tests.integration.kernel.secrecy.sources import SCENARIOS, SOURCES, Moment, find_source_columns
 
 pytestmark = pytest.mark.sqlite_only
 REASONS = tomllib.loads((Path(__file__).parent / "unreached.toml").read_text("utf-8"))
@@ -74,6 +74,26 @@ def test_rule_o3_nothing_leaves_when_many_things_are_marked(app, db_session, clo
         "let a story in stories.py open these public pages, or say why not in unreached.toml"
     )
     assert not excused - unanswered, "these are reached or gone: remove them from unreached.toml"
+
+
+@pytest.mark.libreoffice
+def test_a_mark_stops_the_packet_that_a_summons_waits_for(app, db_session, clock, public_address):
+    scenario = SCENARIOS["annex-annexed-queued"]
+    journey = Journey(app, db_session, clock, [scenario], with_pdfs=True)
+    meeting = journey.desk.meeting
+    journey.prepare()
+    journey.summon(meeting)
+    journey.work()
+    in_packet = {seen.marker for seen in journey.markers.seen if seen.door is Door.OUTBOX}
+    assert (scenario.name, "annex contents") in in_packet
+
+    journey.stories[0].add_item("Ett sent ärende")
+    journey.summon(meeting)
+    journey.mark(Moment.QUEUED)
+    journey.work()
+    journey.release_records()
+
+    assert journey.markers.describe_leaks() == ""
 
 
 @pytest.mark.thorough(reason="CI has each source and each story in one journey")
