@@ -1,6 +1,6 @@
 """Stop the personal links that come back in post, also in what is stored already.
 
-Revision: 111, after 112
+Revision: 111, after 110
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "111"
-down_revision = "112"
+down_revision = "110"
 branch_labels = None
 depends_on = None
 

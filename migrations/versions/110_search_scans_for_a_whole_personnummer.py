@@ -2,7 +2,7 @@
 
 The worker fills in the hashes of earlier scans.
 
-Revision: 112, after 109
+Revision: 110, after 109
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "112"
+revision = "110"
 down_revision = "109"
 branch_labels = None
 depends_on = None

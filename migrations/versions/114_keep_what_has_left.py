@@ -1,6 +1,6 @@
 """Keep what is secret and has left, and which decisions on applications were public without a review.
 
-Revision: 115, after 114
+Revision: 114, after 113
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "115"
-down_revision = "114"
+revision = "114"
+down_revision = "113"
 branch_labels = None
 depends_on = None
 

@@ -1,6 +1,6 @@
 """Store the links that secrecy follows, and what people have already decided to show.
 
-Revision: 114, after 113
+Revision: 113, after 112
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "114"
-down_revision = "113"
+revision = "113"
+down_revision = "112"
 branch_labels = None
 depends_on = None
 

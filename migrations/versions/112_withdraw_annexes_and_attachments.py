@@ -1,6 +1,6 @@
 """Keep which annexes the office has withdrawn, and which attachments it has detached from applications.
 
-Revision: 113, after 111
+Revision: 112, after 111
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "113"
+revision = "112"
 down_revision = "111"
 branch_labels = None
 depends_on = None
