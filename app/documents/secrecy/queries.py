@@ -1,9 +1,9 @@
 """Findings of secrecy in stored files, and the approval that the doors ask for."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import Text, select
 from sqlalchemy.orm import Session, aliased
 
 from app.documents.files.domain import ERASED_SHA256, MESSAGE_KIND
@@ -11,7 +11,7 @@ from app.documents.files.models import Document, FileVersion
 from app.documents.screening import queries as screening
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.hooks import Hook
-from app.kernel.database import secrecy
+from app.kernel.database import db, secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, compile_names, secrecy_findings
 
@@ -71,11 +71,25 @@ def _iter_strings(data: Any) -> Iterator[str]:
 
 
 def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
-    """Return the secret ones among these files."""
-    if not checksums:
-        return set()
-    worded = {sha256 for answer in in_frozen_text(session, checksums) for sha256, found in answer.items() if found}
-    return {*secrecy.map_file_grounds(session, checksums), *worded, *_list_mentioning(session, checksums)}
+    """Return the secret ones among these files. It takes one statement if all are uploads."""
+    rows = db.fetch_rows(session, _select_files(checksums=sorted(checksums))).all() if checksums else []
+    linked = {row.sha256 for row in rows if row.is_secret}
+    own = {row.sha256 for row in rows if row.is_own} - linked
+    if not own:
+        return linked
+    worded = {sha256 for answer in in_frozen_text(session, own) for sha256, found in answer.items() if found}
+    return linked | worded | _list_mentioning(session, own)
+
+
+@db.prepared
+def _select_files(*, checksums: Sequence[str]) -> db.Statement:
+    is_export = select(PdfExport.id).where(PdfExport.file_version_id == FileVersion.id).exists()
+    is_own = (FileVersion.data.cast(Text) != "null") | (Document.kind == MESSAGE_KIND) | is_export
+    return (
+        select(FileVersion.sha256, secrecy.is_secret(FileVersion.id).label("is_secret"), is_own.label("is_own"))
+        .join(FileVersion.document)
+        .where(FileVersion.sha256.in_(checksums))
+    )
 
 
 def list_findings(session: Session, checksums: Collection[str], *, place: str, where: str) -> list[SensitiveFinding]:
