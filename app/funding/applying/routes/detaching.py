@@ -10,17 +10,23 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applying.services import detaching
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
-from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.http.web import ViewResponse
+
+_REATTACH = f"{application_routes.ONE}/bilagor/<int:file_id>/lagg-tillbaka"
 
 
-@application_routes.application_view(f"{application_routes.ONE}/koppla-bort-bilaga", HANDLE_APPLICATION, GET_POST)
+@application_routes.application_view(f"{application_routes.ONE}/koppla-bort-bilaga", HANDLE_APPLICATION)
 def handled_files(application: Application, access: Access) -> ViewResponse:
-    """List the attachments that can be detached; a POST puts a detached one back."""
-    if request.method == "POST":
-        _set_detached(application, request.form.get("file_id", 0, type=int), detached=False)
-        return application_routes.redirect_to_page("applications.handled_files", application.id, "Bilagan är tillbaka.")
+    """List the attachments that can be detached, and those that have been."""
     files = detaching.list_handled_attachments(db.session(), access)
     return render_template("funding/applying/handled_files.html", application=application, files=files)
+
+
+@application_routes.application_view(_REATTACH, HANDLE_APPLICATION, application_routes.POST)
+def reattach_file(application: Application, _access: Access, file_id: int) -> ViewResponse:
+    """Put a detached attachment back."""
+    _set_detached(application, file_id, detached=False)
+    return application_routes.redirect_to_page("applications.handled_files", application.id, "Bilagan är tillbaka.")
 
 
 def detach_file(application: Application, access: Access, file_id: int) -> ViewResponse:

@@ -30,13 +30,12 @@ def shared_annexes(day: date) -> ViewResponse:
     )
 
 
-@pages.post(_SHARED)
+@pages.post(f"{_SHARED}/<int:file_id>")
 @requires(PLAN_MEETINGS)
-def withdraw_annex(day: date) -> ViewResponse:
+def withdraw_annex(day: date, file_id: int) -> ViewResponse:
     """Withdraw a file, or with ``do=undo`` share it again."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     withdrawn = request.form.get("do") != "undo"
-    file_id = request.form.get("file_id", 0, type=int)
     with db.transaction() as session:
         withdrawing.set_withdrawn(session, require_actor(), meeting=meeting, file_id=file_id, withdrawn=withdrawn)
     message = "Bilagan är återkallad. Den finns kvar i diariet." if withdrawn else "Återkallelsen är ångrad."

@@ -137,13 +137,13 @@ def test_no_way_leads_to_a_withdrawn_annex(
     assert ways.keys() - {endpoint for endpoint, _ in before} == never_open
     assert (len(search(member, "månadslön")), len(list_pages_with_title())) == (1, 6)
 
-    assert office.post(SHARED, data={"file_id": file_id}).status_code == 303
+    assert office.post(f"{SHARED}/{file_id}").status_code == 303
 
     assert (list_open(), search(member, "månadslön"), list_pages_with_title()) == (set(), [], [])
     assert member.get(f"{DAY}/bilaga/2").status_code == 200
     assert office.get(f"{DAY}/bilaga/1").data == SALARY
 
-    office.post(SHARED, data=office.get(SHARED).form())
+    office.post(f"{SHARED}/{file_id}", data=office.get(SHARED).form(f"{SHARED}/{file_id}"))
     assert list_open() == before
 
 
@@ -174,19 +174,20 @@ def test_an_annex_that_was_never_sent_is_removed_without_a_word_more(annex, item
 @pytest.mark.parametrize(
     "post", [{"withdraw": None}, {"withdraw": None, "offered": None}], ids=["declined", "old form"]
 )
-def test_the_agenda_offers_to_withdraw_afterwards(sent, office, member, post):
+def test_the_agenda_offers_to_withdraw_afterwards(file_id, sent, office, member, post):
     submit(office, REMOVE, **post)
     assert fetch_first(member) == 200
 
-    data = office.get(f"{DAY}/dagordning").form(SHARED)
-    assert [office.post(SHARED, data=data).status_code for _ in range(2)] == [303, 303]
+    action = f"{SHARED}/{file_id}"
+    data = office.get(f"{DAY}/dagordning").form(action)
+    assert [office.post(action, data=data).status_code for _ in range(2)] == [303, 303]
 
     assert fetch_first(member) == 404
     assert "Återkalla bilaga" not in office.get(f"{DAY}/dagordning").words
 
 
 def test_only_a_file_of_this_meeting_can_be_withdrawn(db_session, sent, office):
-    assert office.post(SHARED, data={"file_id": sent.file_version_id}).status_code == 404
+    assert office.post(f"{SHARED}/{sent.file_version_id}").status_code == 404
     assert db_session.scalars(select(WithdrawnAnnex)).all() == []
 
 
@@ -217,6 +218,7 @@ def test_of_two_annexes_with_the_same_bytes_only_the_removed_one_is_withdrawn(
 def test_a_replaced_annex_is_read_until_it_is_withdrawn(
     db_session, world, director, meeting, item, annex, sent, office, member
 ):
+    action = f"{SHARED}/{annex.file_version_id}"
     names = {"kind": "bilaga", "title": "Ny", "filename": "ny.pdf", "media_type": PDF}
     new = files.store(db_session, actor=director, content=build_pdf("Rättad"), after=annex.file_version, **names)
     annex.secrecy = PROVISION
@@ -225,7 +227,7 @@ def test_a_replaced_annex_is_read_until_it_is_withdrawn(
     )
     assert member.get(f"{DAY}/bilaga/1").data == SALARY
 
-    office.post(SHARED, data=office.get(f"{DAY}/dagordning").form(SHARED))
+    office.post(action, data=office.get(f"{DAY}/dagordning").form(action))
 
     assert member.get(f"{DAY}/bilaga/1").status_code == 404
     db_session.expire_all()

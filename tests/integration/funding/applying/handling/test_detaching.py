@@ -99,8 +99,8 @@ def test_the_office_detaches_a_file_and_puts_it_back(db_session, office, owner, 
     assert owner.get(file_url).status_code == 404
     assert "Lägesbild" not in owner.get(f"/ansokningar/{application.id}").words
     assert office.get(f"/diarium/{record.case_id}/handling/{record.serial}/fil/{file_id}").data == b"Om Lingonmyr"
-    path = f"/ansokningar/{application.id}/koppla-bort-bilaga"
-    office.post(path, data=office.get(path).form())
+    action = f"{file_url}/lagg-tillbaka"
+    office.post(action, data=office.get(f"/ansokningar/{application.id}/koppla-bort-bilaga").form(action))
     assert owner.get(file_url).status_code == 200
     logged = {entry.sentence for entry in audit_log.list_entries(db_session, application)}
     assert {f"kopplade bort en bilaga (fil {file_id})", f"lade tillbaka en bilaga (fil {file_id})"} <= logged

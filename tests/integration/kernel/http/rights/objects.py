@@ -279,6 +279,8 @@ BY_ENDPOINT = {
     "after.carry_out": _DAYS,
     "applications.agreement_step": _APPLICATIONS,
     "applications.offered_agreement": _APPLICATIONS,
+    "applications.reattach_file": query("SELECT application_id, id AS file_id FROM application_file"),
+    "meetings.withdraw_annex": query(f"SELECT held_on AS day, x.file_version_id AS file_id FROM annex x {_IN_MEETING}"),
     "applications.remove_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.settle_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.sign_agreement": _APPLICATIONS,
