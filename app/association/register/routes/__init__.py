@@ -298,7 +298,7 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
         actor=require_actor(),
         mark=form.to_dataclass(domain.Confidentiality),
         unpublish=form.unpublish.data,
-        keep_published=bool(published) and "published_shown" in request.form,
+        keep_published=bool(published) and "none_published" not in request.form,  # or published since the page opened
         withdrawals=read_withdrawal_choice(),
         **target,
     ):

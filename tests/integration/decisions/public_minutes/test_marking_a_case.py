@@ -11,20 +11,22 @@ from tests.integration.decisions.public_minutes.minutes import PLACE, draft_with
 
 
 @pytest.mark.parametrize(
-    ("left_out", "published"),
-    [((), 0), (("unpublish",), 1), (("unpublish", "published_shown"), 0)],
+    ("is_opened_first", "left_out", "published"),
+    [(False, (), 0), (False, ("unpublish",), 1), (True, (), 0)],
     ids=["as offered", "declined", "never shown"],
 )
 def test_the_mark_page_keeps_minutes_published_by_choice(
-    db_session, world, office, browser, publish, left_out, published
+    db_session, world, office, browser, publish, is_opened_first, left_out, published
 ):
     case = register.open_case(db_session, actor=office, heading="Hyresavtal")
     meeting = draft_with_background(db_session, world, "Om hyran.")
     db_session.get_one(Paragraph, cycle.load_minutes_facts(db_session, meeting).paragraphs[PLACE].id).case_id = case.id
     cycle.freeze_and_sign(db_session, world, meeting)
-    publish(meeting)
     path = f"/diarium/{case.id}/sekretess"
-    data = {name: value for name, value in browser.get(path).form().items() if name not in left_out}
+    early_page = browser.get(path)
+    publish(meeting)
+    page = early_page if is_opened_first else browser.get(path)
+    data = {name: value for name, value in page.form().items() if name not in left_out}
 
     assert browser.post(path, data=data | {"provision": "19 kap. 3 § OSL"}).status_code == 303
 
