@@ -19,6 +19,7 @@ _INDEXES = (
     ("meeting", "case_id"),
     ("minutes_version", "meeting_id"),
     ("paragraph", "agenda_item_id"),
+    ("paragraph", "record_id"),
 )
 _MARKED = {
     "agenda_item": "secrecy != ''",
@@ -109,7 +110,9 @@ def _record_what_was_shown() -> None:
         "JOIN minutes_version AS m ON m.id = p.minutes_version_id ORDER BY p.id"
     ).columns(data=sa.JSON)
     paragraphs = sa.text(
-        "SELECT p.id, p.number, p.behind_closed_doors, c.id AS case_id, i.id AS item_id FROM paragraph AS p "
+        "SELECT p.id, p.number, p.behind_closed_doors, c.id AS case_id, i.id AS item_id, r.id AS record_id "
+        "FROM paragraph AS p "
+        "LEFT JOIN record AS r ON r.id = p.record_id AND r.confidentiality_provision != '' "
         "LEFT JOIN case_file AS c ON c.id = p.case_id AND c.confidentiality_provision != '' "
         "LEFT JOIN agenda_item AS i ON i.id = p.agenda_item_id AND i.secrecy != '' "
         "WHERE p.meeting_id = :meeting_id"
@@ -119,6 +122,13 @@ def _record_what_was_shown() -> None:
         "AND verdict = 'stand' AND starts_at = ends_at AND NOT EXISTS (SELECT 1 FROM masking AS later "
         "WHERE later.minutes_version_id = m.minutes_version_id AND later.key = m.key AND later.id > m.id)"
     )
+    on_first_page = sa.text(
+        "SELECT 'case_file', c.id FROM meeting AS m JOIN case_file AS c ON c.id = m.case_id "
+        "WHERE m.id = :meeting_id AND c.confidentiality_provision != '' "
+        "UNION SELECT 'record', r.id FROM meeting AS m JOIN record AS r ON r.case_id = m.case_id "
+        "WHERE m.id = :meeting_id AND r.confidentiality_provision != ''"
+    )
+    first_page_decided = sa.text("SELECT id FROM masking WHERE minutes_version_id = :version_id AND path = 'dnr'")
     shown: set[tuple[int, str, int]] = set()
     for version_id, meeting_id, data, unpublished_at in connection.execute(versions).all():
         paths = {
@@ -128,12 +138,16 @@ def _record_what_was_shown() -> None:
             or not printed["rubrik"].startswith("[maskat: ")
         }
         let_stand = set(connection.scalars(standing, {"version_id": version_id}))
+        is_decided = connection.scalar(first_page_decided, {"version_id": version_id})
+        of_meeting = connection.execute(on_first_page, {"meeting_id": meeting_id}).all() if is_decided else []
         for row in connection.execute(paragraphs, {"meeting_id": meeting_id}):
+            shown |= {(row.id, table, mark_id) for table, mark_id in of_meeting}
             was_let_stand = paths.get(row.number) in let_stand
             marks = {
                 "case_file": (was_let_stand or unpublished_at is None) and row.case_id,
                 "paragraph": row.behind_closed_doors and row.id,
                 "agenda_item": was_let_stand and row.item_id,
+                "record": was_let_stand and row.record_id,
             }
             shown |= {(row.id, table, mark_id) for table, mark_id in marks.items() if mark_id and row.number in paths}
     insert = sa.text("INSERT INTO shown_paragraph (paragraph_id, mark_table, mark_id) VALUES (:id, :table, :mark_id)")

@@ -22,7 +22,8 @@ NAMES_A_MARK = {
         app/meetings/agenda/services/marks.py app/meetings/agenda/services/offers.py
         app/meetings/agenda/services/waiting.py app/meetings/minutes/exchange.py
         app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/added_files.py
-        app/meetings/minutes/services/outcomes.py app/reporting/annual_report/services/adopting.py
+        app/meetings/minutes/services/outcomes.py app/meetings/minutes/services/writing.py
+        app/reporting/annual_report/services/adopting.py
         templates/association/register templates/meetings/agenda/rename_annex.html
         templates/meetings/minutes/add_file.html
     """,
@@ -133,8 +134,6 @@ def test_a_waiting_matter_is_secret_with_whatever_it_comes_from(app):
     assert list_foreign_keys(of="waiting_matter") - linked == {
         "waiting_matter.agenda_item_id",  # where it went
         "waiting_matter.earlier_item_id",  # secret with its §
-        "waiting_matter.delegated_decision_id",  # secret with its case
-        "waiting_matter.per_capsulam_id",  # likewise
         "waiting_matter.minutes_version_id",  # named by day and §§, never quoted
     }, "link the new origin to WaitingMatter.id with secrecy.link"
 

@@ -115,6 +115,7 @@ NEWEST = re.escape(releases.ALL[-1].name)
 KEPT_IN_CI = {
     "the rights table": r"tests/integration/kernel/http/rights/(?!.*postgresql)",
     "erasure's markers on SQLite": r"tests/integration/records/erasure/markers/(?!.*postgresql)",
+    "the markers of secrecy": r"tests/integration/kernel/secrecy/(?!.*one_thing)",
     "the whole year": r"tests/server/whole_year/",
     "the first release through every migration": r"tests/releases/test_upgrade\.py",
     "the newest release on PostgreSQL": rf"tests/releases/test_stored\.py::test_backup.*\[(?=.*{NEWEST}).*postgresql",

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
-from app.association.register.models import Case
+from app.association.register.models import Case, RecordFile
 from app.decisions.delegated.domain import DecisionKind, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds, secrecy
@@ -74,3 +74,9 @@ append_only(DelegatedDecision, mutable=("notified_in", "notified_on"))
 
 secrecy.link(DelegatedDecision.case_id, DelegatedDecision.id)
 secrecy.link(DelegatedDecision.id, DelegatedDecision.file_version_id)
+secrecy.link(
+    RecordFile.record_id,
+    DelegatedDecision.id,
+    DelegatedDecision.file_version_id == RecordFile.file_version_id,
+    unless=secrecy.unless_own_mark(RecordFile.record_id),
+)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.domain import ROLE_WORDS
 from app.association.organisation.models import Body
-from app.association.register.models import Case
+from app.association.register.models import Case, RecordFile
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
@@ -240,3 +240,9 @@ freeze_once_set(PerCapsulamDecision, "number", "year", "decided_on", "carried", 
 secrecy.link(PerCapsulamDecision.case_id, PerCapsulamDecision.id)
 secrecy.link(PerCapsulamDecision.id, PerCapsulamDecision.file_version_id)
 secrecy.link(PerCapsulamPaper.decision_id, PerCapsulamPaper.file_version_id)
+secrecy.link(
+    RecordFile.record_id,
+    PerCapsulamDecision.id,
+    PerCapsulamDecision.file_version_id == RecordFile.file_version_id,
+    unless=secrecy.unless_own_mark(RecordFile.record_id),
+)

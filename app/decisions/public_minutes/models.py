@@ -8,12 +8,14 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Text, UniqueConstraint, exists, func, select
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.association.register.models import Record, RecordFile
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
+from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
@@ -188,4 +190,20 @@ secrecy.link(
     PublishedParagraph.position == _PLACE,
     ~_IS_WHOLLY_MASKED,
     unless=lambda ground: is_shown(ground) | is_own_mask(ground),
+)
+# A mark on the meeting's own case, or on the record of the minutes there, concerns every §.
+_OF_MEETING = (
+    MinutesVersion.meeting_id == Meeting.id,
+    PublishedVersion.minutes_version_id == MinutesVersion.id,
+    Paragraph.meeting_id == Meeting.id,
+)
+secrecy.link(Meeting.case_id, PublishedVersion.id, *_OF_MEETING, unless=is_shown)
+secrecy.link(
+    Record.id,
+    PublishedVersion.id,
+    Meeting.case_id == Record.case_id,
+    *_OF_MEETING,
+    RecordFile.record_id == Record.id,
+    RecordFile.file_version_id == MinutesVersion.file_version_id,
+    unless=lambda ground: is_shown(ground) | secrecy.unless_own_mark(Record.id)(ground),
 )

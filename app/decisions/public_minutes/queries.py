@@ -380,6 +380,7 @@ def _select_paragraph_grounds(*, meeting_id: int) -> db.Statement:
                 (Case.__tablename__, Paragraph.case_id),
                 (AgendaItem.__tablename__, Paragraph.agenda_item_id),
                 (Paragraph.__tablename__, Paragraph.id),
+                (Record.__tablename__, Paragraph.record_id),
             )
         )
     )

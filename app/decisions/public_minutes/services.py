@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.register.services.readers import Exposure, Rows
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
 from app.decisions.public_minutes.documents import (
@@ -30,7 +31,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, secrecy
 from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
 from app.kernel.text.swedish import format_day
@@ -287,6 +288,8 @@ def publish_minutes(
     _unpublish_secret(session, secret)
     _record_shown(session, review)
     published = _create_version(session, actor, review, earlier, unpublish_on)
+    for ground in secrecy.list_grounds(session, published):  # on the whole minutes; the first page's finding named it
+        _show_every_paragraph(session, published, ground)
     for older in earlier:
         if older.unpublished_at is None and masking.hides_more(older.data, published.data):
             _mark_unpublished(older, actor, REPLACED.format(number=published.number))
@@ -417,15 +420,30 @@ def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
 
 
 def keep_published(session: Session, _actor: Actor, case: Case) -> None:
-    """Store the office's choice to leave on the web the §§ that the case's mark covers."""
-    for minutes_version in {version.minutes_version for version in queries.list_secret_versions(session)}:
-        for ground in queries.list_paragraph_grounds(session, minutes_version.meeting_id):
-            if (ground.mark_table, ground.mark_id) == (case.__tablename__, case.id):
-                session.merge(
-                    ShownParagraph(
-                        paragraph_id=ground.paragraph_id, mark_table=ground.mark_table, mark_id=ground.mark_id
-                    )
-                )
+    """Store the office's choice to leave on the web the minutes that the case's mark covers."""
+    for version in queries.list_secret_versions(session):
+        for ground in secrecy.list_grounds(session, version):
+            if (ground.table, ground.row_id) == (case.__tablename__, case.id):
+                _show_every_paragraph(session, version, ground)
+
+
+def _show_every_paragraph(session: Session, version: PublishedVersion, ground: secrecy.Ground) -> None:
+    for paragraph in minutes.list_paragraphs(session, version.minutes_version.meeting_id):
+        session.merge(ShownParagraph(paragraph_id=paragraph.id, mark_table=ground.table, mark_id=ground.row_id))
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """List the published minutes that a record's mark would take off the web. A case's page offers that as a choice."""
+    version_ids = () if "case_file" in rows else rows.get(PublishedVersion.__tablename__, ())
+    versions = (session.get_one(PublishedVersion, version_id) for version_id in sorted(version_ids))
+    readers = (
+        "Alla kan läsa det på webben. En markering tar bort det därifrån tills du har prövat och publicerat det igen."
+    )
+    return [
+        Exposure(f"Protokollet från den {format_day(version.meeting_on)}", readers)
+        for version in versions
+        if version.unpublished_at is None
+    ]
 
 
 def unpublish_secret(session: Session) -> None:

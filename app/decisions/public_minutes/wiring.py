@@ -9,6 +9,7 @@ from app.association.register.services import (
     published_minutes,
     unpublish_minutes,
 )
+from app.association.register.services.readers import exposures
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
 from app.kernel.core import errors, hooks
@@ -31,6 +32,7 @@ def init_app(app: Flask) -> None:
     published_minutes.subscribe(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)
     keep_minutes_published.subscribe(services.keep_published)
+    exposures.subscribe(services.list_exposures)
     decisions_published.subscribe(routes.map_published_urls)
     hooks.tasks.subscribe(routes.list_publishing_tasks)
     menu.add_item(

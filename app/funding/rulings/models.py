@@ -17,6 +17,7 @@ from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
+from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.models import Paragraph
 
 _CURRENT = text("stage <> 'superseded'")
@@ -183,6 +184,16 @@ class DecisionLetter(Base):
 
 append_only(RecordedDecision)
 
+# An application is secret with the item that proposes a ruling on it, until the § is signed.
+secrecy.link(
+    AgendaItem.id,
+    Application.id,
+    Application.case_id == AgendaItem.case_id,
+    AgendaItem.ruling.is_not(None),
+    ~exists()
+    .where(Paragraph.agenda_item_id == AgendaItem.id, Paragraph.record_id.is_not(None))
+    .correlate_except(Paragraph),
+)
 # A decision in a secret § waits for the review of the minutes. After that, what they mask is left out by its text.
 secrecy.link(
     Paragraph.id,

@@ -118,6 +118,11 @@ def index_marks(name: str, condition: str) -> sa.Index:
     return sa.Index(f"ix_{name}_marked", "id", sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
 
 
+def unless_own_mark(marked_id: Column) -> Callable[[GroundColumns], ColumnElement[bool]]:
+    """Return an ``unless`` for a link that only this row's own mark passes, and not what the row inherits."""
+    return lambda ground: (ground.table != _find_kind(marked_id)) | (ground.row_id != marked_id)
+
+
 def _find_kind(key: Column) -> str:
     """Return the table whose ids a column holds."""
     column: Any = key.expression

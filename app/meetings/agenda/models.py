@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime, time
 from typing import Any, cast
 
-from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Text, UniqueConstraint
+from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Text, UniqueConstraint, exists
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
@@ -469,6 +469,19 @@ secrecy.link(
 )
 secrecy.link(Annex.id, Annex.id, source=ANNEX_ITSELF)
 secrecy.link(AgendaItem.case_id, AgendaItem.id)
+_SUB_ITEM = AgendaItem.__table__.alias("sub_item")
+_BETWEEN = AgendaItem.__table__.alias("item_between")
+secrecy.link(
+    AgendaItem.id,
+    _SUB_ITEM.c.id,
+    ~AgendaItem.subordinate,
+    _SUB_ITEM.c.meeting_id == AgendaItem.meeting_id,
+    _SUB_ITEM.c.position > AgendaItem.position,
+    ~exists()
+    .where(_BETWEEN.c.meeting_id == AgendaItem.meeting_id, ~_BETWEEN.c.subordinate)
+    .where(_BETWEEN.c.position > AgendaItem.position, _BETWEEN.c.position <= _SUB_ITEM.c.position)
+    .correlate_except(_BETWEEN),
+)
 secrecy.link(ItemCopy.original_id, ItemCopy.agenda_item_id)
 secrecy.link(Annex.agenda_item_id, Annex.id)
 secrecy.link(Annex.paragraph_id, Annex.id)
@@ -477,6 +490,8 @@ secrecy.link(WaitingMatter.case_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.paragraph_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.commission_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.correction_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.delegated_decision_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.per_capsulam_id, WaitingMatter.id)
 secrecy.link(QuotedMatter.waiting_matter_id, QuotedMatter.agenda_item_id)
 secrecy.link(Meeting.case_id, Summons.id, Summons.meeting_id == Meeting.id)
 secrecy.link(

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.association.register.domain.authority import CorrectorRole
+from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only, reject_unless
@@ -115,3 +116,9 @@ reject_unless(
 
 secrecy.link(Correction.paragraph_id, Correction.id)
 secrecy.link(Correction.id, Correction.file_version_id)
+secrecy.link(
+    RecordFile.record_id,
+    Correction.id,
+    Correction.file_version_id == RecordFile.file_version_id,
+    unless=secrecy.unless_own_mark(RecordFile.record_id),
+)

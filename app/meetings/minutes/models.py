@@ -14,6 +14,8 @@ from sqlalchemy import (
     Index,
     Table,
     UniqueConstraint,
+    exists,
+    func,
     literal_column,
     text,
 )
@@ -221,7 +223,7 @@ class Paragraph(Base):
     summoned_proposal: Mapped[list[Any] | None] = mapped_column(
         _JSON, info=holds.minuted("Kallelsens förslag i en paragraf")
     )
-    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))  # in its case, once signed
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"), index=True)  # in its case, once signed
     version_id: Mapped[int] = mapped_column()
 
     case: Mapped[Case | None] = relationship()
@@ -636,6 +638,32 @@ secrecy.link(Paragraph.case_id, Paragraph.id)
 secrecy.link(Paragraph.agenda_item_id, Paragraph.id)
 secrecy.link(Paragraph.id, Paragraph.agenda_item_id)
 secrecy.link(Paragraph.id, Paragraph.record_id)
+secrecy.link(Paragraph.record_id, Paragraph.id, unless=secrecy.unless_own_mark(Paragraph.record_id))
+_ABOVE = AgendaItem.__table__.alias("item_above")
+_LATER_ITEM = AgendaItem.__table__.alias("later_item")
+_OTHER = Paragraph.__table__.alias("other_paragraph")
+# Information under another item has no § of its own. It is part of the nearest § above it.
+secrecy.link(
+    AgendaItem.id,
+    Paragraph.id,
+    AgendaItem.subordinate & (AgendaItem.kind == ItemKind.INFORMATION),
+    _ABOVE.c.meeting_id == AgendaItem.meeting_id,
+    _ABOVE.c.position < AgendaItem.position,
+    Paragraph.agenda_item_id == _ABOVE.c.id,
+    ~exists()
+    .where(_LATER_ITEM.c.meeting_id == AgendaItem.meeting_id, _OTHER.c.agenda_item_id == _LATER_ITEM.c.id)
+    .where(_LATER_ITEM.c.position > _ABOVE.c.position, _LATER_ITEM.c.position <= AgendaItem.position)
+    .correlate_except(_LATER_ITEM, _OTHER),
+)
+# The decision on the agenda quotes the heading of a § that was added at the meeting.
+secrecy.link(
+    Paragraph.id,
+    _OTHER.c.id,
+    _OTHER.c.meeting_id == Paragraph.meeting_id,
+    _OTHER.c.standing == StandingPart.AGENDA,
+    DecisionClause.paragraph_id == _OTHER.c.id,
+    func.replace(DecisionClause.text, "”" + Paragraph.heading + "”", "") != DecisionClause.text,
+)
 secrecy.link(
     Paragraph.id,
     MinutesVersion.id,

@@ -169,7 +169,7 @@ class ParagraphGround(NamedTuple):
     provision: str
     mark_table: str
     mark_id: int
-    is_own: bool | None  # the mark is on the § itself, on its item or on its case
+    is_own: bool | None  # the mark is on the § itself, or on its item, case or record
 
 
 def format_mask(kind: Kind, provision: str = "") -> str:

@@ -491,6 +491,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
         ruling=item.ruling,
         annexes=[annex.title for annex in annexes],
         matters=[matter.id for matter in matters],
+        links=marks.describe_links(session, item),
         papers=[[annex.title, annex.file_version_id, annex.secrecy] for annex in annexes],
         annex_ids=[annex.id for annex in annexes],
         annex_references=item.read_text({annex.id: annex.number for annex in annexes}).to_json(),

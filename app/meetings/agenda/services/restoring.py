@@ -16,7 +16,7 @@ from app.meetings.agenda.domain import UNSENT, ItemDetails, ItemKind, StandingPa
 from app.meetings.agenda.domain.references import CitingText, parse_references
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes, references
+from app.meetings.agenda.services import agenda, annexes, marks, references
 from app.meetings.minutes.services import writing
 
 
@@ -82,6 +82,7 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         matter = session.get(WaitingMatter, matter_id)
         if matter is not None and matter.waits:
             matter.agenda_item_id = item.id
+    marks.restore_links(session, item, details.get("links", {"quoted": details.get("matters", ())}))
     papers = details.get("papers", ())
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     if "order" in details:

@@ -1,10 +1,10 @@
 """The Swedish sentences that Klubba generates for the minutes. Pure."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from datetime import date, time
 
 from app.association.organisation.domain import strip_abbreviation
-from app.kernel.text.swedish import format_day, format_time, join_words
+from app.kernel.text.swedish import format_day, format_time, join_words, pluralize
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import presence
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, format_question_suffix
@@ -249,7 +249,9 @@ def closing_sentence(at: time, day: date | None = None) -> str:
     return f"Ordföranden tackar för visat intresse och avslutar sammanträdet {when}kl. {format_time(at)}."
 
 
-def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[ParagraphFacts]) -> str:
+def agenda_clause(
+    added: Sequence[ParagraphFacts], paragraphs: Sequence[ParagraphFacts], secret_ids: Container[int] = ()
+) -> str:
     """Return the decision on the agenda, naming what was added at the meeting."""
     if not added:
         return APPROVE_AGENDA
@@ -259,15 +261,18 @@ def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[Paragrap
     parts = []
     if separate_items:
         phrase = "som eget ärende" if len(separate_items) == 1 else "som egna ärenden"
-        parts.append(f"{join_words(_quote_headings(separate_items))} tas upp {phrase}")
+        parts.append(f"{join_words(_name_additions(separate_items, secret_ids))} tas upp {phrase}")
     if other_questions:
-        parts.append(f"{join_words(_quote_headings(other_questions))} tas upp under Övriga frågor")
+        parts.append(f"{join_words(_name_additions(other_questions, secret_ids))} tas upp under Övriga frågor")
     word = "tillägget" if len(added) == 1 else "tilläggen"
     return f"{APPROVE_AGENDA} med {word} att {' och att '.join(parts)}"
 
 
-def _quote_headings(paragraphs: Sequence[ParagraphFacts]) -> list[str]:
-    return [f"”{paragraph.heading}”" for paragraph in paragraphs]
+def _name_additions(paragraphs: Sequence[ParagraphFacts], secret_ids: Container[int]) -> list[str]:
+    """Quote the headings of the §§, and only count the secret ones (rule O3)."""
+    quoted = [f"”{paragraph.heading}”" for paragraph in paragraphs if paragraph.id not in secret_ids]
+    count = len(paragraphs) - len(quoted)
+    return [*quoted, f"ytterligare {pluralize(count, 'ett ärende', 'ärenden')}"] if count else quoted
 
 
 def list_added_paragraphs(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:

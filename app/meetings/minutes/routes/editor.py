@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.kernel.core.errors import EditConflict
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import (
@@ -213,9 +213,12 @@ def _suggest_agenda_clause(facts: MinutesFacts, paragraph: ParagraphFacts) -> st
     added = list_added_paragraphs(facts.paragraphs)
     if paragraph.standing is not StandingPart.AGENDA or not added:
         return ""
-    if all(added_paragraph.heading in " ".join(paragraph.clauses) for added_paragraph in added):
-        return ""
-    return agenda_clause(added, facts.paragraphs)
+    secret = secrecy.map_grounds(db.session(), Paragraph)
+    clause = agenda_clause(added, facts.paragraphs, secret)
+    written = " ".join(paragraph.clauses)
+    if any(addition.id in secret for addition in added):
+        return "" if clause in written else clause
+    return "" if all(addition.heading in written for addition in added) else clause
 
 
 @routes.pages.route(f"{routes.EDITOR_PATH}/ny", methods=GET_POST)

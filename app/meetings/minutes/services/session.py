@@ -13,6 +13,7 @@ from app.association.register.domain.rulings import MatterRuling, MatterStage, r
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import secrecy
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -174,15 +175,20 @@ def _chairing_priority(person: Attendance) -> tuple[bool, int]:
 
 
 def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
-    """Make the §§: one for each item; information under another item becomes part of its text."""
+    """Make a § for each item. Information under another item becomes part of that §, unless it alone is secret."""
     paragraphs: list[Paragraph] = []
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     summoned_clauses = {
         sent_item["id"]: sent_item["att"] for sent_item in (summons.data.get("arenden", ()) if summons else ())
     }
+    secret = secrecy.map_grounds(session, "agenda_item")
     for item in writing.list_agenda_items(session, meeting.id):
         _link_proposal(session, meeting, item)
-        if paragraphs and _merges_into_previous(item):
+        if (
+            paragraphs
+            and _merges_into_previous(item)
+            and (item.id not in secret or paragraphs[-1].agenda_item_id in secret)
+        ):
             above = paragraphs[-1]
             heading = {"mellanrubrik": item.heading}
             above.background = above.background.append(heading, *item.background.blocks)

@@ -14,7 +14,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, editing, secrecy
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
@@ -249,6 +249,7 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
         kind=paragraph.kind,
         agenda_item_id=paragraph.agenda_item_id,
         case_id=paragraph.case_id,
+        behind_closed_doors=paragraph.behind_closed_doors,
         marked_up=paragraph.marked_up,
         notes_marked_up=paragraph.notes_marked_up,
         background_blocks=paragraph.background_blocks,
@@ -280,6 +281,7 @@ def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: a
     paragraph.background_blocks = details.get("background_blocks")
     paragraph.notes_blocks = details.get("notes_blocks")
     paragraph.case_id = details.get("case_id")
+    paragraph.behind_closed_doors = details.get("behind_closed_doors", False)
     used_item_ids = {row.agenda_item_id for row in queries.list_paragraphs(session, meeting.id)}
     agenda_item_ids = {item.id for item in writing.list_agenda_items(session, meeting.id)}
     if details.get("agenda_item_id") in agenda_item_ids - used_item_ids:
@@ -302,7 +304,7 @@ def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None,
     added = list_added_paragraphs(facts.paragraphs)
     if not added:
         raise DomainError("minutes.no_additions")
-    clause = agenda_clause(added, facts.paragraphs)
+    clause = agenda_clause(added, facts.paragraphs, secrecy.map_grounds(session, Paragraph))
     row = get_editable_paragraph(session, meeting, agenda_paragraph.id)
     typed_clauses = list_typed_clauses(session, row)
     other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]

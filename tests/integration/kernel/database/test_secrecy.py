@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.models import Record, RecordFile
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.public_minutes import queries as published
@@ -20,14 +21,14 @@ from app.funding.rulings.queries.open_data import list_public_grants
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.database import secrecy
+from app.kernel.database import audit_log, secrecy
 from app.kernel.mail import delivery, statuses, transport
 from app.kernel.mail.outbox import Clearance, queue_mail, to_attachment
-from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.domain import ItemDetails, ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
-from app.meetings.agenda.services import agenda, waiting
+from app.meetings.agenda.services import agenda, restoring, waiting
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import make_extract, outcomes
+from app.meetings.minutes.services import make_extract, outcomes, writing
 from tests.factories import board, cycle
 from tests.factories import meetings as make
 from tests.integration.after_the_meeting import world
@@ -155,18 +156,21 @@ def test_a_grant_behind_closed_doors_waits_for_the_review(db_session, world, do,
     assert bool(secrecy.list_grounds(db_session, application)) is not is_shown
 
 
+@pytest.mark.parametrize("serial", [None, 1], ids=["case", "record"])
 @pytest.mark.parametrize("is_marked_first", [True, False])
-def test_a_secret_decision_is_only_named_or_else_its_item_is_secret(db_session, world, do, mark_case, is_marked_first):
+def test_a_secret_decision_is_only_named_or_else_its_item_is_secret(
+    db_session, world, do, mark_case, is_marked_first, serial
+):
     meeting = make.create_meeting(db_session, world)
     case = do(register.open_case, heading="Personalärende")
     facts = {"decided_on": clock.today(), "decided_by_id": world.director.person_id, "ground": "Punkt 2.4"}
     words = {"heading": "Ledighet för Tuva", "clauses": ["bevilja ledigheten"]}
     decision = do(delegated.register_decision, kind=DecisionKind.DELEGATED, case_id=case.id, **facts, **words)
     if is_marked_first:
-        mark_case(case_id=case.id)
+        mark_case(case_id=case.id, serial=serial)
 
     item = do(waiting.take_up_matter, meeting=meeting, waiting_id=find_in_case(db_session, WaitingMatter).id)
-    mark_case(case_id=case.id)
+    mark_case(case_id=case.id, serial=serial)
 
     assert decision.label in item.background_words
     assert ("Tuva" in item.background_words) is not is_marked_first
@@ -241,3 +245,94 @@ def test_a_queued_email_is_stopped_by_a_later_mark_but_a_closed_one_goes(db_sess
     db_session.expire_all()
     assert {(message.sent_at, message.last_error) for message in opened} == {(None, statuses.STOPPED_NOTE)}
     assert {(message.clearance, message.sent_at) for message in closed} == {(Clearance.WITHHELD, clock.now())}
+
+
+@pytest.mark.parametrize("marked", ["decision", "minutes", "meeting"])
+def test_a_mark_on_a_record_of_the_minutes_takes_them_off_the_web(db_session, world, mark_case, publish, marked):
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    publish(meeting, Verdict.STAND)
+    with_minutes = select(Record).join(RecordFile).where(RecordFile.file_version_id == version.file_version_id)
+    is_in_case = Record.case_id != meeting.case_id if marked == "decision" else Record.case_id == meeting.case_id
+    record = db_session.scalars(with_minutes.where(is_in_case)).first()
+
+    mark_case(case_id=record.case_id, serial=None if marked == "meeting" else record.serial)
+
+    assert list_on_the_web(db_session) == []
+    publish(meeting, Verdict.STAND)
+    assert list_on_the_web(db_session) == [meeting.id]
+
+
+@pytest.mark.parametrize("is_marked_first", [True, False])
+def test_a_secret_sub_item_has_its_own_paragraph_or_makes_the_shared_one_secret(
+    db_session, world, do, mark_item, is_marked_first
+):
+    meeting = make.create_meeting(db_session, world)
+    do(agenda.add_item, meeting=meeting, heading="Hyror", kind=ItemKind.INFORMATION)
+    above = do(agenda.add_item, meeting=meeting, heading="Rapporter", kind=ItemKind.INFORMATION)
+    item = do(agenda.add_item, meeting=meeting, heading="Tuva", kind=ItemKind.INFORMATION)
+    item.subordinate = True
+    do(agenda.add_item, meeting=meeting, heading="Kurser", kind=ItemKind.INFORMATION)
+    if is_marked_first:
+        mark_item(item)
+    board.summon_and_open(db_session, world, meeting)
+
+    item.secrecy = PROVISION  # as 1.0.0 left a marked sub-item
+
+    secret = [db_session.get_one(Paragraph, key).agenda_item_id for key in secrecy.map_grounds(db_session, Paragraph)]
+    assert secret == [item.id if is_marked_first else above.id]
+
+
+def test_an_items_mark_covers_its_sub_items_and_no_others(db_session, world, do, mark_item):
+    add = partial(do, agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Ett ärende")
+    items = [add() for _ in range(5)]
+    for place in (1, 2, 4):
+        items[place].subordinate = True
+
+    mark_item(items[0])
+
+    assert set(secrecy.map_grounds(db_session, AgendaItem)) == {item.id for item in items[:3]}
+
+
+def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(db_session, world, do):
+    meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
+    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    decision = do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
+    assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id, decision.id}
+
+    do(writing.write_additions_to_agenda_decision, meeting=meeting)
+
+    assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id}
+    assert "att ytterligare ett ärende tas upp" in decision.texts[0]
+
+
+def restore_last(session, world, meeting, action, restore):
+    entry = session.scalars(select(audit_log.AuditEntry).where(audit_log.AuditEntry.action.endswith(action))).one()
+    restore(session, cycle.office(world), meeting, entry)
+
+
+def test_a_restored_paragraph_is_still_behind_closed_doors(db_session, world, do):
+    meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
+    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
+    do(writing.remove_paragraph, meeting=meeting, paragraph_id=added.id)
+
+    restore_last(db_session, world, meeting, "paragraph_removed", writing.restore_paragraph)
+
+    secret = [db_session.get_one(Paragraph, key).heading for key in secrecy.map_grounds(db_session, Paragraph)]
+    assert secret == ["Varning till Tuva"]
+
+
+def test_a_restored_item_still_follows_its_original(db_session, world, do, mark_item):
+    original = do(agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Omplacering av Tuva")
+    later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    copy = do(waiting.copy_item, meeting=later, item_id=original.id)
+    do(agenda.remove_item, meeting=later, item_id=copy.id)
+    restore_last(db_session, world, later, "item_removed", restoring._restore_item)
+
+    mark_item(original)
+
+    secret = [db_session.get_one(AgendaItem, key) for key in secrecy.map_grounds(db_session, AgendaItem)]
+    assert {(item.meeting_id, item.heading) for item in secret} == {
+        (row.id, original.heading) for row in (original.meeting, later)
+    }

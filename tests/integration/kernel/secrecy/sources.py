@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from sqlalchemy import Column, MetaData
 
+from app.decisions.public_minutes.models import PublishedVersion
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.minutes.services import outcomes
 from tests.integration.kernel.secrecy import stories
@@ -77,6 +78,8 @@ def mask_passage(story: stories.Passage) -> None:
     )
     typed = {"place": place, "text": story.word, "kind": "confidentiality", "provision": PROVISION}
     story.desk.press(page, "Maska texten", **{f"hand-{name}": value for name, value in typed.items()})
+    if story.desk.session.query(PublishedVersion).count():  # a published version never changes, so it is replaced
+        story.desk.press(story.desk.open(get_address(story.desk.meeting, "publicering")), "Publicera protokollet")
 
 
 class Source(NamedTuple):
