@@ -186,8 +186,15 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
     else:
         # Before the first query.
         event.listen(engine, "connect", _check_encoding, insert=True)
+        event.listen(engine, "connect", _turn_off_jit)
         event.listen(engine, "checkout", _apply_time_limits)
     return engine
+
+
+def _turn_off_jit(dbapi: Any, _record: object) -> None:
+    """PostgreSQL overrates the recursive query for secrecy, and would compile it anew for each run."""
+    dbapi.execute("SET jit = off")
+    dbapi.commit()
 
 
 def _apply_time_limits(dbapi: Any, record: Any, _proxy: object) -> None:

@@ -59,6 +59,14 @@ def test_operator_limit_overrides_the_default(make_site):
 
 
 @pytest.mark.postgres
+def test_no_query_is_compiled_just_in_time(make_site):
+    app = make_site(show_limits, "?options=-c%20jit%3Don")
+
+    with app.extensions["engine"].connect() as connection:
+        assert connection.exec_driver_sql("SHOW jit").scalar() == "off"
+
+
+@pytest.mark.postgres
 @pytest.mark.parametrize(
     ("limits", "pause", "statement"),
     [
