@@ -94,11 +94,18 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
     version = minutes.find_current_version(session, meeting_id)
     if version is None or agenda_queries.get_meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
-    return build_masking_review(session, version, has_corrections=True, has_secret_annexes=True)
+    return build_masking_review(
+        session, version, has_corrections=True, has_secret_annexes=True, has_secret_paragraphs=True
+    )
 
 
 def build_masking_review(
-    session: Session, version: MinutesVersion, *, has_corrections: bool, has_secret_annexes: bool
+    session: Session,
+    version: MinutesVersion,
+    *,
+    has_corrections: bool,
+    has_secret_annexes: bool,
+    has_secret_paragraphs: bool,
 ) -> MaskingReview:
     """Build the review of a version that everybody has signed. What it is known not to have is not loaded."""
     meeting = version.meeting
@@ -113,7 +120,7 @@ def build_masking_review(
     provisions = {annex.number: annex.secrecy for annex in annexes}
     names = queries.list_marked_names(session, meeting.held_on)
     secret_annexes = masking.find_secret_annexes(frozen, provisions)
-    grounds = queries.list_paragraph_grounds(session, meeting.id)
+    grounds = queries.list_paragraph_grounds(session, meeting.id) if has_secret_paragraphs else []
     return MaskingReview(
         version, snapshot, masking.list_findings(snapshot, marks, names, secret_annexes, grounds), decisions
     )

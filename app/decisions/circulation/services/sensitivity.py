@@ -81,6 +81,7 @@ def _map_findings(session: Session, version: MinutesVersion) -> dict[int | None,
         version,
         has_corrections=any(row.is_corrected for row in marks.values()),
         has_secret_annexes=any(row.meeting_has_secret_annexes for row in marks.values()),
+        has_secret_paragraphs=any(row.provision for row in marks.values()),
     )
     front = {name: value for name, value in version.data.items() if name != "paragrafer"}
     by_number: dict[int | None, list[SensitiveFinding]] = {

@@ -154,7 +154,15 @@ def test_confidentiality_mark_is_in_metadata_and_index(ready, year, tmp_path):
     root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
     [registered] = [found.records for found in exported.package.cases if found.case_number == case.number]
     marks = [restriction.findtext(f"{E}regulation") for restriction in root.iter(f"{E}restriction")]
-    assert marks == ["OSL 26 kap. 1 §"] * (3 + 1 + len(registered))  # the meeting and its two documents, and its case
+    elsewhere = [
+        record.title
+        for found in exported.package.cases
+        for record in found.records
+        if record.marks and found.case_number != case.number
+    ]
+    assert [title.split()[0] for title in elsewhere] == ["Beslut"]  # its file is the minutes
+    # The meeting and its two documents, its case, and the records.
+    assert marks == ["OSL 26 kap. 1 §"] * (3 + 1 + len(registered) + len(elsewhere))
     assert "Sekretess: OSL 26 kap. 1 §" in (exported.path / "index.html").read_text()
 
 
