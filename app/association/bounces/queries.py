@@ -11,6 +11,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.statuses import STOPPED_NOTE
 
 
 def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
@@ -20,15 +21,17 @@ def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
     return list(session.scalars(newest_first.limit(limit)))
 
 
-def count_undelivered(session: Session) -> int:
-    """Count the recent undelivered e-mails that await a decision."""
+def count_undelivered(session: Session) -> tuple[int, int]:
+    """Count the recent undelivered e-mails that await a decision: all, and those that a mark has stopped."""
     statement = _select_undelivered_count(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
-    return db.fetch_rows(session, statement).scalar() or 0
+    total, stopped = db.fetch_rows(session, statement).one()
+    return total, stopped
 
 
 @db.prepared
 def _select_undelivered_count(*, since: datetime) -> db.Statement:
-    return select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
+    stopped = func.count().filter(OutboxMessage.last_error == STOPPED_NOTE)
+    return select(func.count(), stopped).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

@@ -11,7 +11,7 @@ from app.kernel.core.hooks import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
-from app.kernel.mail.outbox import get_status
+from app.kernel.mail.outbox import get_status, has_become_secret
 from app.kernel.text.swedish import pluralize
 
 SEND_AGAIN = permission("letters.send_again", is_office)
@@ -30,8 +30,10 @@ def index() -> ViewResponse:
     for message in messages:
         address_url = next(filter(None, (subscriber(session, message) for subscriber in services.addressed_at)), None)
         person = people.get(message.recipient.lower())
-        rows.append({"letter": message, "told": get_status(message), "person": person, "at": address_url})
-    total = queries.count_undelivered(session)
+        status = get_status(message)
+        is_secret = status.is_stopped and has_become_secret(session, message)
+        rows.append({"letter": message, "told": status, "person": person, "at": address_url, "is_secret": is_secret})
+    total, _ = queries.count_undelivered(session)
     return render_template("association/bounces/index.html", rows=rows, number=total)
 
 
@@ -54,9 +56,14 @@ def not_needed(message_id: int) -> ViewResponse:
 
 
 def list_undelivered_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Return a single task for all undelivered e-mails, if there are any."""
-    count = queries.count_undelivered(session) if actor.may(SEND_AGAIN) else 0
-    if not count:
-        return []
-    count_text = pluralize(count, "ett meddelande", "meddelanden")
-    return [Task(f"Skicka om {count_text} som inte kom fram", url_for("letters.index"))]
+    """Return one task for the e-mails that a mark has stopped, and one for all other undelivered ones."""
+    total, stopped = queries.count_undelivered(session) if actor.may(SEND_AGAIN) else (0, 0)
+    texts = (
+        (stopped, "Ta hand om {} som en sekretessmarkering stoppade"),
+        (total - stopped, "Skicka om {} som inte kom fram"),
+    )
+    return [
+        Task(text.format(pluralize(count, "ett meddelande", "meddelanden")), url_for("letters.index"))
+        for count, text in texts
+        if count
+    ]

@@ -4,12 +4,14 @@ from sqlalchemy.orm import Session
 
 from app.association.bounces import queries
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 
 addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
-"""Answers with the page where a letter's address is chosen, when that is not the register."""
+"""Answers with the page where a letter's address is chosen, when that is not the register, or
+where a stopped one is sent anew."""
 
 _record_audit = audit_log.Recorder("letters")
 
@@ -19,9 +21,12 @@ def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> s
 
     Raises:
         NotFound: when there is no such letter.
+        DomainError: when a mark would stop it.
     """
     message = queries.lock_message(session, message_id)
     if message.failed_at is not None:
+        if outbox.has_become_secret(session, message):
+            raise DomainError("outbox.secret_text")
         outbox.resend(message)
         sentence = f"skickade meddelandet ”{message.heading}” igen till {message.recipient}"
         _record_audit(session, actor, message, "sent_again", sentence)

@@ -19,6 +19,9 @@ SUBJECTS_WITHOUT_TEXT = frozenset(
 )
 """An e-mail that is filed under one of these tells of it only in its attachments."""
 
+QUOTED_TABLES = {"preparation": "application"}
+"""An e-mail that is filed under the first quotes only the second, though any record of the case makes it secret."""
+
 WITHHELD_SENTENCE = "Ärendet har en sekretessmarkering. Därför skickas namn, skäl och bilagor inte med e-post."
 """All that shows that 1.0.0 withheld an e-mail. Stored rows are compared with it, so it must not change."""
 
@@ -29,6 +32,7 @@ _EMAIL_NAMES = {
     "extract": "Protokollsutdrag",
     "record_request": "Svar på begäran om allmän handling",
     "application": "Meddelande om en ansökan",
+    "preparation": "Meddelande till beredningen",
     "initiative": "Meddelande om en insats",
     "per_capsulam_decision": "Beslut per capsulam",
 }

@@ -132,6 +132,22 @@ def list_receipts(session: Session, rows: Rows) -> list[Receipt]:
     return sorted(receipts, key=lambda receipt: receipt.message_id)
 
 
+def list_telling_receipts(session: Session, rows: Rows) -> list[Receipt]:
+    """Return :func:`list_receipts` without the sent e-mails that quote nothing of the rows."""
+    file_ids = rows.get(FileVersion.__tablename__, ())
+    typed = select(FileSource.table_name, FileSource.row_id).where(FileSource.file_version_id.in_(file_ids))
+    with_typed_text = {(row.table_name, row.row_id) for row in session.execute(typed)}
+    unquoted = {table for table, quoted in domain.QUOTED_TABLES.items() if not rows.get(quoted)}
+    return [
+        receipt
+        for receipt in list_receipts(session, rows)
+        if receipt.subject[0] not in unquoted
+        or receipt.subject in with_typed_text
+        or receipt.checksums
+        or not receipt.sent_at
+    ]
+
+
 def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
     """List the e-mails that have an attachment, or are filed under one of the tables."""
     subject_types = [table for table, ids in rows.items() if ids and table not in domain.SUBJECTS_WITHOUT_TEXT]

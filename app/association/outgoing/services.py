@@ -17,6 +17,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
+from app.kernel.mail.outbox import Clearance
 from app.kernel.mail.templating import OwnLines, find_secret_case
 from app.kernel.text.sensitive import personal_number_spans
 from app.kernel.text.swedish import join_words
@@ -92,13 +93,19 @@ def repeat_own_lines(session: Session, *, sent_with: HasIdentity, about: Sequenc
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """Name those who have got any of the rows by e-mail. Subscribes to the register's ``exposures``."""
     names: dict[tuple[str, bool], set[str]] = {}
-    for receipt in queries.list_receipts(session, rows):
+    receipts = queries.list_telling_receipts(session, rows)
+    stoppable = {
+        receipt.what for receipt in receipts if not receipt.sent_at and receipt.clearance is not Clearance.APPROVED
+    }
+    for receipt in receipts:
         names.setdefault((receipt.what, receipt.sent_at is None), set()).add(receipt.recipient)
     exposures = []
     for (what, is_queued), recipients in names.items():
         to = join_words(sorted(recipients))
         readers = (
-            f"E-post till {to} är i kö." if is_queued else f"Skickat med e-post till {to}. Det kan inte återkallas."
+            f"E-post till {to} är i kö och har inte gått iväg."
+            if is_queued
+            else f"Skickat med e-post till {to}. Det kan inte återkallas."
         )
-        exposures.append(Exposure(what, readers))
+        exposures.append(Exposure(what, readers, is_queued=is_queued and what in stoppable))
     return exposures

@@ -161,7 +161,7 @@ class FilingForm(RecordFactsForm):
     @classmethod
     def proposing(cls, facts: domain.RecordFacts, case_id: int | None, cases: Sequence[CaseChoice]) -> Self:
         form = cls(obj=facts, case_id=case_id)
-        form.case_id.choices = _group_cases(cases, "Nytt ärende, med innehållet som ärendemening")
+        form.case_id.choices = _group_cases(cases, "Nytt ärende")
         form.case_id.flags.optional = False
         return form
 

@@ -364,6 +364,12 @@ def map_confidentiality_marks(session: Session, numbers: Iterable[str]) -> dict[
     return provisions_by_case
 
 
+def list_open_case_numbers(session: Session, numbers: Collection[str]) -> Sequence[str]:
+    """Return those of the cases that are not secret as a whole."""
+    statement = select(Case.number).where(Case.number.in_(numbers), ~secrecy.is_secret(Case.id))
+    return session.scalars(statement).all() if numbers else []
+
+
 def list_paragraph_grounds(session: Session, meeting_id: int) -> list[ParagraphGround]:
     """List why each § of a meeting is secret, apart from what has been masked in these very minutes."""
     return db.fetch_all(session, ParagraphGround, _select_paragraph_grounds(meeting_id=meeting_id))

@@ -121,9 +121,9 @@ def build_masking_review(
     names = queries.list_marked_names(session, meeting.held_on)
     secret_annexes = masking.find_secret_annexes(frozen, provisions)
     grounds = queries.list_paragraph_grounds(session, meeting.id) if has_secret_paragraphs else []
-    return MaskingReview(
-        version, snapshot, masking.list_findings(snapshot, marks, names, secret_annexes, grounds), decisions
-    )
+    findings = masking.list_findings(snapshot, marks, names, secret_annexes, grounds)
+    record_marks = {number: marks[number] for number in queries.list_open_case_numbers(session, list(marks))}
+    return MaskingReview(version, snapshot, masking.reword_record_marks(findings, record_marks), decisions)
 
 
 def _list_signatures(version: MinutesVersion) -> list[tuple[str, str, str, str]]:

@@ -18,11 +18,8 @@ Stored rows are compared with it, so its wording must not change.
 """
 SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
 """The ``last_error`` of a message that was saved as a file and so reached no one."""
-STOPPED_NOTE = (
-    "Klubba stoppade brevet, eftersom innehållet fick en sekretessmarkering innan det hann skickas. "
-    "Nå mottagaren på annat sätt."
-)
-"""The ``last_error`` of a message that a later mark has stopped."""
+STOPPED_NOTE = "Klubba stoppade meddelandet, eftersom innehållet fick en sekretessmarkering innan det hann skickas."
+"""The ``last_error`` of a message that a later mark has stopped. Stored rows are compared with it."""
 DISMISSED_PREFIX = "Skickas inte igen. "
 """Prefix of ``last_error`` on a refused message that a user has dismissed."""
 
@@ -73,6 +70,11 @@ class DeliveryStatus:
     def word(self) -> str:
         """The state's short label."""
         return _DISPLAY[self.state][1]
+
+    @property
+    def is_stopped(self) -> bool:
+        """Whether a later mark has stopped it, and nobody has dealt with that."""
+        return self.state is MailState.REFUSED and self.why == STOPPED_NOTE
 
     @property
     def sentence(self) -> str:

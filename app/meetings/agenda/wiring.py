@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.bounces.services import addressed_at
 from app.association.organisation.services import seat_used
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
@@ -32,6 +33,7 @@ from app.meetings.agenda.routes import (  # add pages
     withdrawing,
     workspace,
 )
+from app.meetings.agenda.routes.summons import find_stopped_summons_url
 from app.meetings.agenda.services import attachments, reminders, replying, returned_links, summoning
 from app.meetings.agenda.services.withdrawing import list_exposures
 
@@ -51,6 +53,7 @@ def init_app(app: Flask) -> None:
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
+    addressed_at.subscribe(find_stopped_summons_url)
     exposures.subscribe(list_exposures)
     saved_mail.destinations.subscribe(attachments.list_items)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

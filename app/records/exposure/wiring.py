@@ -22,7 +22,7 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app,
         "Diarium",
-        "Kontroll av sekretess",
+        "Sekretess",
         "exposure.index",
         order=71,
         permission=domain.HANDLE_EXPOSURES,

@@ -290,6 +290,7 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
         with db.transaction() as session:
             services.unmark_case(session, actor=require_actor(), **target)
         message = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
+        message += " Ett protokoll som har avpublicerats kommer inte tillbaka förrän du publicerar det igen."
         return flash_and_redirect(message, "registry.case", case_id=case.id)
     answers = () if record else services.published_minutes(db.session(), case)
     published = [title for titles in answers for title in titles]

@@ -1,6 +1,6 @@
 """Who outside the office can still read something that is marked, moved or removed, and its withdrawal."""
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
@@ -25,13 +25,22 @@ class Withdrawal:
 
 @dataclass(frozen=True, slots=True)
 class Exposure:
-    """One place where something is read, and by whom. ``endpoint`` is the office's page for it."""
+    """One place where something is read, and by whom. ``endpoint`` is the office's page for it.
+
+    ``options`` withdraw parts that are meant to be read there. They are never advised.
+    """
 
     what: str
     readers: str
     withdrawal: Withdrawal | None = None
     endpoint: str = ""
     url_values: Mapping[str, object] = field(default_factory=dict)
+    options: Sequence[Withdrawal] = ()
+    is_queued: bool = False  # an e-mail that a mark would stop
+
+    @property
+    def withdrawals(self) -> list[Withdrawal]:
+        return [*filter(None, [self.withdrawal]), *self.options]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +61,9 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """List who can read the rows, with what can be withdrawn first."""
     found = [exposure for answer in exposures(session, rows) for exposure in answer]
-    return sorted(found, key=lambda exposure: (exposure.withdrawal is None, not exposure.endpoint))
+    return sorted(
+        found, key=lambda exposure: (exposure.withdrawal is None, not exposure.options, not exposure.endpoint)
+    )
 
 
 def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
@@ -63,5 +74,15 @@ def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
 def withdraw(session: Session, actor: Actor | None, row: db.Base, choice: WithdrawalChoice) -> None:
     """Run the chosen withdrawals of a row. Call this before the row is marked or moved."""
     for exposure in list_exposures_of(session, row):
-        if exposure.withdrawal and choice.includes(exposure.withdrawal):
-            exposure.withdrawal.run(session, actor)
+        for withdrawal in filter(choice.includes, exposure.withdrawals):
+            withdrawal.run(session, actor)
+
+
+def withdraw_ticked(
+    session: Session, *, actor: Actor | None, among: Sequence[Exposure], ticked: Collection[str]
+) -> bool:
+    """Run the withdrawals that were ticked, and no others; return whether there was one."""
+    chosen = [withdrawal for exposure in among for withdrawal in exposure.withdrawals if withdrawal.key in ticked]
+    for withdrawal in chosen:
+        withdrawal.run(session, actor)
+    return bool(chosen)

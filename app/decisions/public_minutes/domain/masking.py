@@ -211,7 +211,18 @@ def _build_confidential_finding(
 
 def _describe_register_mark(number: str, marks: Marks) -> str:
     provisions = "; ".join(marks[number])
-    return f"Ärendet {number} är sekretessmarkerat i diariet ({provisions})."
+    return f"Ärendet {number} är sekretessmarkerat i diariet ({provisions})."  # part of the keys of stored decisions
+
+
+def reword_record_marks(findings: Iterable[SecrecyFinding], marks: Marks) -> list[SecrecyFinding]:
+    """Say that it is a record that is marked in these cases. The keys, which stored decisions have, stay."""
+    shown = {
+        _describe_register_mark(number, marks): (
+            f"En handling i ärendet {number} är sekretessmarkerad i diariet ({'; '.join(provisions)})."
+        )
+        for number, provisions in marks.items()
+    }
+    return [replace(finding, grounds=tuple(shown.get(text, text) for text in finding.grounds)) for finding in findings]
 
 
 def _iter_secrecy_grounds(paragraph: Mapping[str, Any]) -> Iterator[str]:

@@ -19,34 +19,33 @@ _REATTACH = f"{application_routes.ONE}/bilagor/<int:file_id>/lagg-tillbaka"
 def handled_files(application: Application, access: Access) -> ViewResponse:
     """List the attachments that can be detached, and those that have been."""
     files = detaching.list_handled_attachments(db.session(), access)
-    return render_template("funding/applying/handled_files.html", application=application, files=files)
+    provisions = detaching.map_own_provisions(db.session(), application, files)
+    return render_template(
+        "funding/applying/handled_files.html", application=application, files=files, provisions=provisions
+    )
 
 
 @application_routes.application_view(_REATTACH, HANDLE_APPLICATION, application_routes.POST)
 def reattach_file(application: Application, _access: Access, file_id: int) -> ViewResponse:
     """Put a detached attachment back."""
-    _set_detached(application, file_id, detached=False)
+    with db.transaction() as session:
+        detaching.set_detached(session, require_actor(), application_id=application.id, file_id=file_id, detached=False)
     return application_routes.redirect_to_page("applications.handled_files", application.id, "Bilagan är tillbaka.")
 
 
 def detach_file(application: Application, access: Access, file_id: int) -> ViewResponse:
     """Say who reads an attachment, then detach it. The caller has checked that the user handles the application."""
     attachment = detaching.get_handled_attachment(db.session(), access, file_id)
-    if request.method == "POST":
-        _set_detached(application, file_id, detached=True)
-        message = f"Bilagan ”{attachment.title}” är bortkopplad från ansökan."
-        return application_routes.redirect_to_page("applications.handled_files", application.id, message)
     exposures = readers.list_exposures(db.session(), {"file_version": {attachment.file_version_id}})
+    elsewhere = [exposure for exposure in exposures if exposure.url_values.get("application_id") != application.id]
+    if request.method == "POST":
+        actor = require_actor()
+        message = f"Bilagan ”{attachment.title}” är bortkopplad från ansökan."
+        with db.transaction() as session:
+            detaching.set_detached(session, actor, application_id=application.id, file_id=file_id, detached=True)
+            if readers.withdraw_ticked(session, actor=actor, among=elsewhere, ticked=request.form.getlist("withdraw")):
+                message += " Det som du kryssade för är återkallat."
+        return application_routes.redirect_to_page("applications.handled_files", application.id, message)
     return render_template(
-        "funding/applying/detach_file.html",
-        application=application,
-        attached=attachment,
-        elsewhere=[exposure for exposure in exposures if exposure.url_values.get("application_id") != application.id],
+        "funding/applying/detach_file.html", application=application, attached=attachment, elsewhere=elsewhere
     )
-
-
-def _set_detached(application: Application, file_id: int, *, detached: bool) -> None:
-    with db.transaction() as session:
-        detaching.set_detached(
-            session, require_actor(), application_id=application.id, file_id=file_id, detached=detached
-        )

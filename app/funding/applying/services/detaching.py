@@ -1,5 +1,6 @@
 """Who reads an application's files, and taking a misfiled one off it. What was submitted does not change."""
 
+from collections.abc import Sequence
 from functools import partial
 
 from sqlalchemy.orm import Session
@@ -13,7 +14,7 @@ from app.funding.applications.services import record_audit
 from app.funding.applying import queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import join_words
 
 _PAGE = "applications.handled_files"
@@ -31,6 +32,17 @@ def list_handled_attachments(session: Session, access: Access) -> list[Applicati
 
 def get_handled_attachment(session: Session, access: Access, file_id: int) -> ApplicationFile:
     return db.or_404({row.id: row for row in list_handled_attachments(session, access)}.get(file_id))
+
+
+def map_own_provisions(session: Session, application: Application, files: Sequence[ApplicationFile]) -> dict[int, str]:
+    """Return the provision of each attachment that is secret on another ground than the application, by its id."""
+    shared = secrecy.list_grounds(session, application)
+    return {
+        attachment.id: ground.provision
+        for attachment in files
+        for ground in reversed(secrecy.list_grounds_of(session, secrecy.FILES, attachment.file_version_id))
+        if ground not in shared
+    }
 
 
 def _is_from_post(attachment: ApplicationFile) -> bool:
@@ -101,4 +113,6 @@ def _name_readers(application: Application, access: Access) -> str:
         readers.append("gruppen som bereder ansökan")
     if application.state in BOARD_VISIBLE_STATES:
         readers.append("styrelsen")
+    if access.handed_in:
+        readers.append("revisorerna")
     return join_words(readers)

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.models import Person
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.models import Summons, SummonsRecipient
+from app.kernel.mail.statuses import STOPPED_NOTE
+from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 
 SENT_AGAIN = SummonsRecipient.__tablename__  # what a repeated summons is filed under in the outbox
 
@@ -20,6 +21,7 @@ class Addressee(NamedTuple):
     present: str
     sent_to: tuple[str, ...]
     last_message_id: int | None
+    is_stopped: bool  # the last e-mail, by a later mark
 
     @property
     def is_unchanged(self) -> bool:
@@ -42,6 +44,7 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
             Person.email,
             func.coalesce(OutboxMessage.recipient, SummonsRecipient.email).label("address"),
             OutboxMessage.id.label("message_id"),
+            OutboxMessage.last_error,
         )
         .select_from(SummonsRecipient)
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
@@ -55,5 +58,16 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
         sent_to = addressees[row.id].sent_to if row.id in addressees else ()
         if row.address:
             sent_to += (normalize_email(row.address),)
-        addressees[row.id] = Addressee(normalize_email(row.email), sent_to, row.message_id)
+        addressees[row.id] = Addressee(
+            normalize_email(row.email), sent_to, row.message_id, row.last_error == STOPPED_NOTE
+        )
     return addressees
+
+
+def find_summoned_meeting(session: Session, message: OutboxMessage) -> Meeting | None:
+    """Return the meeting whose summons the e-mail is."""
+    is_its_recipient = SummonsRecipient.outbox_message_id == message.id
+    if message.subject_type == SENT_AGAIN:
+        is_its_recipient = SummonsRecipient.id == message.subject_id
+    meeting_ids = select(Summons.meeting_id).join(Summons.recipients).where(is_its_recipient)
+    return session.scalar(select(Meeting).where(Meeting.id.in_(meeting_ids)))

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
+from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
@@ -108,7 +109,10 @@ def get_annex_for_reader(
             return annex_row
     sent = db.or_404(find_sent_papers(session, meeting, version))
     annexes = filter_readable((*sent.annexes, *sent.withdrawn), for_office=as_draft)
-    return db.or_404(find_annex_by_number(annexes, number))
+    annex_row = find_annex_by_number(annexes, number)
+    if annex_row is None and find_annex_by_number((*sent.annexes, *sent.withdrawn), number):
+        raise NotFound("Bilagan är återkallad. Fråga kansliet om du behöver den.")
+    return db.or_404(annex_row)
 
 
 def find_sent_context_json(session: Session, meeting_id: int) -> str | None:

@@ -10,6 +10,7 @@ from app.association.register.models import Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileVersion
 from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import AGENDA_OPEN, is_agenda_shared
 from app.meetings.agenda.domain.withdrawing import Standing
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons, WithdrawnAnnex
@@ -31,6 +32,10 @@ class SharedAnnex(NamedTuple):
     @property
     def is_left_readable(self) -> bool:
         return self.standing is not Standing.CURRENT and not self.row.is_withdrawn
+
+    @property
+    def version_words(self) -> str:
+        return join_words(map(str, self.versions))
 
     def is_among(self, rows: Rows) -> bool:
         is_file = self.row.file_version_id in rows.get(FileVersion.__tablename__, ())

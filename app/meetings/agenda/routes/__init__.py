@@ -108,7 +108,11 @@ TABS = (
             *("minutes.roll_call", "minutes.call", "minutes.recusal", "minutes.open_meeting"),
         ),
     ),
-    Tab("Kallelse", (("meetings.summons", _ALL_STATES),), ("meetings.summons", "meetings.sen", "packets.")),
+    Tab(
+        "Kallelse",
+        (("meetings.summons", _ALL_STATES),),
+        ("meetings.summons", "meetings.sen", "meetings.shared_annexes", "packets."),
+    ),
     Tab("Protokoll", (("minutes.edit", _WRITING), ("minutes.read", _AFTER)), ("minutes.", "review.", "commissions.")),
     Tab(
         "Efter mötet",

@@ -227,7 +227,7 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
 
 def _withdraw_ticked(session: Session, exposures: Sequence[readers.Exposure]) -> bool:
     ticked = request.form.getlist("withdraw")
-    return withdrawing.withdraw_ticked(session, actor=require_actor(), among=exposures, ticked=ticked)
+    return readers.withdraw_ticked(session, actor=require_actor(), among=exposures, ticked=ticked)
 
 
 def _get_item_row_or_404(meeting: Meeting, item_id: int) -> queries.ItemRow:

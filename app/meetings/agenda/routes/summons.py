@@ -4,6 +4,7 @@ from datetime import date
 from typing import Any
 
 from flask import render_template, request, url_for
+from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
@@ -19,6 +20,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.mail import statuses
+from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, queries, services
 from app.meetings.agenda.domain import changes, journey, replying
@@ -27,6 +29,7 @@ from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.addresses import find_summoned_meeting
 from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
 from app.meetings.agenda.queries.meetings import RecipientRow
@@ -58,11 +61,18 @@ def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[d
             "name": row.name,
             "letter": _describe_delivery(row),
             "refused": row.message_id if row.letter.state in statuses.UNDELIVERED_STATES else None,
+            "is_stopped": row.letter.is_stopped,
             "opened": _describe_opening(row),
             "answer": (*replying.describe_answer(answers[row.person_id]), "") if row.person_id in answers else None,
         }
         for row in sending.list_deliveries(session, sent_summons_row.id)
     ]
+
+
+def find_stopped_summons_url(session: Session, message: OutboxMessage) -> str | None:
+    """Return the page where a summons that a mark has stopped is sent anew. Subscribes to ``addressed_at``."""
+    meeting = find_summoned_meeting(session, message) if get_status(message).is_stopped else None
+    return url_for("meetings.summons", day=meeting.day) if meeting else None
 
 
 def _describe_delivery(row: RecipientRow) -> StatusCell:
@@ -108,7 +118,7 @@ def remind_unopened(day: date) -> ViewResponse:
 @pages.post(f"{_SUMMONS}/skicka-igen")
 @requires(PLAN_MEETINGS)
 def resend_summons(day: date) -> ViewResponse:
-    """Send the summons to corrected addresses; a second click sends nothing."""
+    """Send the summons to those whom it has not reached; a second click sends nothing."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     link = absolute_url(url_for("meetings.workspace", day=day))
     with db.transaction() as session:
@@ -224,6 +234,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=packet_obstacle and format_error(packet_obstacle),
         rows=rows,
+        withdrawn=[annex for annex in whole.annexes if annex.is_withdrawn],
         unreached=resending.list_unreached(session, meeting),
         read_by=f"{opened_count} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=build_reminder_context(meeting, is_to_be_sent=changed),

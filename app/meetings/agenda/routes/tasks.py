@@ -13,13 +13,14 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
 from app.kernel.http import ui
+from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, replying
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
-from app.meetings.agenda.services.resending import list_unreached
+from app.meetings.agenda.services.resending import list_unreached, map_stopped_emails
 
 SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
 
@@ -57,14 +58,21 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
 
 
 def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
+    unreached = list_unreached(session, meeting)
+    stopped = map_stopped_emails(session, meeting) if unreached else {}
+    moved = [person for person in unreached if person.person_id not in stopped]
+    texts = [f"Skicka kallelsen till {person.name}, som har ny e-postadress" for person in moved]
+    if count := len(unreached) - len(moved):
+        people = pluralize(count, "en person", "personer")
+        texts.append(f"Skicka kallelsen på nytt till {people}: en sekretessmarkering stoppade den")
     return [
         Task(
-            text=f"Skicka kallelsen till {person.name}, som har ny e-postadress",
+            text=text,
             href=url_for("meetings.summons", day=meeting.day),
             due=clock.today(),
             rule=f"Kallelsen till sammanträdet {ui.short_date(meeting.day)} har inte nått fram",
         )
-        for person in list_unreached(session, meeting)
+        for text in texts
     ]
 
 

@@ -1,4 +1,4 @@
-"""Resending the summons to people whose e-mail address has changed since it was sent."""
+"""Resending the summons to people whose e-mail address has changed, or whose e-mail a later mark has stopped."""
 
 from dataclasses import replace
 
@@ -8,6 +8,7 @@ from app.association.outgoing import services as outgoing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
+from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain import MeetingState, SummonsKind
@@ -40,8 +41,19 @@ def list_unreached(session: Session, meeting: Meeting) -> list[Convenee]:
     return [person for person in everybody if person.person_id in person_ids]
 
 
+def map_stopped_emails(session: Session, meeting: Meeting) -> dict[int, int]:
+    """Return the ids of the summons's e-mails that a mark has stopped, by person id."""
+    return {
+        person_id: addressee.last_message_id
+        for person_id, addressee in list_addressees(session, meeting.id).items()
+        if addressee.is_stopped and addressee.last_message_id
+    }
+
+
 def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: Addressee) -> bool:
     """Return whether an e-mail with working links went to the person's current address."""
+    if addressee.is_stopped:
+        return False
     if addressee.is_unchanged:
         return True
     if addressee.last_message_id is None or addressee.sent_to[-1] != addressee.present:
@@ -71,6 +83,7 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
     own_lines = outgoing.repeat_own_lines(session, sent_with=summons, about=[rows[p.person_id] for p in people])
     summons_email = replace(summons_email, own_lines=own_lines)
     own_links = by_link.map_personal_links(session, meeting)
+    stopped = map_stopped_emails(session, meeting)
     for person in people:
         person_id = person.person_id
         is_asked = find_reply(session, meeting_id=meeting.id, person_id=person_id) is not None
@@ -85,5 +98,8 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
         )
         message.subject_type, message.subject_id = SENT_AGAIN, rows[person_id].id
         sentence = f"skickade kallelsen till den nya adressen för {person.name}"
+        if person_id in stopped:
+            outbox.dismiss(session.get_one(OutboxMessage, stopped[person_id]))
+            sentence = f"skickade den stoppade kallelsen på nytt till {person.name}"
         _record_audit(session, actor, meeting, "summons_resent", sentence, email=person.email)
     return people

@@ -64,23 +64,13 @@ def list_removal_exposures(session: Session, meeting: Meeting, removed: AgendaIt
         return []
     own_keys = _build_key(meeting, "")
     return [
-        exposure if _has_key(exposure, own_keys) else replace(exposure, withdrawal=None)
+        exposure if _has_key(exposure, own_keys) else replace(exposure, withdrawal=None, options=())
         for exposure in readers.list_exposures(session, rows)
     ]
 
 
 def _has_key(exposure: Exposure, prefix: str) -> bool:
     return exposure.withdrawal is not None and exposure.withdrawal.key.startswith(prefix)
-
-
-def withdraw_ticked(
-    session: Session, *, actor: Actor | None, among: Sequence[Exposure], ticked: Collection[str]
-) -> bool:
-    """Run the withdrawals that were ticked, and no others; return whether there was one."""
-    chosen = [exposure.withdrawal for exposure in among if exposure.withdrawal and exposure.withdrawal.key in ticked]
-    for withdrawal in chosen:
-        withdrawal.run(session, actor)
-    return bool(chosen)
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
@@ -116,29 +106,35 @@ def _iter_shared_exposures(session: Session, meeting: Meeting, rows: Rows) -> It
     if current:
         parts.append(f"bilaga {join_words(str(annex.row.number) for annex in current)}")
     if parts:
-        sentences = [f"{_BOARD} läser det efter inloggning, i kallelsen och under Läs handlingar."]
+        pronoun = "dem" if len(items) + len(current) > 1 else "det" if items else "den"
+        sentences = [f"{_BOARD} läser {pronoun} efter inloggning, i kallelsen och under Läs handlingar."]
         sentences += _iter_open_ways(session, meeting, current, [item.id for item in items])
         what = f"{capfirst(' med '.join(parts))} till {_name_meeting(meeting)}"
-        yield Exposure(what, " ".join(sentences), None, _PAGE if current else "", {"day": meeting.day})
+        options = [
+            _build_withdrawal(meeting, annex, f"Återkalla bilaga {annex.row.number}, {annex.row.title}")
+            for annex in current
+        ]
+        yield Exposure(what, " ".join(sentences), None, _PAGE if current else "", {"day": meeting.day}, options)
 
 
 def _build_left_exposure(session: Session, meeting: Meeting, annex: SharedAnnex) -> Exposure:
-    """A replaced annex is not advised against: the board may have no other version yet."""
     row = annex.row
-    places = f"i version {join_words(map(str, annex.versions))} av kallelsen"
+    places = f"i version {annex.version_words} av kallelsen"
     if annex.is_in_newest:
         places += " och under Läs handlingar"
     sentences = [f"{_BOARD} kan fortfarande läsa den efter inloggning, {places}."]
     sentences += _iter_open_ways(session, meeting, [annex], ())
-    withdrawal = Withdrawal(
-        _build_key(meeting, row.file_version_id),
-        f"Återkalla bilaga {row.number}",
-        annex.standing is Standing.REMOVED,
-        partial(set_withdrawn, meeting=meeting, file_id=row.file_version_id, withdrawn=True),
-    )
+    withdrawal = _build_withdrawal(meeting, annex, f"Återkalla bilaga {row.number}")
     state = f" ({STANDING_WORDS[annex.standing]})" if annex.standing is Standing.REPLACED else ""
     what = f"Bilaga {row.number}, {row.title}{state}, till {_name_meeting(meeting)}"
     return Exposure(what, " ".join(sentences), withdrawal, _PAGE, {"day": meeting.day})
+
+
+def _build_withdrawal(meeting: Meeting, annex: SharedAnnex, label: str) -> Withdrawal:
+    """Only a removed annex's is advised: the board may have no other version of a replaced one yet."""
+    file_id = annex.row.file_version_id
+    run = partial(set_withdrawn, meeting=meeting, file_id=file_id, withdrawn=True)
+    return Withdrawal(_build_key(meeting, file_id), label, annex.standing is Standing.REMOVED, run)
 
 
 def _build_key(meeting: Meeting, file_id: int | str) -> str:

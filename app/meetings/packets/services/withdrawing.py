@@ -10,7 +10,7 @@ from app.association.outgoing.queries import list_receipts
 from app.association.register.services.readers import Exposure, Rows
 from app.kernel.core.actor import Actor
 from app.kernel.database.secrecy import FILES
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.queries import shared_annexes
 from app.meetings.packets import queries
@@ -54,12 +54,15 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
         sentences = []
         if not is_closed(session, packets[-1]):
             sentences.append("Det hämtas efter inloggning. När en bilaga återkallas stängs det och görs om.")
-        # The e-mails of a packet that is among the rows are listed with all others.
-        file_ids = {packet.file_version_id or 0 for packet in packets} - {*rows.get(FILES, ())}
+        file_ids = {packet.file_version_id for packet in packets if packet.file_version_id}
         subjects = queries.list_summons_subjects(session, meeting.id, versions)
         receipts = list_receipts(session, {FILES: file_ids})
         if names := sorted({row.recipient for row in receipts if row.subject in subjects and row.sent_at}):
-            sentences.append(f"Det har skickats med e-post till {join_words(names)} och kan inte återkallas där.")
+            is_named_already = file_ids <= {*rows.get(FILES, ())}  # with all other e-mails of the rows
+            to = pluralize(len(names), "en person", "personer") if is_named_already else join_words(names)
+            sentences.append(f"Det har skickats med e-post till {to} och kan inte återkallas där.")
         if sentences:
-            found.append(Exposure(f"Handlingspaketet till sammanträdet {meeting.day.text}", " ".join(sentences)))
+            found.append(
+                Exposure(f"Handlingspaketet till sammanträdet {meeting.day.text}, med bilagorna", " ".join(sentences))
+            )
     return found

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.association.outgoing.domain import WITHHELD_SENTENCE
-from app.association.outgoing.queries import list_receipts
+from app.association.outgoing.queries import list_receipts, list_telling_receipts
 from app.kernel.mail.outbox import mark_refused, mark_sent
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
 from app.meetings.agenda.domain import ItemKind
@@ -58,3 +58,17 @@ def test_the_text_is_received_unless_it_was_withheld(db_session):
     db_session.flush()
 
     assert [receipt.message_id for receipt in list_receipts(db_session, {"application": {7}})] == [whole.id]
+
+
+def test_a_sent_request_for_an_opinion_tells_of_the_application_and_not_of_other_records(db_session):
+    sent, queued = (queue_email(db_session) for _ in range(2))
+    for message in (sent, queued):
+        message.subject_type = "preparation"
+        message.subject_id = 7
+    mark_sent(sent)
+    db_session.flush()
+
+    def list_ids(**rows):
+        return [receipt.message_id for receipt in list_telling_receipts(db_session, {"preparation": {7}, **rows})]
+
+    assert (list_ids(record={1}), list_ids(application={1})) == ([queued.id], [sent.id, queued.id])

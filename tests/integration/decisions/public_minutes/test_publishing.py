@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from app.association.register import queries as register_queries
 from app.association.register import services as register
-from app.association.register.domain import Confidentiality
+from app.association.register.domain import Confidentiality, RecordDirection
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.models import Masking
@@ -188,6 +188,24 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(db_session
     mark("25 kap. 1 § OSL")
     (again,) = services.load_masking_review(db_session, meeting.id).left
     assert again.provision == "25 kap. 1 § OSL"
+
+
+def test_a_marked_record_is_named_as_such_under_the_same_key_as_its_case(db_session, office, minutes):
+    meeting = minutes("Ingenting.")
+    number = services.load_masking_review(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
+    target = {"actor": office, "case_id": register_queries.get_case_by_number(db_session, number).id}
+    mark = Confidentiality(PROVISION, "Förbundschefen", date(2016, 11, 20))
+    record = register.register_record(
+        db_session, content="Intyg", direction=RecordDirection.IN, counterpart="Vårdcentralen", **target
+    )
+
+    register.mark_case(db_session, mark=mark, serial=record.serial, **target)
+    (of_record,) = services.load_masking_review(db_session, meeting.id).left
+    register.mark_case(db_session, mark=mark, **target)
+    (of_case,) = services.load_masking_review(db_session, meeting.id).left
+
+    assert of_record.grounds == (f"En handling i ärendet {number} är sekretessmarkerad i diariet ({PROVISION}).",)
+    assert of_record.key == of_case.key
 
 
 def test_undone_decision_makes_the_finding_undecided_again(db_session, office, minutes, publish, decide_all):

@@ -10,6 +10,7 @@ import pytest
 
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.register.services.readers import list_exposures_of
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.casework.routes import open_data
 from app.funding.rulings.domain.open_data import CSV_HEAD
@@ -118,3 +119,13 @@ def test_a_year_at_a_time_and_a_strange_year_shows_the_latest(db_session, client
     assert "Steget fram" not in earlier
     assert "Steget fram" in client.get("/beviljade-insatser?ar=1999").text
     assert len(fetch_grants(client)) == 2
+
+
+def test_the_mark_form_lists_a_grant_while_it_is_public(db_session, granted):
+    def list_places():
+        return [exposure.what for exposure in list_exposures_of(db_session, granted.case)]
+
+    assert "Beslutet att bevilja Vägen vidare" in list_places()
+    mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", now.today())
+    register.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
+    assert not [place for place in list_places() if "bevilja" in place]

@@ -10,8 +10,10 @@ from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.screening.services.scanning import scan_next_file
+from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_log
+from app.kernel.mail import delivery, transport
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import ItemAuthor, WithdrawnAnnex
 from app.meetings.agenda.services import agenda, annexes
@@ -243,7 +245,7 @@ def test_a_mark_on_the_record_stops_a_removed_annex_but_not_one_on_the_agenda(
     words = office.get(path).words
     assert "Återkalla bilaga 1" in words
     assert "Bilaga 2 till sammanträdet 2017-02-24" in words
-    assert "Ledamöter, ersättare och revisorer läser det efter inloggning" in words
+    assert "Ledamöter, ersättare och revisorer läser den efter inloggning" in words
 
     submit(office, path, provision=PROVISION, withdraw=None)
 
@@ -272,7 +274,7 @@ def test_a_marked_item_says_who_reads_it_and_offers_its_removed_annex(
 
     saved = office.post(path, data=page.form() | {"secrecy": PROVISION}, headers={"Accept": "application/json"})
 
-    assert "Ledamöter, ersättare och revisorer läser det efter inloggning" in saved.json["regions"]["lasare"]
+    assert "Ledamöter, ersättare och revisorer läser dem efter inloggning" in saved.json["regions"]["lasare"]
     page = office.get(path, follow_redirects=True)
     (key,) = [button.get("value") for button in page.tree.iterfind(".//button[@name='withdraw']")]
     office.post(path, data=page.form() | {"withdraw": key})
@@ -320,9 +322,71 @@ def test_a_packet_that_has_left_names_its_recipients_and_one_in_the_queue_is_hel
     gone = next(email for email in outbox() if email.recipient == world.chair.person.email)
     gone.sent_at = gone.created_at
     assert f"Det har skickats med e-post till {world.chair.person.name} och kan" in office.get(REMOVE).words
+    assert "med e-post till en person och kan" in office.get(f"{DAY}/bilaga/1/andra").words
 
     submit(office, REMOVE)
 
     db_session.expire_all()
     shapes = {(email is gone, len(email.attachments), "som en PDF" in email.body) for email in outbox()}
     assert shapes == {(True, 2, True), (False, 1, False)}
+
+
+@pytest.mark.parametrize("path", ["/diarium/{case_id}/handling/1/sekretess", f"{DAY}/bilaga/1/andra"])
+def test_a_mark_offers_to_withdraw_an_annex_on_the_agenda(meeting, file_id, sent, office, member, path):
+    path = path.format(case_id=meeting.case_id)
+    key = f"annex:{meeting.id}:{file_id}"
+    assert office.get(path).tree.find(f".//input[@type='checkbox'][@value='{key}']").get("checked") is None
+
+    submit(office, path, provision=PROVISION, secrecy=PROVISION, withdraw=key)
+
+    assert (fetch_first(member), member.get(f"{DAY}/bilaga/2").status_code) == (404, 200)
+    assert "Bilagan är återkallad" in member.get(f"{DAY}/bilaga/1").words
+    assert "Skickad med kallelsens version 1." in office.get(SHARED).words
+
+
+def test_many_annexes_are_folded_and_the_next_summons_warns_of_a_withdrawn_one(
+    db_session, world, director, meeting, item, file_id, office
+):
+    annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, filename="c.pdf", content=SALARY)
+    make.send_summons(db_session, world, meeting)
+    page = office.get(f"/diarium/{meeting.case_id}/sekretess")
+    assert len(page.tree.findall(".//details//input[@name='withdraw']")) == 3
+
+    office.post(f"{SHARED}/{file_id}")
+    agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ett till")
+
+    assert "står kvar på dagordningen Bilaga 1, Lönesamtal" in office.get(f"{DAY}/kallelse").words
+
+
+@pytest.mark.parametrize("marked", ["", "/handling/1"], ids=["case", "record"])
+def test_a_summons_that_a_mark_stops_is_sent_anew_without_what_is_secret(
+    db_session, meeting, sent, office, outbox, marked
+):
+    def deliver():
+        db_session.commit()
+        mailer = transport.create_mailer(settings())
+        while delivery.deliver_next(settings(), mailer):
+            pass
+        db_session.expire_all()
+
+    path = f"/diarium/{meeting.case_id}{marked}/sekretess"
+    assert "Den stoppar e-posten som är i kö" in office.get(path).words
+    submit(office, path, provision=PROVISION)
+    deliver()
+    stopped = outbox()
+    assert f"Skicka kallelsen på nytt till {len(stopped)} personer" in office.get("/oversikt").words
+    page = office.get("/brev")
+    assert ("Skicka igen" in page.words, "Rätta adressen" in page.words) == (False, False)
+    assert f'href="{DAY}/kallelse"' in page.text
+    office.post(f"/brev/{stopped[0].id}/igen")
+    db_session.expire_all()
+    assert stopped[0].failed_at
+
+    action = f"{DAY}/kallelse/skicka-igen"
+    office.post(action, data=office.get(f"{DAY}/kallelse").form(action))
+    deliver()
+
+    anew = outbox()[len(stopped) :]
+    assert [email.recipient for email in anew if email.sent_at] == [email.recipient for email in stopped]
+    assert sent.file_version.sha256 not in {file["sha256"] for email in anew for file in email.attachments}
+    assert "stoppade" not in office.get("/oversikt").words

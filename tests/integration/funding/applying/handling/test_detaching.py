@@ -10,7 +10,10 @@ from app.funding.applications import queries
 from app.funding.applying.services import attachments, completions
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from tests.factories import saved_mail
+from app.meetings.agenda.domain.agenda import ItemKind
+from app.meetings.agenda.queries.shared_annexes import list_withdrawn_file_ids
+from app.meetings.agenda.services import agenda, annexes
+from tests.factories import meetings, saved_mail
 from tests.support.emails import build_eml
 
 PROVISION = "21 kap. 1 § OSL"
@@ -59,7 +62,7 @@ def test_a_mark_or_a_move_detaches_the_file_unless_the_office_keeps_it(
     assert owner.get(file_url).data == b"Om Lingonmyr"
     page = office.get(path)
     assert "Bilagan ”Lägesbild” till ansökan Vägen vidare" in page.words
-    assert "Den sökande kan fortfarande läsa den" in page.words
+    assert "Den sökande och revisorerna kan fortfarande läsa den" in page.words
     data = {name: value for name, value in page.form().items() if name not in left_out}
 
     assert office.post(path, data=data | {"provision": PROVISION, "case_id": other.id}).status_code == 303
@@ -126,3 +129,31 @@ def test_a_submitted_file_stays_detached_through_a_completion_and_the_submission
     completions.withdraw_request(db_session, actor=office_actor, application_id=application.id, number=2)
     assert owner.get(url).status_code == 404
     assert (submission.sha256, submission.content, submission.file_version.sha256) == before
+
+
+def test_putting_back_a_marked_file_says_what_it_does(db_session, office, office_actor, application, record, file_url):
+    path = f"/ansokningar/{application.id}/koppla-bort-bilaga"
+    office.post(f"{file_url}/ta-bort")
+    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, mark=MARK)
+    assert "Lägg tillbaka" in office.get(path).words, "the applicant reads a marked case's own files"
+
+    register.mark_case(db_session, actor=office_actor, case_id=record.case_id, serial=record.serial, mark=MARK)
+
+    words = office.get(path).words
+    assert (PROVISION in words, "Lämna ut till den sökande" in words, "Lägg tillbaka" in words) == (True, True, False)
+
+
+def test_detaching_withdraws_the_ticked_annex_with_the_same_file(
+    db_session, world, office, office_actor, record, file_url
+):
+    file_id = record.files[1].file_version_id
+    meeting = meetings.create_meeting(db_session, world)
+    item = agenda.add_item(db_session, actor=office_actor, meeting=meeting, heading="Läget", kind=ItemKind.INFORMATION)
+    papers = [("Lägesbild", file_id, "")]
+    annexes.attach_stored_files(db_session, actor=office_actor, meeting=meeting, item_id=item.id, papers=papers)
+    meetings.send_summons(db_session, world, meeting)
+    assert "Återkalla bilaga 1, Lägesbild" in office.get(f"{file_url}/ta-bort").words
+
+    office.post(f"{file_url}/ta-bort", data={"withdraw": f"annex:{meeting.id}:{file_id}"})
+
+    assert list_withdrawn_file_ids(db_session, meeting.id) == {file_id}
