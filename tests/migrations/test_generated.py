@@ -64,7 +64,7 @@ CHANGES = (
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),
     (r"clock: Mapped\[time \| None\]", "clock: Mapped[time]"),
     (r"(dispatch_to: Mapped\[str)\]", r"\1 | None]"),
-    ("case_id: Mapped", "matter_id: Mapped"),
+    (r"case_id: Mapped.*? = mapped_column\(", r'\g<0>"matter_id", '),
 )
 RENAMED = "paragraph.case_id:matter_id"  # it points at a case and has an index
 
