@@ -46,6 +46,9 @@ def upgrade() -> None:
         _key("agenda_item_id", "agenda_item", "CASCADE"),
     )
     op.create_table(
+        "quoted_paragraph", _key("paragraph_id", "paragraph", "CASCADE"), _key("quoted_in_id", "paragraph", "CASCADE")
+    )
+    op.create_table(
         "shown_paragraph",
         _key("paragraph_id", "paragraph"),
         sa.Column("mark_table", sa.Text(), primary_key=True),
@@ -163,5 +166,5 @@ def downgrade() -> None:
         op.drop_index(f"ix_{table}_marked", table_name=table)
     for table, column in _INDEXES:
         op.drop_index(op.f(f"ix_{table}_{column}"), table_name=table)
-    for table in ("shown_paragraph", "quoted_matter", "item_copy", "kept_mark"):
+    for table in ("shown_paragraph", "quoted_paragraph", "quoted_matter", "item_copy", "kept_mark"):
         op.drop_table(table)

@@ -31,6 +31,7 @@ ELSEWHERE = {
         "private_note": "a person's own",
         "published_version": "published where the minutes were attested",
         "quoted_matter": "what waits here for a meeting of this association's",
+        "quoted_paragraph": "the heading that the decision quotes links them too",
         "read_mark": "a person's own",
         "reply": "an answer to a summons that was sent from elsewhere",
         "requeued_matter": "what waits here for a meeting of this association's",

@@ -11,7 +11,7 @@ from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.models import WORDS_OF_PARAGRAPH, Paragraph
 
 
 class Commission(Base):
@@ -49,4 +49,5 @@ freeze_once_set(
 )
 
 secrecy.link(Commission.paragraph_id, Commission.id)
+secrecy.link(Commission.paragraph_id, Commission.id, source=WORDS_OF_PARAGRAPH)
 secrecy.link(Commission.id, Commission.record_id)

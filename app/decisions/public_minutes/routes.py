@@ -32,7 +32,7 @@ from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text import cleaning, lemmas, search_terms
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import PanelLink
@@ -212,7 +212,9 @@ def word(year: int, day: date, number: int) -> ViewResponse:
     published = queries.get_version_by_number(versions, number)
     if versions[published] is not None:
         return version(year, day, number)
-    return download_stored(published.word)
+    # The version has been asked about. A copy of the file among a secret item's annexes does not make it secret.
+    word_file = published.word
+    return download(files.read_content(word_file), filename=word_file.filename, media_type=word_file.media_type)
 
 
 @public.get(f"{_VERSION}/protokoll.pdf")

@@ -10,6 +10,7 @@ from app.documents.files.domain import ERASED_SHA256, MESSAGE_KIND
 from app.documents.files.models import Document, FileVersion
 from app.documents.screening import queries as screening
 from app.documents.sealing.models import PdfExport
+from app.documents.secrecy.models import KeptMark
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy
 from app.kernel.database.storage import get_storage
@@ -114,3 +115,9 @@ def find_approval(session: Session, findings: Iterable[SensitiveFinding]) -> sec
     if not secret or screening.list_unapproved_findings(session, secret):
         return None
     return secrecy.Approval(tuple(finding.text for finding in secret))
+
+
+def map_kept_marks(session: Session, file_ids: Collection[int]) -> dict[int, str]:
+    """Return the provisions that some files have kept from a removed item or annex, by file id."""
+    marks = session.scalars(select(KeptMark).where(KeptMark.file_version_id.in_(file_ids)))
+    return {mark.file_version_id: mark.provision for mark in marks}

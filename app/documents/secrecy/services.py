@@ -11,3 +11,11 @@ def keep_secret(session: Session, file_ids: Iterable[int], provision: str) -> No
     for file_id in sorted(set(file_ids)):
         if session.get(KeptMark, file_id) is None:
             session.add(KeptMark(file_version_id=file_id, provision=provision))
+
+
+def drop_kept_mark(session: Session, file_id: int) -> bool:
+    """Take away the mark that a file has kept; return whether it had one."""
+    mark = session.get(KeptMark, file_id)
+    if mark is not None:
+        session.delete(mark)
+    return mark is not None

@@ -15,7 +15,7 @@ from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.minutes.models import WORDS_OF_PARAGRAPH, MinutesVersion, Paragraph
 
 
 class Correction(Base):
@@ -115,6 +115,7 @@ reject_unless(
 )
 
 secrecy.link(Correction.paragraph_id, Correction.id)
+secrecy.link(Correction.paragraph_id, Correction.id, source=WORDS_OF_PARAGRAPH)
 secrecy.link(Correction.id, Correction.file_version_id)
 secrecy.link(
     RecordFile.record_id,

@@ -12,6 +12,7 @@ from typing import BinaryIO
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import set_committed_value
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
@@ -23,7 +24,7 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
-from app.kernel.database import audit_log, counters
+from app.kernel.database import audit_log, counters, secrecy
 from app.kernel.database.exchange import FilePart, Format, Json, Omitted, Parts, RowReference, transfer
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import json_notation
@@ -422,7 +423,17 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return transfer.export_file(session, MEETING, agenda_queries.get_meeting_on(session, day, body_id))
+    meeting = agenda_queries.get_meeting_on(session, day, body_id)
+    # The file has no cases' marks and no links, so each item states the provision that it has here (rule O3).
+    of_meeting = secrecy.find_provision(session, meeting.case)
+    items = list(meeting.items)
+    for item in items:
+        set_committed_value(item, "secrecy", secrecy.find_provision(session, item) or of_meeting)
+    try:
+        return transfer.export_file(session, MEETING, meeting)
+    finally:
+        for item in items:
+            session.expire(item, ["secrecy"])
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:

@@ -32,7 +32,7 @@ from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.minutes.domain import terms
 
 _JSON = JSON(none_as_null=True)
@@ -250,6 +250,15 @@ class DecisionClause(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
     position: Mapped[int]
     text: Mapped[str] = mapped_column(info=holds.minuted("Att-sats i protokollet"))
+
+
+class QuotedParagraph(Base):
+    """An added § whose heading Klubba has written into the decision on the agenda. The heading may change later."""
+
+    __tablename__ = "quoted_paragraph"
+
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"), primary_key=True)
+    quoted_in_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"), primary_key=True)
 
 
 class UnsavedText(Base):
@@ -632,6 +641,7 @@ reject_unless(
 )
 append_only(Extract)
 
+WORDS_OF_PARAGRAPH = "words_of_paragraph"
 _DOORS_CLOSED = Paragraph.behind_closed_doors.is_(literal_column("true"))  # SQLite needs the index's own words
 secrecy.mark(Paragraph.id, secrecy.CLOSED_DOORS, _DOORS_CLOSED)
 secrecy.link(Paragraph.case_id, Paragraph.id)
@@ -655,7 +665,8 @@ secrecy.link(
     .where(_LATER_ITEM.c.position > _ABOVE.c.position, _LATER_ITEM.c.position <= AgendaItem.position)
     .correlate_except(_LATER_ITEM, _OTHER),
 )
-# The decision on the agenda quotes the heading of a § that was added at the meeting.
+secrecy.link(QuotedParagraph.paragraph_id, QuotedParagraph.quoted_in_id)
+# The same, where a person or an earlier release has quoted the heading.
 secrecy.link(
     Paragraph.id,
     _OTHER.c.id,
@@ -682,3 +693,6 @@ secrecy.link(
     secrecy.json_list_has(FileVersion.data, "paragrafer", "tal", Paragraph.number),
 )
 secrecy.link(Extract.id, Extract.file_version_id)
+# A mark on the meeting's own case covers the minutes as a whole, and so what is taken out of any §.
+secrecy.link(Meeting.case_id, Paragraph.id, Paragraph.meeting_id == Meeting.id, target=WORDS_OF_PARAGRAPH)
+secrecy.link(WaitingMatter.paragraph_id, WaitingMatter.id, source=WORDS_OF_PARAGRAPH)

@@ -4,6 +4,7 @@ from datetime import date
 
 from flask import render_template, request
 
+from app.documents.secrecy.queries import map_kept_marks
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
@@ -21,10 +22,12 @@ _SHARED = "/<day:day>/utskickade-bilagor"
 def shared_annexes(day: date) -> ViewResponse:
     """List every file that the meeting has shared as an annex."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    annexes = list_shared_annexes(db.session(), meeting)
     return render_template(
         "meetings/agenda/shared_annexes.html",
         meeting=meeting,
-        annexes=list_shared_annexes(db.session(), meeting),
+        annexes=annexes,
+        kept_marks=map_kept_marks(db.session(), [annex.row.file_version_id for annex in annexes]),
         withdrawn_ids=list_withdrawn_file_ids(db.session(), meeting.id),
         standings=STANDING_WORDS,
     )
@@ -33,8 +36,12 @@ def shared_annexes(day: date) -> ViewResponse:
 @pages.post(f"{_SHARED}/<int:file_id>")
 @requires(PLAN_MEETINGS)
 def withdraw_annex(day: date, file_id: int) -> ViewResponse:
-    """Withdraw a file, or with ``do=undo`` share it again."""
+    """Withdraw a file, or with ``do=undo`` share it again. ``do=unmark`` takes away a mark that it has kept."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if request.form.get("do") == "unmark":
+        with db.transaction() as session:
+            withdrawing.unmark_file(session, require_actor(), meeting=meeting, file_id=file_id)
+        return flash_and_redirect("Sekretessmarkeringen är borttagen.", "meetings.shared_annexes", day=day)
     withdrawn = request.form.get("do") != "undo"
     with db.transaction() as session:
         withdrawing.set_withdrawn(session, require_actor(), meeting=meeting, file_id=file_id, withdrawn=withdrawn)

@@ -1,7 +1,7 @@
 """Writing the agenda: items with proposals, in order; nobody's text is lost (rule O4)."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import asdict
 from functools import partial
 from typing import Any, TypedDict, Unpack
@@ -391,7 +391,9 @@ def edit_item(
     if ruling:
         columns["ruling"] = ruling.to_json()
     wording = Wording(columns["background"], tuple(free_clauses), (columns["heading"], *ruled))
-    with references.editing_text(session, item, wording, shown_annexes) as text:
+    is_parting = columns["subordinate"] != item.subordinate
+    keeping = marks.keeping_sub_items_secret(session, meeting.id) if is_parting else nullcontext()
+    with keeping, references.editing_text(session, item, wording, shown_annexes) as text:
         columns["background"] = text.wording.background
         texts = editing.pair_clauses(text.wording.clauses, item.free_texts)
         saved = editing.save(session, item, columns, version=version, labels=_LABELS, texts=texts)
@@ -458,7 +460,7 @@ def order_items(session: Session, *, actor: Actor | None, meeting: models.Meetin
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
     """Write the items' positions without bumping versions, so that a move causes no edit conflict."""
-    with changing_annexes(session, meeting):
+    with changing_annexes(session, meeting), marks.keeping_sub_items_secret(session, meeting.id):
         for position, item_id in enumerate(order, start=1):
             session.execute(
                 update(models.AgendaItem)
@@ -484,7 +486,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
         f"tog bort ärendet ”{item.heading}”",
         **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
         background_blocks=item.background_blocks,
-        more=asdict(get_item_details(item)),
+        more=asdict(marks.describe_details(session, item, get_item_details(item))),
         item_id=item.id,
         order=[other_item.id for other_item in item_queries.list_item_entities(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
@@ -498,7 +500,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
     )
     case_id = item.case_id
     marks.keep_item_marks(session, item, annexes)
-    with changing_annexes(session, meeting):
+    with changing_annexes(session, meeting), marks.keeping_sub_items_secret(session, meeting.id):
         for annex in annexes:
             session.delete(annex)
         requeue_matters(session, matters)

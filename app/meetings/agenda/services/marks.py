@@ -1,14 +1,17 @@
-"""Keeping secret what was made from an item or an annex that goes (rule O3)."""
+"""Keeping secret what would lose its ground when an item or an annex goes or is moved (rule O3)."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
 
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from app.documents.secrecy.services import keep_secret
 from app.kernel.database import secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN
-from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, QuotedMatter, WaitingMatter
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails
+from app.meetings.agenda.domain.by_link import list_summons_annexes
+from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, QuotedMatter, Summons, WaitingMatter
 
 
 def keep_annex_mark(session: Session, annex: Annex) -> None:
@@ -28,11 +31,34 @@ def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]
 
 
 def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
-    """Return the provision by which the row is secret, or ""."""
+    """Mark the summonses that have the row, and its annexes that they list. Return the provision, or ""."""
     provision = secrecy.find_provision(session, row)
-    if provision:
-        keep_secret(session, secrecy.trace(session, row).get(secrecy.FILES, ()), provision)
+    if not provision:
+        return ""
+    covered = secrecy.trace(session, row)
+    summonses = [session.get_one(Summons, summons_id) for summons_id in covered.get(Summons.__tablename__, ())]
+    sent = {annex.get("sha256") for summons in summonses for annex in list_summons_annexes(summons.data)}
+    annexes = [session.get_one(Annex, annex_id) for annex_id in covered.get(Annex.__tablename__, ())]
+    # An unsent annex that is secret only through its item may be an ordinary paper, and has not come into the register.
+    file_ids = [annex.file_version_id for annex in annexes if annex.secrecy or annex.file_version.sha256 in sent]
+    keep_secret(session, [*file_ids, *filter(None, (summons.file_version_id for summons in summonses))], provision)
     return provision
+
+
+@contextmanager
+def keeping_sub_items_secret(session: Session, meeting_id: int) -> Iterator[None]:
+    """Wrap a change that may part sub-items from a secret item. Those that it parts get the provision as their own."""
+    statement = select(AgendaItem.id).filter_by(meeting_id=meeting_id, subordinate=True, secrecy="")
+    before = secrecy.map_grounds(session, AgendaItem, session.scalars(statement).all())
+    yield
+    for item_id in before.keys() - secrecy.map_grounds(session, AgendaItem, before).keys():
+        if item := session.get(AgendaItem, item_id):
+            item.secrecy = before[item_id][0].provision
+
+
+def describe_details(session: Session, item: AgendaItem, details: ItemDetails) -> ItemDetails:
+    """Return the details to restore an item with. A sub-item may come back under another item."""
+    return replace(details, secrecy=secrecy.find_provision(session, item)) if item.subordinate else details
 
 
 def forget_original(session: Session, item: AgendaItem) -> None:

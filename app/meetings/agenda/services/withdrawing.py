@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.register.services import readers
 from app.association.register.services.readers import Exposure, Rows, Withdrawal
 from app.documents.files.queries import list_versions
+from app.documents.secrecy.services import drop_kept_mark
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, secrecy
@@ -50,6 +51,17 @@ def set_withdrawn(session: Session, actor: Actor | None, *, meeting: Meeting, fi
     session.flush()
     _record_audit(session, actor, meeting, action, f"{verb} bilaga {number} (fil {file_id})", file_version_id=file_id)
     readable_annexes_changed(session, actor, meeting)
+
+
+def unmark_file(session: Session, actor: Actor | None, *, meeting: Meeting, file_id: int) -> None:
+    """Take away the mark that a shared file has kept from a removed item or annex. Raises NotFound as above."""
+    queries.lock_meeting(session, meeting.id)
+    shared = {annex.row.file_version_id: annex.row for annex in shared_annexes.list_shared_annexes(session, meeting)}
+    number = db.or_404(shared.get(file_id)).number
+    if drop_kept_mark(session, file_id):
+        sentence = f"tog bort sekretessmarkeringen på bilaga {number} (fil {file_id})"
+        _record_audit(session, actor, meeting, "unmarked", sentence, file_version_id=file_id)
+        readable_annexes_changed(session, actor, meeting)
 
 
 def list_removal_exposures(session: Session, meeting: Meeting, removed: AgendaItem | Annex) -> list[Exposure]:

@@ -203,6 +203,10 @@ SENTENCES = {
     "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
     "statement.text_missing": "Skriv yttrandet eller anteckningen.",
     "minutes.has_files": "Filer har lagts till i paragrafen. Ta bort dem först.",
+    "minutes.secret_is_quoted": (
+        "Paragrafen kan omfattas av sekretess, och beslutet om dagordningen nämner dess rubrik. "
+        "Välj Skriv in tilläggen i beslutet där först, så tas rubriken bort."
+    ),
     "minutes.used_in_deliberations": (
         "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem först."
     ),

@@ -182,18 +182,17 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
         sent_item["id"]: sent_item["att"] for sent_item in (summons.data.get("arenden", ()) if summons else ())
     }
     secret = secrecy.map_grounds(session, "agenda_item")
+    can_take_text = False  # the last § is not itself such a sub-item
     for item in writing.list_agenda_items(session, meeting.id):
         _link_proposal(session, meeting, item)
-        if (
-            paragraphs
-            and _merges_into_previous(item)
-            and (item.id not in secret or paragraphs[-1].agenda_item_id in secret)
-        ):
+        is_part = _merges_into_previous(item)
+        if is_part and can_take_text and (item.id not in secret or paragraphs[-1].agenda_item_id in secret):
             above = paragraphs[-1]
             heading = {"mellanrubrik": item.heading}
             above.background = above.background.append(heading, *item.background.blocks)
         else:
             paragraphs.append(_build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id)))
+            can_take_text = not is_part or len(paragraphs) == 1
     return paragraphs
 
 

@@ -22,7 +22,7 @@ from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_numbe
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision, with_ruling
 from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
-from app.meetings.minutes.models import Paragraph, UnsavedText
+from app.meetings.minutes.models import Paragraph, QuotedParagraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing
 from app.meetings.minutes.services.access import (
     get_editable_paragraph,
@@ -221,7 +221,8 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
 
     Raises:
         DomainError: ``minutes.numbered``, ``minutes.used_in_attendance``, ``minutes.has_break``,
-            ``minutes.used_in_deliberations``, ``minutes.has_files``, or what somebody who needs the § refuses with.
+            ``minutes.used_in_deliberations``, ``minutes.has_files``, ``minutes.secret_is_quoted``, or what
+            somebody who needs the § refuses with.
     """
     require_writable(session, meeting)
     paragraph = get_editable_paragraph(session, meeting, paragraph_id)
@@ -236,6 +237,8 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
         raise DomainError("minutes.used_in_deliberations")
     if writing.list_added_files(session, paragraph.id):
         raise DomainError("minutes.has_files")
+    if _is_secret_and_quoted(session, paragraph):
+        raise DomainError("minutes.secret_is_quoted")
     paragraph_leaving(session, paragraph.id)
     audit_log.record(
         session,
@@ -262,6 +265,14 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
     rows = queries.list_paragraphs(session, meeting.id)
     _write_order(session, [row.id for row in rows])
     agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+
+
+def _is_secret_and_quoted(session: Session, paragraph: Paragraph) -> bool:
+    """Return whether the decision on the agenda would keep a secret heading, without its ground (rule O3)."""
+    if not secrecy.list_grounds(session, paragraph):
+        return False
+    other_ids = secrecy.trace(session, paragraph)[Paragraph.__tablename__] - {paragraph.id}
+    return any(session.get_one(Paragraph, other_id).standing is StandingPart.AGENDA for other_id in other_ids)
 
 
 def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry) -> None:
@@ -304,8 +315,11 @@ def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None,
     added = list_added_paragraphs(facts.paragraphs)
     if not added:
         raise DomainError("minutes.no_additions")
-    clause = agenda_clause(added, facts.paragraphs, secrecy.map_grounds(session, Paragraph))
+    secret = secrecy.map_grounds(session, Paragraph)
+    clause = agenda_clause(added, facts.paragraphs, secret)
     row = get_editable_paragraph(session, meeting, agenda_paragraph.id)
+    session.execute(delete(QuotedParagraph).where(QuotedParagraph.quoted_in_id == row.id))
+    session.add_all(QuotedParagraph(paragraph_id=one.id, quoted_in_id=row.id) for one in added if one.id not in secret)
     typed_clauses = list_typed_clauses(session, row)
     other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]
     replace_typed_clauses(session, row, [clause, *other_clauses])

@@ -117,7 +117,7 @@ class _Check:
                 version = self.session.get_one(PublishedVersion, version_id)
                 yield Finding(
                     key=f"published_version:{version_id}",
-                    reference=f"Protokollet den {format_day(version.meeting_on)}",
+                    reference=f"Protokollet den {format_day(version.meeting_on)}, version {version.number}",
                     meeting_id=version.minutes_version.meeting_id,
                     on_web=web.get_period(version, self.today),
                 )

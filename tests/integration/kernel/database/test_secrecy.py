@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import date
 from functools import partial
 
@@ -26,7 +27,9 @@ from app.kernel.mail import delivery, statuses, transport
 from app.kernel.mail.outbox import Clearance, queue_mail, to_attachment
 from app.meetings.agenda.domain import ItemDetails, ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
-from app.meetings.agenda.services import agenda, restoring, waiting
+from app.meetings.agenda.services import agenda, annexes, restoring, waiting, withdrawing
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.exchange import export_meeting
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import make_extract, outcomes, writing
 from tests.factories import board, cycle
@@ -271,7 +274,7 @@ def test_a_secret_sub_item_has_its_own_paragraph_or_makes_the_shared_one_secret(
     above = do(agenda.add_item, meeting=meeting, heading="Rapporter", kind=ItemKind.INFORMATION)
     item = do(agenda.add_item, meeting=meeting, heading="Tuva", kind=ItemKind.INFORMATION)
     item.subordinate = True
-    do(agenda.add_item, meeting=meeting, heading="Kurser", kind=ItemKind.INFORMATION)
+    do(agenda.add_item, meeting=meeting, heading="Kurser", kind=ItemKind.INFORMATION).subordinate = True
     if is_marked_first:
         mark_item(item)
     board.summon_and_open(db_session, world, meeting)
@@ -280,6 +283,8 @@ def test_a_secret_sub_item_has_its_own_paragraph_or_makes_the_shared_one_secret(
 
     secret = [db_session.get_one(Paragraph, key).agenda_item_id for key in secrecy.map_grounds(db_session, Paragraph)]
     assert secret == [item.id if is_marked_first else above.id]
+    headings = db_session.scalars(select(Paragraph.heading)).all()
+    assert ("Kurser" in headings) is is_marked_first  # and never under the secret heading
 
 
 def test_an_items_mark_covers_its_sub_items_and_no_others(db_session, world, do, mark_item):
@@ -293,12 +298,17 @@ def test_an_items_mark_covers_its_sub_items_and_no_others(db_session, world, do,
     assert set(secrecy.map_grounds(db_session, AgendaItem)) == {item.id for item in items[:3]}
 
 
-def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(db_session, world, do):
+@pytest.mark.parametrize("heading", ["Varning till Tuva", "Personalärende"], ids=["as added", "renamed"])
+def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(db_session, world, do, heading):
     meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
     added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
     decision = do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    added.heading = heading
     do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
     assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id, decision.id}
+    with pytest.raises(DomainError) as refusal:
+        do(writing.remove_paragraph, meeting=meeting, paragraph_id=added.id)
+    assert refusal.value.code == "minutes.secret_is_quoted"
 
     do(writing.write_additions_to_agenda_decision, meeting=meeting)
 
@@ -336,3 +346,88 @@ def test_a_restored_item_still_follows_its_original(db_session, world, do, mark_
     assert {(item.meeting_id, item.heading) for item in secret} == {
         (row.id, original.heading) for row in (original.meeting, later)
     }
+
+
+@pytest.mark.parametrize("change", ["moved", "removed", "promoted", "restored alone"])
+def test_a_sub_item_stays_secret_when_it_is_parted_from_its_item(db_session, world, do, mark_item, change):
+    meeting = make.create_meeting(db_session, world)
+    _, parent, item = (do(agenda.add_item, meeting=meeting, heading=name) for name in ("Hyror", "Personal", "Tuva"))
+    item.subordinate = True
+    mark_item(parent)
+
+    if change == "moved":
+        do(agenda.move_item, meeting=meeting, item_id=parent.id, step=-1)
+    elif change == "removed":
+        do(agenda.remove_item, meeting=meeting, item_id=parent.id)
+    elif change == "promoted":
+        do(agenda.edit_item, meeting=meeting, item_id=item.id, version=item.version_id, subordinate=False)
+    else:
+        do(agenda.remove_item, meeting=meeting, item_id=item.id)
+        mark_item(parent, "")
+        restore_last(db_session, world, meeting, "item_removed", restoring._restore_item)
+
+    assert db_session.scalar(select(AgendaItem.secrecy).filter_by(heading="Tuva")) == PROVISION
+
+
+@pytest.mark.parametrize("is_sent", [True, False])
+def test_only_a_sent_annex_keeps_its_removed_items_mark_and_the_office_can_take_it_away(
+    db_session, world, do, mark_item, is_sent
+):
+    meeting = make.create_meeting(db_session, world)
+    item = do(agenda.add_item, meeting=meeting, heading="Personal")
+    annex = do(annexes.add_annex, meeting=meeting, item_id=item.id, title="Rapport", filename="a.pdf", content=make.PDF)
+    file = annex.file_version
+    mark_item(item)
+    if is_sent:
+        make.send_summons(db_session, world, meeting)
+
+    do(agenda.remove_item, meeting=meeting, item_id=item.id)
+
+    assert bool(secrecy.list_grounds(db_session, file)) is is_sent
+    if is_sent:
+        do(withdrawing.unmark_file, meeting=meeting, file_id=file.id)
+        assert secrecy.list_grounds(db_session, file) == []
+
+
+def test_the_meetings_own_mark_follows_a_tabled_paragraph(db_session, world, do, mark_case):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    cycle.open_with_duties(db_session, world, meeting)
+    cycle.read_every_decision(db_session, world, meeting)
+    do(
+        outcomes.set_outcome,
+        meeting=meeting,
+        paragraph_id=find_in_case(db_session, Paragraph).id,
+        outcome=Outcome.TABLED,
+    )
+    board.close_and_attest(db_session, world, meeting)
+    matter = find_in_case(db_session, WaitingMatter)
+    item = do(waiting.take_up_matter, meeting=make.create_meeting(db_session, world), waiting_id=matter.id)
+
+    mark_case(case_id=meeting.case_id)
+
+    assert set(secrecy.map_grounds(db_session, AgendaItem)) == {item.id}
+
+
+def test_an_exported_item_states_the_mark_of_its_case(db_session, world, mark_case):
+    cycle.create_attested_minutes(db_session, world)
+    item = find_in_case(db_session, AgendaItem)
+    mark_case(case_id=item.case_id)
+
+    exported = json.loads(export_meeting(db_session, cycle.HELD))
+
+    assert {entry["heading"]: entry["secrecy"] for entry in exported["agenda"] if entry.get("secrecy")} == {
+        item.heading: PROVISION
+    }
+    assert item.secrecy == ""
+
+
+def test_published_minutes_stay_public_though_a_secret_item_has_them_as_an_annex(
+    db_session, world, client, do, mark_item, publish
+):
+    version = publish(cycle.create_attested_minutes(db_session, world)[0], Verdict.MASK)
+    item = do(agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Personal")
+    do(annexes.attach_stored_files, meeting=item.meeting, item_id=item.id, papers=[("Protokoll", version.word_id, "")])
+
+    mark_item(item)
+
+    assert client.get(f"/protokoll/2016/{cycle.HELD}/version/1/protokoll.docx").status_code == 200
