@@ -173,7 +173,7 @@ def asks(view):
         new = list_callees(pending.pop()) - reached
         reached |= new
         pending += new
-    return secrecy.select_grounds in reached
+    return not reached.isdisjoint({secrecy.select_grounds, secrecy.is_secret})
 
 
 def test_every_view_without_a_login_asks_or_has_a_reason(app):

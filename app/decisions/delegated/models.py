@@ -78,5 +78,5 @@ secrecy.link(
     RecordFile.record_id,
     DelegatedDecision.id,
     DelegatedDecision.file_version_id == RecordFile.file_version_id,
-    unless=secrecy.unless_own_mark(RecordFile.record_id),
+    only_own_mark=True,
 )

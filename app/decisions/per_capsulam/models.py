@@ -244,5 +244,5 @@ secrecy.link(
     RecordFile.record_id,
     PerCapsulamDecision.id,
     PerCapsulamDecision.file_version_id == RecordFile.file_version_id,
-    unless=secrecy.unless_own_mark(RecordFile.record_id),
+    only_own_mark=True,
 )

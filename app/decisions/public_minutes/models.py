@@ -205,5 +205,6 @@ secrecy.link(
     *_OF_MEETING,
     RecordFile.record_id == Record.id,
     RecordFile.file_version_id == MinutesVersion.file_version_id,
-    unless=lambda ground: is_shown(ground) | secrecy.unless_own_mark(Record.id)(ground),
+    unless=is_shown,
+    only_own_mark=True,
 )

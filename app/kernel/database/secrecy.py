@@ -7,7 +7,7 @@ mark reaches back.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import Any, NamedTuple
@@ -69,6 +69,7 @@ class Link:
     target_id: ColumnElement[Any]
     conditions: Sequence[ColumnElement[bool]]
     unless: Callable[[GroundColumns], ColumnElement[bool]] | None
+    only_own_mark: bool
 
 
 MARKS: list[Mark] = []
@@ -103,24 +104,21 @@ def link(
     source: str = "",
     target: str = "",
     unless: Callable[[GroundColumns], ColumnElement[bool]] | None = None,
+    only_own_mark: bool = False,
 ) -> None:
     """Declare that one row is secret while another is. Each is given by its id, or by a foreign key to it.
 
-    ``source`` and ``target`` name a kind that has no table of its own. Index what the query has to look up.
+    ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, what the source
+    has inherited does not pass. Index what the query has to look up.
     """
     source = source or _find_kind(source_id)
     target = target or _find_kind(target_id)
-    LINKS.append(Link(source, target, source_id.expression, target_id.expression, conditions, unless))
+    LINKS.append(Link(source, target, source_id.expression, target_id.expression, conditions, unless, only_own_mark))
 
 
 def index_marks(name: str, condition: str) -> sa.Index:
     """Index the few rows that have a mark, so that the query does not read the others."""
     return sa.Index(f"ix_{name}_marked", "id", sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
-
-
-def unless_own_mark(marked_id: Column) -> Callable[[GroundColumns], ColumnElement[bool]]:
-    """Return an ``unless`` for a link that only this row's own mark passes, and not what the row inherits."""
-    return lambda ground: (ground.table != _find_kind(marked_id)) | (ground.row_id != marked_id)
 
 
 def _find_kind(key: Column) -> str:
@@ -146,12 +144,12 @@ def list_kinds() -> set[str]:
     return {declared.kind for declared in MARKS} | {declared.target for declared in LINKS}
 
 
-def _list_upstream(kind: str) -> set[str]:
-    """Return the kinds from which secrecy can reach this one, itself included."""
+def _list_links_to(kind: str) -> list[Link]:
+    """Return the links by which secrecy can reach a kind. The query need not follow the others."""
     kinds = {kind}
-    while more := {declared.source for declared in LINKS if declared.target in kinds} - kinds:
+    while more := {step.source for step in LINKS if step.target in kinds and not step.only_own_mark} - kinds:
         kinds |= more
-    return kinds
+    return [step for step in LINKS if step.target in kinds]
 
 
 def _select_row(*columns: ColumnElement[Any]) -> Select[*tuple[Any, ...]]:
@@ -159,15 +157,45 @@ def _select_row(*columns: ColumnElement[Any]) -> Select[*tuple[Any, ...]]:
     return select(*(column.label(name) for column, name in zip(columns, names, strict=True)))
 
 
-def _iter_steps(known: FromClause, links: Sequence[Link]) -> Iterator[Select[*tuple[Any, ...]]]:
-    ground = GroundColumns(known.c.mark_table, known.c.mark_id)
-    for step in links:
-        conditions = [known.c.kind == step.source, step.source_id == known.c.id, step.target_id.is_not(None)]
-        if step.unless:
-            conditions.append(~step.unless(ground))
-        yield _select_row(_text(step.target), step.target_id, known.c.provision, *ground).where(
-            *conditions, *step.conditions
+def _list_conditions(step: Link, known_id: ColumnElement[int], ground: GroundColumns) -> list[ColumnElement[bool]]:
+    """Return what must hold for a link to lead on from a secret row of its source's kind."""
+    conditions = [step.source_id == known_id, step.target_id.is_not(None), *step.conditions]
+    if step.only_own_mark:
+        conditions += [ground.table == step.source, ground.row_id == known_id]
+    if step.unless:
+        conditions.append(~step.unless(ground))
+    return conditions
+
+
+def _select_next_on_postgresql(secret: sa.CTE, links: Sequence[Link]) -> Select[*tuple[Any, ...]]:
+    latest = select(secret).cte("latest", nesting=True)  # a recursive query may name itself only once
+    ground = GroundColumns(latest.c.mark_table, latest.c.mark_id)
+    steps = (
+        _select_row(_text(step.target), step.target_id, latest.c.provision, *ground).where(
+            latest.c.kind == step.source, *_list_conditions(step, latest.c.id, ground)
         )
+        for step in links
+    )
+    return select(sa.union_all(*steps).add_cte(latest, nest_here=True).subquery())
+
+
+def _select_next_on_sqlite(secret: sa.CTE, links: Sequence[Link]) -> Select[*tuple[Any, ...]]:
+    """Gather what a row leads to in a JSON object of kinds and ids, where a key may repeat.
+
+    SQLite has no LATERAL, and a UNION opens every link's tables for every row, which takes nine times as long.
+    """
+    known_id: ColumnElement[int] = sa.literal_column("secret.id")
+    ground = GroundColumns(sa.literal_column("secret.mark_table"), sa.literal_column("secret.mark_id"))
+    members: dict[str, ColumnElement[str]] = {}
+    for step in links:
+        member = sa.literal(f',"{step.target}":').concat(step.target_id)
+        found = select(func.coalesce(func.group_concat(member, ""), "")).where(
+            *_list_conditions(step, known_id, ground)
+        )
+        members[step.source] = members.get(step.source, sa.literal('{"":0')).concat(found.scalar_subquery())
+    targets = func.json_each(sa.case(members, value=secret.c.kind).concat("}")).table_valued("key", "value")
+    columns = (targets.c.key, targets.c.value, secret.c.provision, secret.c.mark_table, secret.c.mark_id)
+    return _select_row(*columns).select_from(secret.join(targets, targets.c.key != ""))
 
 
 def _follow(first: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], dialect: str) -> sa.CTE:
@@ -175,16 +203,12 @@ def _follow(first: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], di
     secret = select(sa.union_all(*first).subquery()).cte("secret", recursive=True, nesting=True)
     if not links:
         return secret
-    if dialect == "sqlite":
-        return secret.union(*_iter_steps(secret, links))
-    # PostgreSQL lets a recursive query name itself only once.
-    latest = select(secret).cte("latest", nesting=True)
-    steps = sa.union_all(*_iter_steps(latest, links)).add_cte(latest, nest_here=True).subquery()
-    return secret.union(select(steps))
+    select_next = _select_next_on_sqlite if dialect == "sqlite" else _select_next_on_postgresql
+    return secret.union(select_next(secret, links))
 
 
 class _SecretRows(FunctionElement[Any]):
-    """The secret rows of one kind. It is built when it is compiled, so a statement's cache key stays small."""
+    """Some columns of the secret rows of one kind. Its SQL is written at compilation, to keep cache keys small."""
 
     name = "secret_rows"
     inherit_cache = True
@@ -192,29 +216,35 @@ class _SecretRows(FunctionElement[Any]):
 
 @compiles(_SecretRows)
 def _compile_secret_rows(element: _SecretRows, compiler: SQLCompiler, **_options: Any) -> str:
-    return _write_sql(str(element.clauses), compiler.dialect.name, len(MARKS) + len(LINKS))
+    kind, *columns = map(str, element.clauses)
+    return _write_sql(kind, tuple(columns), compiler.dialect.name, len(MARKS) + len(LINKS))
 
 
 @cache  # writing it takes a hundred times as long as running it
-def _write_sql(kind: str, dialect_name: str, _declarations: int) -> str:
+def _write_sql(kind: str, columns: tuple[str, ...], dialect_name: str, _declarations: int) -> str:
     dialect = sa.make_url("sqlite://" if dialect_name == "sqlite" else "postgresql+psycopg://").get_dialect()()
-    kinds = _list_upstream(kind)
+    links = _list_links_to(kind)
+    kinds = {kind, *(step.source for step in links)}
     first = [
         _select_row(_text(one.kind), one.marked_id, one.provision, _text(one.table), one.own_id).where(*one.conditions)
         for one in MARKS
         if one.kind in kinds
     ]
-    secret = _follow(first, [step for step in LINKS if step.target in kinds], dialect_name)
-    statement = select(secret.c.id, secret.c.provision, secret.c.mark_table, secret.c.mark_id)
+    secret = _follow(first, links, dialect_name)
+    statement = select(*(secret.c[name] for name in columns))
     compiled = statement.where(secret.c.kind == kind).compile(dialect=dialect, compile_kwargs={"literal_binds": True})
     return f"({compiled})"
 
 
-def select_grounds(kind: Kind) -> FromClause:
-    """Return ``id``, ``provision``, ``mark_table`` and ``mark_id`` for each secret row of a kind and each ground."""
+def _build_secret_rows(kind: Kind, *columns: str) -> _SecretRows:
     if _name(kind) not in list_kinds():
         raise ValueError(f"no mark and no link leads to {_name(kind)}")
-    return _SecretRows(sa.literal_column(_name(kind))).table_valued(
+    return _SecretRows(*map(sa.literal_column, (_name(kind), *columns)))
+
+
+def select_grounds(kind: Kind) -> FromClause:
+    """Return ``id``, ``provision``, ``mark_table`` and ``mark_id`` for each secret row of a kind and each ground."""
+    return _build_secret_rows(kind, "id", "provision", "mark_table", "mark_id").table_valued(
         sa.column("id", sa.Integer),
         sa.column("provision", sa.Text),
         sa.column("mark_table", sa.Text),
@@ -237,7 +267,7 @@ def select_provisions(kind: Kind) -> Subquery:
 
 def is_secret(key: Column, kind: Kind = "") -> ColumnElement[bool]:
     """Build the SQL condition that the row with this id, or behind this foreign key, is secret."""
-    return key.in_(select(select_grounds(kind or _find_kind(key)).c.id))
+    return key.bool_op("IN")(_build_secret_rows(kind or _find_kind(key), "id"))
 
 
 @db.prepared

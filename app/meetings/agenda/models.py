@@ -459,14 +459,13 @@ ANNEX_ITSELF = "annex_itself"
 
 secrecy.mark(AgendaItem.id, AgendaItem.secrecy)
 secrecy.mark(Annex.id, Annex.secrecy, kind=ANNEX_ITSELF)
-secrecy.link(
-    Record.id,
-    Annex.id,
+_CAME_IN = (
     Record.direction == RecordDirection.IN,  # such an annex is named after the file that came
     RecordFile.record_id == Record.id,
     Annex.file_version_id == RecordFile.file_version_id,
-    target=ANNEX_ITSELF,
 )
+secrecy.link(Record.id, Annex.id, *_CAME_IN, target=ANNEX_ITSELF, only_own_mark=True)
+secrecy.link(Record.case_id, Annex.id, *_CAME_IN, target=ANNEX_ITSELF)
 secrecy.link(Annex.id, Annex.id, source=ANNEX_ITSELF)
 secrecy.link(AgendaItem.case_id, AgendaItem.id)
 _SUB_ITEM = AgendaItem.__table__.alias("sub_item")

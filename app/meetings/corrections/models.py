@@ -118,8 +118,5 @@ secrecy.link(Correction.paragraph_id, Correction.id)
 secrecy.link(Correction.paragraph_id, Correction.id, source=WORDS_OF_PARAGRAPH)
 secrecy.link(Correction.id, Correction.file_version_id)
 secrecy.link(
-    RecordFile.record_id,
-    Correction.id,
-    Correction.file_version_id == RecordFile.file_version_id,
-    unless=secrecy.unless_own_mark(RecordFile.record_id),
+    RecordFile.record_id, Correction.id, Correction.file_version_id == RecordFile.file_version_id, only_own_mark=True
 )
