@@ -205,7 +205,7 @@ SENTENCES = {
     "minutes.has_files": "Filer har lagts till i paragrafen. Ta bort dem först.",
     "minutes.secret_is_quoted": (
         "Paragrafen kan omfattas av sekretess, och beslutet om dagordningen nämner dess rubrik. "
-        "Välj Skriv in tilläggen i beslutet där först, så tas rubriken bort."
+        "Ta bort rubriken ur det beslutet först, och välj Skriv in tilläggen i beslutet."
     ),
     "minutes.used_in_deliberations": (
         "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem först."

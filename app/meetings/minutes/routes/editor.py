@@ -217,7 +217,7 @@ def _suggest_agenda_clause(facts: MinutesFacts, paragraph: ParagraphFacts) -> st
     clause = agenda_clause(added, facts.paragraphs, secret)
     written = " ".join(paragraph.clauses)
     if any(addition.id in secret for addition in added):
-        return "" if clause in written else clause
+        return "" if clause in written and paragraph.id not in secret else clause
     return "" if all(addition.heading in written for addition in added) else clause
 
 

@@ -318,10 +318,13 @@ def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None,
     secret = secrecy.map_grounds(session, Paragraph)
     clause = agenda_clause(added, facts.paragraphs, secret)
     row = get_editable_paragraph(session, meeting, agenda_paragraph.id)
-    session.execute(delete(QuotedParagraph).where(QuotedParagraph.quoted_in_id == row.id))
-    session.add_all(QuotedParagraph(paragraph_id=one.id, quoted_in_id=row.id) for one in added if one.id not in secret)
     typed_clauses = list_typed_clauses(session, row)
     other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]
+    if not any("”" in text for text in other_clauses):  # a reworded att-sats stays, with the headings that it quotes
+        session.execute(delete(QuotedParagraph).where(QuotedParagraph.quoted_in_id == row.id))
+    for addition in added:
+        if addition.id not in secret:
+            session.merge(QuotedParagraph(paragraph_id=addition.id, quoted_in_id=row.id))
     replace_typed_clauses(session, row, [clause, *other_clauses])
     row.from_proposal = False
     _audit_save_once(session, actor, row, [("Att-sats", text) for text in typed_clauses if text not in other_clauses])

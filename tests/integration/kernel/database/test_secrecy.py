@@ -316,6 +316,20 @@ def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(
     assert "att ytterligare ett ärende tas upp" in decision.texts[0]
 
 
+def test_a_reworded_decision_on_the_agenda_stays_secret_while_it_quotes_anything(db_session, world, do):
+    meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
+    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    decision = do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    writing.replace_typed_clauses(db_session, decision, [decision.texts[0].replace("godkänna", "fastställa")])
+    added.heading = "Personalärende"
+    do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
+
+    do(writing.write_additions_to_agenda_decision, meeting=meeting)
+
+    assert "Tuva" in decision.texts[1]
+    assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id, decision.id}
+
+
 def restore_last(session, world, meeting, action, restore):
     entry = session.scalars(select(audit_log.AuditEntry).where(audit_log.AuditEntry.action.endswith(action))).one()
     restore(session, cycle.office(world), meeting, entry)
