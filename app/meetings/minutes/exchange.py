@@ -424,11 +424,15 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         DomainError: when two people cannot be told apart outside this register.
     """
     meeting = agenda_queries.get_meeting_on(session, day, body_id)
-    # The file has no cases' marks and no links, so each item states the provision that it has here (rule O3).
+    # The file has no marks of cases or of other meetings, so an item states such a provision as its own (rule O3).
     of_meeting = secrecy.find_provision(session, meeting.case)
     items = list(meeting.items)
+    in_file = {("paragraph", row.id) for row in queries.list_paragraphs(session, meeting.id)}
+    in_file |= {("agenda_item", item.id) for item in items}
     for item in items:
-        set_committed_value(item, "secrecy", secrecy.find_provision(session, item) or of_meeting)
+        grounds = secrecy.list_grounds(session, item)
+        from_outside = (ground.provision for ground in grounds if (ground.table, ground.row_id) not in in_file)
+        set_committed_value(item, "secrecy", item.secrecy or next(from_outside, of_meeting))
     try:
         return transfer.export_file(session, MEETING, meeting)
     finally:
