@@ -60,7 +60,7 @@ def run_worker(pause: float) -> None:
     worker.run(app, settings(), pause=pause)
 
 
-audit_commands = AppGroup("audit", help="Seal and verify the audit log, and audit decisions.")
+audit_commands = AppGroup("audit", help="Seal and verify the audit log, and audit decisions and secrecy.")
 
 
 @audit_commands.command("verify")
