@@ -50,8 +50,11 @@ class _OutOfTimeError(Exception):
 
 
 def search(content: bytes, shapes: Collection[LinkShape], *, seconds: float) -> Search:
-    """Return the keys of the links in a file of any type. What cannot be unpacked is read as it is."""
-    searcher = _Searcher(shapes, deadline=time.monotonic() + seconds)
+    """Return the keys of the links in a file of any type. What cannot be unpacked is read as it is.
+
+    ``seconds`` is processor time, so that a busy machine gives the same result.
+    """
+    searcher = _Searcher(shapes, deadline=time.thread_time() + seconds)
     try:
         searcher.read(content, depth=0)
     except _OutOfTimeError:
@@ -115,7 +118,7 @@ class _Searcher:
                 self.keys |= find_keys(chunk.replace(b"\r\n", b"\n"), self._shapes)
 
     def _check_time(self) -> None:
-        if time.monotonic() > self._deadline:
+        if time.thread_time() > self._deadline:
             raise _OutOfTimeError
 
 

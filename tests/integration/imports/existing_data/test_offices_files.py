@@ -30,11 +30,11 @@ def load_expected(path: Path):
 
 @cache
 def select_row_counts() -> Select:
-    """Count the rows of every table that anything can be removed from; files stay for ever."""
+    """Count the rows of every table that anything can be removed from; files stay for ever, with the worker's queue."""
     counts = (
         select(func.count()).select_from(table).scalar_subquery().label(table.name)
         for table in Base.metadata.tables.values()
-        if table.name not in {*SEALED_TABLES, "document"} and not is_derived_table(table.name)
+        if table.name not in {*SEALED_TABLES, "document", "unchecked_post"} and not is_derived_table(table.name)
     )
     return select(*counts)
 
