@@ -100,6 +100,11 @@ RESENT_EXTRACT = (
     "SELECT '/sammantraden/' || day || '/expediering/' || (SELECT max(id) FROM dispatch) || '/igen' FROM meeting "
     "WHERE id IN (SELECT meeting_id FROM dispatch_recipient WHERE position = 99)"
 )
+UNPUBLISH = (
+    "SELECT '/sammantraden/' || day || '/publicering/avpublicera' FROM published_version p "
+    "JOIN minutes_version v ON v.id = minutes_version_id JOIN meeting m ON m.id = v.meeting_id "
+    "WHERE unpublished_at IS NULL ORDER BY meeting_on LIMIT 1"
+)
 COMMITTEE_MEMBER = "SELECT '/forbundet/platser/' || max(id) FROM seat WHERE role = 'regular' AND body_id = 1"
 NO_NUMBER = {"no_personal_numbers": NUMBER, "what_number": "{}"}
 MOTION = meeting("in_session", "/protokoll/skriv/6/yrkande")
@@ -177,6 +182,7 @@ FIRST = [
     Visit(OFFICE, meeting("attested", "/efter")),
     Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
     Visit(OFFICE, meeting("posted", "/publicering")),
+    Visit(OFFICE, UNPUBLISH),  # before the typist's marks take minutes off the web
     Visit(OFFICE, "/budget/2027/1/andra", values={"new-0-name": "{}", "new-0-0": "1000"}),
     Visit(OFFICE, "/budget/2027/1/andra", values={"pasted": "Kostnader\t2027\n{}\t1000"}),
     Visit(OFFICE, "/ekonomi/2026/rader/member-4", values={"ore": "5000000"}),
