@@ -182,7 +182,7 @@ FIRST = [
     Visit(OFFICE, meeting("attested", "/efter")),
     Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
     Visit(OFFICE, meeting("posted", "/publicering")),
-    Visit(OFFICE, UNPUBLISH),  # before the typist's marks take minutes off the web
+    Visit(OFFICE, UNPUBLISH, press="Avpublicera"),  # before the typist's marks take minutes off the web
     Visit(OFFICE, "/budget/2027/1/andra", values={"new-0-name": "{}", "new-0-0": "1000"}),
     Visit(OFFICE, "/budget/2027/1/andra", values={"pasted": "Kostnader\t2027\n{}\t1000"}),
     Visit(OFFICE, "/ekonomi/2026/rader/member-4", values={"ore": "5000000"}),
