@@ -78,7 +78,7 @@ def list_secret_files(session: Session, checksums: Collection[str]) -> set[str]:
     own = {row.sha256 for row in rows if row.is_own} - linked
     if not own:
         return linked
-    worded = {sha256 for answer in in_frozen_text(session, own) for sha256, found in answer.items() if found}
+    worded = {sha256 for answer in in_frozen_text(session, own) for sha256, findings in answer.items() if findings}
     return linked | worded | _list_mentioning(session, own)
 
 
@@ -98,7 +98,7 @@ def list_findings(session: Session, checksums: Collection[str], *, place: str, w
     if not checksums:
         return []
     worded = [
-        finding for answer in in_frozen_text(session, checksums) for found in answer.values() for finding in found
+        finding for answer in in_frozen_text(session, checksums) for of_file in answer.values() for finding in of_file
     ]
     linked = secrecy.map_file_grounds(session, checksums).values()
     provisions = [ground.provision for grounds in linked for ground in grounds]

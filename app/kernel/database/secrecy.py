@@ -189,10 +189,10 @@ def _select_next_on_sqlite(secret: sa.CTE, links: Sequence[Link]) -> Select[*tup
     members: dict[str, ColumnElement[str]] = {}
     for step in links:
         member = sa.literal(f',"{step.target}":').concat(step.target_id)
-        found = select(func.coalesce(func.group_concat(member, ""), "")).where(
+        of_link = select(func.coalesce(func.group_concat(member, ""), "")).where(
             *_list_conditions(step, known_id, ground)
         )
-        members[step.source] = members.get(step.source, sa.literal('{"":0')).concat(found.scalar_subquery())
+        members[step.source] = members.get(step.source, sa.literal('{"":0')).concat(of_link.scalar_subquery())
     targets = func.json_each(sa.case(members, value=secret.c.kind).concat("}")).table_valued("key", "value")
     columns = (targets.c.key, targets.c.value, secret.c.provision, secret.c.mark_table, secret.c.mark_id)
     return _select_row(*columns).select_from(secret.join(targets, targets.c.key != ""))
@@ -226,9 +226,11 @@ def _write_sql(kind: str, columns: tuple[str, ...], dialect_name: str, _declarat
     links = _list_links_to(kind)
     kinds = {kind, *(step.source for step in links)}
     first = [
-        _select_row(_text(one.kind), one.marked_id, one.provision, _text(one.table), one.own_id).where(*one.conditions)
-        for one in MARKS
-        if one.kind in kinds
+        _select_row(
+            _text(declared.kind), declared.marked_id, declared.provision, _text(declared.table), declared.own_id
+        ).where(*declared.conditions)
+        for declared in MARKS
+        if declared.kind in kinds
     ]
     secret = _follow(first, links, dialect_name)
     statement = select(*(secret.c[name] for name in columns))

@@ -60,9 +60,9 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """List who can read the rows, with what can be withdrawn first."""
-    found = [exposure for answer in exposures(session, rows) for exposure in answer]
+    unsorted = [exposure for answer in exposures(session, rows) for exposure in answer]
     return sorted(
-        found, key=lambda exposure: (exposure.withdrawal is None, not exposure.options, not exposure.endpoint)
+        unsorted, key=lambda exposure: (exposure.withdrawal is None, not exposure.options, not exposure.endpoint)
     )
 
 
