@@ -138,6 +138,16 @@ class OwnLinesField(LongTextField):
         super().__init__("Egna rader", plain="message", limit=2000, description=help_text, **kwargs)
 
 
+class TellField(BooleanField):
+    """Whether those who hold the old version are told of a change. Render it with the ``tell_them`` macro.
+
+    It is ticked when the page opens, but a post without it sends nothing.
+    """
+
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__("Meddela dem", default=True, **kwargs)
+
+
 class MultiCheckboxField(SelectMultipleField):
     """Multiple choice, rendered as checkboxes."""
 

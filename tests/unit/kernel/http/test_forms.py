@@ -192,3 +192,16 @@ def test_the_stored_value_is_shown_when_nothing_was_typed():
         "on": "2017-02-24", "at": "09.00", "amount": "1\u00a0250,50", "copies": "0", "version": "4",
     }  # fmt: skip
     assert forms.clean_text(None) is None
+
+
+class Change(Form):
+    class Meta(Form.Meta):
+        csrf = False
+
+    tell = forms.TellField()
+
+
+@pytest.mark.parametrize(("posted", "tells"), [(None, True), ({"tell": "y"}, True), ({"place": "Visby"}, False)])
+def test_telling_is_ticked_on_the_page_but_a_post_without_it_tells_nobody(posted, tells):
+    form = Change(formdata=posted and MultiDict(posted))
+    assert form.service_kwargs == {"tell": tells}
