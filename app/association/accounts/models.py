@@ -12,7 +12,7 @@ from app.association.accounts.domain import Purpose
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.domain.providers import ProviderKind
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -66,7 +66,7 @@ class User(Base):
     __table_args__ = (CheckConstraint("email = lower(email)", name="email_lowercase"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), unique=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), unique=True, info=points.OWN)
     # what one logs in with
     email: Mapped[str] = mapped_column(unique=True, info=holds.corrected("E-postadress för inloggning", personal=True))
     # argon2; None for the invited, and maybe with a binding
@@ -126,7 +126,7 @@ class Invitation(Base):
     __tablename__ = "invitation"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     expires_at: Mapped[datetime]
@@ -141,7 +141,7 @@ class EntryLink(Base):
     __tablename__ = "entry_link"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.OWN)
     # correcting a wrong address ends the links that went to it
     email: Mapped[str] = mapped_column(
         info=holds.kept("Adress som en länk skickades till", Stays.RECIPIENT, personal=True)
@@ -161,7 +161,7 @@ class LoginSession(Base):
     __table_args__ = (enum_check("opened_with", ProviderKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     last_seen_at: Mapped[datetime]
@@ -192,7 +192,7 @@ class PendingLogin(Base):
     __table_args__ = (enum_check("opened_with", ProviderKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     consumed_at: Mapped[datetime | None]
@@ -208,7 +208,7 @@ class Totp(Base):
     __table_args__ = (CheckConstraint("last_counter >= 0", name="counts_from_zero"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), unique=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), unique=True, info=points.OWN)
     secret: Mapped[str] = mapped_column(info=holds.PERSONAL)  # base32, encrypted with a key that comes from SECRET_KEY
     created_at: Mapped[datetime]
     confirmed_at: Mapped[datetime | None]  # when a first code showed that the app has the secret
@@ -222,7 +222,7 @@ class Passkey(Base):
     __table_args__ = (CheckConstraint("name <> ''", name="has_name"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     credential_id: Mapped[str] = mapped_column(unique=True, info=holds.PERSONAL)  # base64url
     public_key: Mapped[str] = mapped_column(info=holds.PERSONAL)  # COSE, base64url
     sign_count: Mapped[int]
@@ -242,7 +242,7 @@ class PasskeyChallenge(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     purpose: Mapped[Purpose]
     bound_to: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # SHA-256 in hex of what is signed; empty when nothing is
     nonce: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # hex
@@ -258,7 +258,7 @@ class RecoveryCode(Base):
     __table_args__ = (Index(None, "user_id"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"))
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), info=points.OWN)
     code_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
@@ -282,7 +282,7 @@ class OutsideIdentity(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     kind: Mapped[ProviderKind]
     # as it was, since the provider may be taken out of the settings
     provider_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)
@@ -310,7 +310,7 @@ class OutsideAttempt(Base):
     reference_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # of ``state`` and a browser's secret
     provider: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     purpose: Mapped[AttemptPurpose]
-    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     bound_to: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # SHA-256 in hex of what is signed; empty when nothing is
     # what the signer is asked to confirm
     statement: Mapped[str] = mapped_column(info=holds.typed("Text som visades vid en legitimering", personal=True))

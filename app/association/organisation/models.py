@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.domain import BodyKind, PartyType
 from app.kernel.core.actor import Role
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 
@@ -82,7 +82,7 @@ class Seat(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     role: Mapped[Role]
     body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain import CaseState, RecordDirection
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -39,7 +39,7 @@ class Case(Base):
     number: Mapped[str] = mapped_column(index=True, info=holds.kept("Diarienummer", Stays.EVIDENCE))
     heading: Mapped[str] = mapped_column(info=holds.typed("Ärendemening"))
     counterpart: Mapped[str] = mapped_column(default="", info=holds.typed("Ärendets avsändare eller mottagare"))
-    responsible_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    responsible_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     state: Mapped[CaseState] = mapped_column(default=CaseState.OPEN)
     opened_on: Mapped[date] = mapped_column(index=True)
     confidentiality_provision: Mapped[str] = mapped_column(

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.accounts.models import Person
 from app.association.register.models import Record
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
@@ -34,7 +34,7 @@ class Commission(Base):
     what: Mapped[str] = mapped_column(info=holds.kept("Uppdrag från styrelsen", Stays.DECISION))  # without "att"
     # as the decision says
     to_words: Mapped[str] = mapped_column(info=holds.kept("Mottagare av ett uppdrag", Stays.DECISION, personal=True))
-    person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True)
+    person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True, info=points.OFFICE)
     due_on: Mapped[date | None]
     given_at: Mapped[datetime]
     given_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)

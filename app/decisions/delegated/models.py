@@ -11,7 +11,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case, RecordFile
 from app.decisions.delegated.domain import DecisionKind, format_label
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -39,7 +39,7 @@ class DelegatedDecision(Base):
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))  # that it is notified to
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
     decided_on: Mapped[date]
-    decided_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    decided_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     decided_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # name and role as printed
     heading: Mapped[str] = mapped_column(info=holds.kept("Rubrik på ett delegationsbeslut", Stays.DECISION))
     background = RichTextAttribute(Notation.MARKED)

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.register.domain.authority import Origin
 from app.decisions.matters.domain import FindingKind
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -45,9 +45,9 @@ class SignedRuling(Base):
     # the whole decision, as it reads with this ruling
     clauses: Mapped[list[Any]] = mapped_column(info=holds.kept("Beslutets att-satser", Stays.DECISION))
     stated_at: Mapped[datetime]
-    stated_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    stated_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     stated_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
-    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     confirmed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     applied_at: Mapped[datetime | None]
 

@@ -15,7 +15,7 @@ from app.association.register.models import Case, RecordFile
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -160,7 +160,7 @@ class PerCapsulamVoter(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     decision_id: Mapped[int] = mapped_column(ForeignKey("per_capsulam_decision.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.AWAITED)
     name: Mapped[str] = mapped_column(info=holds.kept("Tillfrågad ledamot", Stays.DECISION, personal=True))
     role: Mapped[str] = mapped_column(info=holds.PERSONAL)  # in words, as printed
     # member organisation

@@ -19,7 +19,7 @@ from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.funding.applications.domain.shares import Share
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
@@ -262,7 +262,7 @@ class Collaborator(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.OFFICE)
     part: Mapped[domain.WriterPart]
     added_at: Mapped[datetime]
     added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
@@ -276,7 +276,7 @@ class FormerCollaborator(Base):
     __tablename__ = "former_collaborator"
 
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, info=points.HISTORY)
     removed_at: Mapped[datetime]
 
 
@@ -606,7 +606,7 @@ class Opinion(Base):
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     # of the recusal (rule K12)
     ground: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till jäv i ett yttrande", personal=True))
-    given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     given_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     sent_at: Mapped[datetime | None]
     by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set

@@ -11,7 +11,7 @@ from app.association.accounts.models import Person
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application
 from app.funding.applying.domain.invitations import InvitationState
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.db import Base, enum_check
 
 
@@ -25,7 +25,7 @@ class SectionComment(Base):
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
     key: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the section
     text: Mapped[str] = mapped_column(info=holds.typed("Kommentar i en ansökan", personal=True))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     written_at: Mapped[datetime]
     settled_at: Mapped[datetime | None]
@@ -46,7 +46,7 @@ class Question(Base):
     text: Mapped[str] = mapped_column(info=holds.typed("Fråga till kansliet", personal=True))
     # An extension is requested up to and including this date.
     wanted_until: Mapped[date | None]
-    asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     asked_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     asked_at: Mapped[datetime]
     answer: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets svar på en fråga"))
@@ -87,7 +87,7 @@ class ColleagueInvitation(Base):
     part: Mapped[WriterPart]
     state: Mapped[InvitationState] = mapped_column(default=InvitationState.WAITING)
     token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
-    invited_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    invited_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     created_at: Mapped[datetime] = mapped_column(index=True)
 
     application: Mapped[Application] = relationship()

@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import points
 from app.kernel.database.db import Base
 
 
@@ -14,8 +15,8 @@ class ApproverConfirmation(Base):
     __tablename__ = "approver_confirmation"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.OWN)
     # None for the first approver, for those from before an upgrade, and for the operator's command.
-    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     confirmed_at: Mapped[datetime]
     last_entry_id: Mapped[int]

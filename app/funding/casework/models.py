@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.db import Base
 
 
@@ -16,7 +16,7 @@ class SavedView(Base):
     __table_args__ = (UniqueConstraint("person_id", "name"), CheckConstraint("name <> ''", name="has_name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
     name: Mapped[str] = mapped_column(info=holds.typed("Namn på ett sparat urval", personal=True, private=True))
     # the address's query string
     query: Mapped[str] = mapped_column(info=holds.typed("Sökord i ett sparat urval", personal=True, private=True))

@@ -15,7 +15,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
 from app.kernel.core.money import format_kronor, sum_by_key
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
@@ -74,13 +74,13 @@ class PaymentRequest(Base):
     project_code: Mapped[str] = mapped_column(default="", info=holds.typed("Projektkod i en rekvisition"))
     purpose: Mapped[str] = mapped_column(info=holds.typed("Vad en rekvisition avser"))
     signatory: Mapped[str] = mapped_column(info=holds.typed("Undertecknare av en rekvisition"))
-    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     sent_on: Mapped[date | None]
-    checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     checked_on: Mapped[date | None]
     # Who compared an account that was new with the owner; None when it was known.
-    account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
+    approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     approved_on: Mapped[date | None]
     # why it was returned, refused or stopped
     remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets besked om en rekvisition"))
@@ -170,7 +170,7 @@ class RequestWriter(Base):
     __tablename__ = "request_writer"
 
     request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, info=points.HISTORY)
 
 
 class PaymentList(Base):
@@ -231,7 +231,7 @@ class Payment(Base):
     marked_paid_on: Mapped[date | None]  # when the office registered that a request was paid
     struck_on: Mapped[date | None]
     # Who has asked to void it, and why; another person does the voiding (rule PAY).
-    doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     doubt: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl att makulera en betalning", personal=True))
 
     initiative: Mapped[Initiative] = relationship()

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
 
@@ -18,7 +18,7 @@ class OpinionLink(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"), index=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
     # correcting a wrong address ends the links that went to it
     email: Mapped[str] = mapped_column(
         info=holds.kept("Adress som en begäran om yttrande skickades till", Stays.RECIPIENT, personal=True)

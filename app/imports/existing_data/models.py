@@ -9,7 +9,7 @@ from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.imports.existing_data.domain.drafts import MoveState
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 
@@ -22,7 +22,7 @@ class Move(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     state: Mapped[MoveState] = mapped_column(default=MoveState.DRAFT)
-    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"))  # None: a command
+    user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"), info=points.HISTORY)  # None: a command
     changed_at: Mapped[datetime]
     # why the worker could not save it
     trouble: Mapped[str] = mapped_column(default="", info=holds.typed("Fel vid en import"))

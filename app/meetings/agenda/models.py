@@ -15,7 +15,7 @@ from app.association.register.domain import RecordDirection
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.days import MeetingDate
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
@@ -61,7 +61,7 @@ class Meeting(Base):
     place: Mapped[str] = mapped_column(info=holds.typed("Plats för ett sammanträde"))
     details: Mapped[str] = mapped_column(default="", info=holds.typed("Upplysningar om ett sammanträde"))
     digital_link: Mapped[str] = mapped_column(default="", info=holds.corrected("Länk till ett sammanträde"))
-    convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     state: Mapped[MeetingState] = mapped_column(default=MeetingState.PLANNED)
     cancelled_because: Mapped[str] = mapped_column(
         default="", info=holds.typed("Skäl till att ett sammanträde ställdes in")
@@ -184,7 +184,7 @@ class ItemAuthor(Base):
     __tablename__ = "item_author"
 
     agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"), primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, index=True, info=points.OFFICE)
 
 
 class ItemCopy(Base):
@@ -243,7 +243,7 @@ class WaitingMatter(Base):
     correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
     minutes_version_id: Mapped[int | None] = mapped_column(ForeignKey("minutes_version.id"))
     wished_for_id: Mapped[int | None] = mapped_column(ForeignKey("meeting.id", ondelete="SET NULL"))
-    wished_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    wished_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     checksum: Mapped[int | None] = mapped_column(BigInteger)
     part: Mapped[int] = mapped_column(default=1)
     earlier_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # put off
@@ -327,7 +327,7 @@ class Invitee(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     part: Mapped[InviteePart]
 
     person: Mapped[Person] = relationship()
@@ -385,7 +385,7 @@ class SummonsRecipient(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     summons_id: Mapped[int] = mapped_column(ForeignKey("summons.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     name: Mapped[str] = mapped_column(info=holds.kept("Mottagare av en kallelse", Stays.RECIPIENT, personal=True))
     # empty when the person gets it on paper, or outside Klubba
     email: Mapped[str] = mapped_column(
@@ -402,7 +402,7 @@ class SummonsOpening(Base):
     __tablename__ = "summons_opening"
 
     summons_id: Mapped[int] = mapped_column(ForeignKey("summons.id"), primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, info=points.HISTORY)
     first_at: Mapped[datetime]
 
 
@@ -423,7 +423,7 @@ class Reply(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.HISTORY)
     token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     asked_at: Mapped[datetime]
     asked_for: Mapped[date]  # the date summoned to; a new date needs a new reply
@@ -433,7 +433,7 @@ class Reply(Base):
     )
     answered_at: Mapped[datetime | None]
     answered_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
-    serves_for_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))  # asked to serve
+    serves_for_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)  # asked to serve
     version_id: Mapped[int] = mapped_column()
 
     person: Mapped[Person] = relationship(foreign_keys=[person_id])

@@ -8,7 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import Body
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.db import Base, enum_check
 from app.meetings.agenda.domain import Hours, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -100,6 +100,6 @@ class CalendarFeed(Base):
     __table_args__ = (UniqueConstraint("person_id"), UniqueConstraint("token_hash"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
     token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     made_at: Mapped[datetime]

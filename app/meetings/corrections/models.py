@@ -10,7 +10,7 @@ from app.association.accounts.models import Person
 from app.association.register.domain.authority import CorrectorRole
 from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -41,7 +41,7 @@ class Correction(Base):
     was: Mapped[str] = mapped_column(info=holds.kept("Tidigare lydelse i en rättelse", Stays.MINUTES))
     should_be: Mapped[str] = mapped_column(info=holds.kept("Ny lydelse i en rättelse", Stays.MINUTES))
     reason: Mapped[str] = mapped_column(info=holds.kept("Skäl till en rättelse", Stays.MINUTES))
-    made_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    made_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     # the name and the role as printed: "Bo Almqvist, ordförande"
     made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     made_at: Mapped[datetime]
@@ -89,7 +89,7 @@ class CorrectionSignature(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("correction_proposal.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.AWAITED)
     name: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     role: Mapped[CorrectorRole]
     signed_at: Mapped[datetime]

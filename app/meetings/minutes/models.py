@@ -25,7 +25,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import allow_erasure, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -76,7 +76,7 @@ class Attendance(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     position: Mapped[int]
     capacity: Mapped[terms.Capacity]
     # printed after the name
@@ -269,7 +269,7 @@ class UnsavedText(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"))
-    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
+    user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True, info=points.OWN)
     written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     written_at: Mapped[datetime]
     text: Mapped[str] = mapped_column(info=holds.typed("Osparad text i en paragraf", personal=True))
@@ -536,7 +536,7 @@ class Signer(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.AWAITED)
     role: Mapped[terms.SignerRole]
     name: Mapped[str] = mapped_column(info=holds.kept("Den som justerar ett protokoll", Stays.MINUTES, personal=True))
 

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.db import Base
 
 
@@ -16,7 +16,7 @@ class ReadMark(Base):
     __tablename__ = "read_mark"
 
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, info=points.OWN)
     read_at: Mapped[datetime]
     digests: Mapped[dict[str, Any]] = mapped_column(info=holds.NO_TEXT)  # by item id
 
@@ -32,7 +32,7 @@ class PrivateNote(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id", ondelete="SET NULL"), index=True)
     # the item's, as it was when the note was written
     heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en egen anteckning", personal=True, private=True))

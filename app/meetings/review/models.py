@@ -7,7 +7,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, 
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base
 from app.meetings.minutes.models import MinutesVersion, Paragraph
@@ -45,7 +45,7 @@ class ReviewComment(Base):
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey(Paragraph.id), index=True)
     # a draft's § can be removed
     paragraph_heading: Mapped[str] = mapped_column(default="", info=holds.typed("Paragraf som en kommentar gäller"))
-    person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
+    person_id: Mapped[int] = mapped_column(ForeignKey(Person.id), info=points.HISTORY)
     signer_id: Mapped[int | None]  # the same person, where that person signs
     by_office: Mapped[bool]
     written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
@@ -78,8 +78,8 @@ class DraftRequest(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
-    sent_by_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
+    person_id: Mapped[int] = mapped_column(ForeignKey(Person.id), info=points.HISTORY)
+    sent_by_id: Mapped[int] = mapped_column(ForeignKey(Person.id), info=points.HISTORY)
     sent_at: Mapped[datetime]
     commented_at: Mapped[datetime | None]  # when the sender was notified of comments
     finished_at: Mapped[datetime | None]

@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds, secrecy
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.meetings.minutes.domain.terms import AttestationMethod
@@ -58,7 +58,7 @@ class SigningRequest(Base):
     reference: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # ours, and nobody can guess it
     started_at: Mapped[datetime]
     started_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
-    started_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    started_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     sent_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the PDF sent
     links: Mapped[dict[str, Any]] = mapped_column(default=dict, info=holds.PERSONAL)  # where each person signs
     next_at: Mapped[datetime]  # when the worker looks at it again

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.kernel.database import holds
+from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -196,7 +196,7 @@ class YearSignature(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.AWAITED)
     name: Mapped[str] = mapped_column(
         info=holds.kept("Den som undertecknar årsredovisningen", Stays.ANNUAL_REPORT, personal=True)
     )

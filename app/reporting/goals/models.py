@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.documents.files.models import FileVersion
-from app.kernel.database import db, holds
+from app.kernel.database import db, holds, points
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
@@ -168,10 +168,10 @@ class GoodExample(Base):
     together: Mapped[str] = mapped_column(info=holds.typed("Samverkan i ett gott exempel"))
     changed: Mapped[str] = mapped_column(info=holds.typed("Förändring i ett gott exempel"))
     state: Mapped[ExampleState] = mapped_column(default=ExampleState.DRAFT)
-    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    changed_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
+    changed_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     asks_chair: Mapped[bool] = mapped_column(default=False)
-    read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     # The reviewer's comment.
     remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kommentar till ett gott exempel"))
     version_id: Mapped[int] = mapped_column()

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
 from app.association.register import services as register
-from app.kernel.core.actor import Actor, Role
+from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
@@ -21,6 +21,7 @@ from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, Meeting
 from app.meetings.agenda.models import FormerMeetingDay, Invitee, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.replies import list_reply_entities
+from app.meetings.agenda.services import inviting
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
@@ -72,7 +73,7 @@ def create_meeting(session: Session, *, actor: Actor | None, body_id: int, **val
             session.flush()
         except IntegrityError as error:  # somebody else planned the same day at the same moment
             raise DomainError("meeting.same_day", field="held_on") from error
-        _invite_office(session, meeting)
+        inviting.invite_office(session, meeting)
         add_standing_items(session, meeting)
     _record_audit(session, actor, meeting, "created", f"planerade sammanträdet {day.text}")
     return meeting
@@ -109,15 +110,6 @@ def require_no_overlap(session: Session, *, body_id: int, hours: Hours, own_id: 
         is_ignored = other.state is MeetingState.CANCELLED or other.id == own_id
         if not is_ignored and hours.overlaps(other.hours):
             raise DomainError("meeting.same_day", field="held_on")
-
-
-def _invite_office(session: Session, meeting: Meeting) -> None:
-    """Invite the director, and let the administrators have the summons for information."""
-    parts: dict[int, InviteePart] = {}
-    for seat in organisation_queries.list_office_seats(session, meeting.held_on):
-        part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
-        parts.setdefault(seat.person_id, part)
-    session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)
 
 
 # Each field's label on the edit conflict page, and its name in the audit log.
