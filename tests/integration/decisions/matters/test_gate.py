@@ -22,8 +22,9 @@ from app.config import ROOT
 from app.decisions.matters.services import gate
 from app.kernel.core.hooks import Hook
 from app.kernel.jobs import worker
+from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.model import BrokenInvariant
-from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
+from tests.integration.decisions.matters.office import Office, create_association
 from tests.integration.decisions.matters.test_machine import HELD, SIGNED, do_nothing, play
 from tests.support import snapshots
 
@@ -133,8 +134,7 @@ def test_the_machine_has_an_action_for_every_route_command_and_job_that_reaches_
 
     assert sorted(doors) == sorted([*DOORS, *RUNNERS])
     for door, name in DOORS.items():
-        helpers = [Office._sign] if name == "sign" else []  # methods are not followed
-        assert doors[door] <= list_gate_callers(ACTIONS[name].take, *helpers), door
+        assert doors[door] <= list_gate_callers(ACTIONS[name].take), door
     assert set().union(*doors.values()) == set().union(*(doors[door] for door in DOORS))
 
 

@@ -28,10 +28,10 @@ from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
 from app.meetings.minutes.services import rulings
-from tests.integration.decisions.matters import authorities, bookkeeping, questioning  # noqa: F401 -- actions
+from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.checks import DATED_STAGES
 from tests.integration.decisions.matters.model import BrokenInvariant
-from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
+from tests.integration.decisions.matters.office import Office, create_association
 from tests.support import snapshots
 
 pytestmark = pytest.mark.sqlite_only

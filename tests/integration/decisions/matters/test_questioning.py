@@ -11,8 +11,9 @@ import pytest
 from app.finance.budget.domain import amending
 from app.meetings.minutes.domain import decision, decision_checks, questions
 from app.meetings.minutes.services import ruling_annex
+from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.model import BrokenInvariant
-from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
+from tests.integration.decisions.matters.office import Office, create_association
 from tests.integration.decisions.matters.test_machine import HELD, do_nothing, play
 from tests.support import snapshots
 

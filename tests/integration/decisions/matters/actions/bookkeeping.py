@@ -17,8 +17,16 @@ from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from tests.factories.people import actor_for
 from tests.integration.decisions.matters import checks
+from tests.integration.decisions.matters.actions.paying import restate_from
+from tests.integration.decisions.matters.actions.registry import (
+    BEFORE_OPENING,
+    BOOLEANS,
+    KR,
+    action,
+    meetings_in,
+    requests,
+)
 from tests.integration.decisions.matters.checks import YEAR
-from tests.integration.decisions.matters.office import BEFORE_OPENING, BOOLEANS, KR, action, meetings_in, requests
 
 LINE = Key("Medfinansiering", YEAR)
 KRONOR = (3_000, 11_000)
@@ -58,7 +66,7 @@ def enter_earlier_payment(office, initiative, kronor):
     day = initiative.grant.signed_on
     payment = adjust(office, adjusting.record_earlier_payment, amounts={LINE: kronor * KR}, day=day)
     office.entered_payments[payment.id] = kronor * KR
-    office.restate_from(day)
+    restate_from(office, day)
 
 
 @action(3, list_initiatives_in_order, to_frame=(True, False))
@@ -66,7 +74,7 @@ def enter_repayment(office, initiative, to_frame):
     day = max(clock.today() - timedelta(days=1), initiative.grant.signed_on)
     payment = adjust(office, adjusting.record_repayment, amounts={LINE: 1_000 * KR}, day=day, to_frame=to_frame)
     office.entered_payments[payment.id] = -1_000 * KR
-    office.restate_from(day)
+    restate_from(office, day)
 
 
 @action(3, list_initiatives, kronor=KRONOR)
@@ -96,7 +104,7 @@ def void(office, entry):
     adjust(office, adjusting.void_entry, actor_for(office.world.chair), row=entry)
     if isinstance(entry, Payment):
         del office.entered_payments[entry.id]
-        office.restate_from(entry.paid_on)
+        restate_from(office, entry.paid_on)
 
 
 def list_paid_requests(office):
@@ -108,7 +116,7 @@ def list_paid_requests(office):
 def mark_unpaid(office, row):
     day = row.payment.paid_on
     requesting.mark_unpaid(office.session, actor=office.actor, row=row, version=row.version_id, note="Fel rad")
-    office.restate_from(day)
+    restate_from(office, day)
 
 
 def reports_in(*states):

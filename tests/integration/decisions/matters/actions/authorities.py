@@ -23,9 +23,10 @@ from app.meetings.minutes.services import freezing
 from tests.factories import cycle, earlier_release
 from tests.factories.decisions import state_and_confirm
 from tests.factories.people import PASSWORD, actor_for
+from tests.integration.decisions.matters.actions.preparing import list_budget
+from tests.integration.decisions.matters.actions.registry import BEFORE_OPENING, PERCENTS, action, cases, is_pending
 from tests.integration.decisions.matters.checks import BUDGET_YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Settlement, find_in_effect
-from tests.integration.decisions.matters.office import BEFORE_OPENING, PERCENTS, action, cases, is_pending
 from tests.support.second_factor import build_signing_credentials
 
 
@@ -40,7 +41,7 @@ def settle(office, case, grant, decision, decider):
 
 @action(1, lambda office: office.applications, percent=PERCENTS, kind=("delegated", "urgent"))
 def decide_by_delegate(office, case, percent, kind):
-    grant, ruling = office._build_ruling(case, percent)
+    grant, ruling = office.build_ruling(case, percent)
     person = (office.world.chair if kind == "urgent" else office.world.director).person
     decision = delegated.register_decision(
         office.session,
@@ -60,7 +61,7 @@ def decide_by_delegate(office, case, percent, kind):
 
 @action(3, cases(is_pending), percent=PERCENTS)
 def ask_per_capsulam(office, case, percent):
-    session, (grant, ruling) = office.session, office._build_ruling(case, percent)
+    session, (grant, ruling) = office.session, office.build_ruling(case, percent)
     if session.scalar(select(Setting).filter_by(name="per_capsulam")) is None:
         session.add(Setting(name="per_capsulam", value=True, changed_at=clock.now()))
         session.commit()
@@ -96,7 +97,7 @@ def _get_budget_arguments(office, budget):
     return {"actor": office.actor, "budget": budget, "version": version}
 
 
-@action(10, lambda office: office._list_budget(BudgetState.DRAFT), days_ago=(0, 1))
+@action(10, lambda office: list_budget(office, BudgetState.DRAFT), days_ago=(0, 1))
 def register_outside(office, budget, days_ago):
     (case,) = (case for case in office.cases if case.is_budget)
     day = clock.today() - timedelta(days=days_ago)
@@ -132,7 +133,7 @@ def _list_plain_paragraphs(office):
 @action(2, _list_plain_paragraphs, percent=PERCENTS)
 def sign_as_text_and_state(office, paragraph, percent):
     """Sign the § as releases 1 and 2 did, and let two people state its ruling."""
-    session, (grant, ruling) = office.session, office._build_ruling(paragraph.case, percent)
+    session, (grant, ruling) = office.session, office.build_ruling(paragraph.case, percent)
     row = session.get_one(Paragraph, paragraph.id)
     row.draft = row.ruling = row.agenda_item.ruling = None
     earlier_release.write_clauses(row, [*ruling.clauses, "underrätta sökanden"])

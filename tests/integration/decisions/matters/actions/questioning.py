@@ -23,9 +23,18 @@ from app.meetings.minutes.domain.terms import Choice, MotionKind, OptionKind
 from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.services import deliberating, freezing, rulings
 from tests.integration.decisions.matters import model
-from tests.integration.decisions.matters.checks import BUDGET_YEAR
-from tests.integration.decisions.matters.model import PROPOSAL, REJECTION, BrokenInvariant, Grant
-from tests.integration.decisions.matters.office import (
+from tests.integration.decisions.matters.actions.deciding import (
+    add_free_clause,
+    change_motion,
+    confirm,
+    drop,
+    enter,
+    enter_ruling,
+    find,
+    undo,
+)
+from tests.integration.decisions.matters.actions.preparing import list_budget
+from tests.integration.decisions.matters.actions.registry import (
     BOOLEANS,
     KR,
     PERCENTS,
@@ -34,6 +43,10 @@ from tests.integration.decisions.matters.office import (
     meetings_in,
     open_paragraphs,
 )
+from tests.integration.decisions.matters.actions.signing import lock
+from tests.integration.decisions.matters.actions.writing import build_editor_url, post_as_writer
+from tests.integration.decisions.matters.checks import BUDGET_YEAR
+from tests.integration.decisions.matters.model import PROPOSAL, REJECTION, BrokenInvariant, Grant
 
 MAX_STEPS = 25  # of following advice, before it counts as going in circles
 
@@ -50,9 +63,9 @@ def _record(office, paragraph, winner, loser, *, is_ballot=False):
         Option(OptionKind.MOTION, side) if side in paragraph.motions else Option(OptionKind(side))
         for side in (winner, loser)
     )
-    where = office._paragraph_arguments(paragraph)
+    where = office.about_paragraph(paragraph)
     if is_ballot:
-        facts, row = office._read(paragraph)
+        facts, row = office.read_paragraph(paragraph)
         votes = tuple((p.id, Choice.YES if n < 3 else Choice.NO) for n, p in enumerate(facts.table.servers(row.place)))
         saved = deliberating.save_ballot(
             office.session, ballot=BallotFacts(0, votes=votes, yes=first, no=second), **where
@@ -68,7 +81,7 @@ def _leave_usual_order(office, paragraph):
 
     @cache
     def read(_state):
-        standing = questions.find_standing(*office._read(paragraph))
+        standing = questions.find_standing(*office.read_paragraph(paragraph))
         has_proposal_won = any(winner == PROPOSAL for winner, _ in paragraph.list_results())
         holder = next((motion.id for motion in standing.amendments), PROPOSAL if has_proposal_won else None)
         return REJECTION if standing.rejected else holder
@@ -85,9 +98,9 @@ def put_any_question(office, paragraph, pair, is_ballot):
 
 
 def _move(office, paragraph, kind, verdict=None, **values):
-    facts, row = office._read(paragraph)
+    facts, row = office.read_paragraph(paragraph)
     motion = MotionFacts(0, kind, (facts.table.servers(row.place)[0].id,), **values)
-    saved = deliberating.save_motion(office.session, motion=motion, **office._paragraph_arguments(paragraph))
+    saved = deliberating.save_motion(office.session, motion=motion, **office.about_paragraph(paragraph))
     paragraph.motions[saved.id] = model.Motion(saved.id, str(kind), verdict, words=motion.text)
     return paragraph.motions[saved.id]
 
@@ -111,7 +124,7 @@ def move_condition(office, paragraph):
 def _build_ruling(office, case, percent):
     """Return a share of what is applied for, or of the money for applications in the budget."""
     if not (case.is_budget and percent):
-        return office._build_ruling(case, percent)
+        return office.build_ruling(case, percent)
     matter, ore = find_matter(office.session, case.case_id), case.proposal.total * percent // 100 // KR * KR
     (cell,) = (f.name for f in matter.fields if f.label == f"Individinriktade insatser, ej fördelat {BUDGET_YEAR}")
     return Grant(ore, ore), matter.build_ruling(Verdict.ADOPT, {cell: ore})
@@ -124,7 +137,7 @@ def amend_budget(office, paragraph, percent):
 
 
 def _list_changeable_budgets(office):
-    is_proposed = office._list_budget(BudgetState.PROPOSED)
+    is_proposed = list_budget(office, BudgetState.PROPOSED)
     return open_paragraphs(lambda paragraph: paragraph.case.is_budget)(office) if is_proposed else []
 
 
@@ -162,43 +175,43 @@ def _fill_in(office, paragraph, problem, _yes):
         grant, ruling = _build_ruling(office, paragraph.case, percent)
         if grant == proposed:
             raise DomainError("it is the proposal")
-        row = office._read(paragraph)[1]
+        row = office.read_paragraph(paragraph)[1]
         keys = row.deliberation.find(*problem.act).keys or tuple(row.draft.parts)  # as the form has them
-        office._change_motion(paragraph, paragraph.motions[problem.act[1]], ruling=ruling, keys=keys)
+        change_motion(office, paragraph, paragraph.motions[problem.act[1]], ruling=ruling, keys=keys)
         paragraph.motions[problem.act[1]].verdict = grant
 
     percents = (80, 60, 40, 20, 100, 0)
     if paragraph.find_winner() == REJECTION:
         percents = percents[:-1] if proposed == model.REJECTED else (0,)
     try:
-        _try_percents(office, edit if problem.act else lambda each: office.enter_ruling(paragraph, each), percents)
+        _try_percents(office, edit if problem.act else lambda each: enter_ruling(office, paragraph, each), percents)
     except DomainError:
         if problem.act or paragraph.find_winner() != REJECTION:
             raise
-        office._enter(paragraph, None, None)  # the earlier decision stands; without one the lock asks again
+        enter(office, paragraph, None, None)  # the earlier decision stands; without one the lock asks again
 
 
 def _restore_proposal(office, paragraph, _problem, _yes):
-    address = office._build_editor_url(paragraph)
+    address = build_editor_url(office, paragraph)
     form = office.get_writer(0).get(address, follow_redirects=True).form(address)
-    office._post(0, address, form | {"do": "restore"})
+    post_as_writer(office, 0, address, form | {"do": "restore"})
     paragraph.enter(paragraph.proposed)
 
 
 def _move_the_change(office, paragraph, _problem, _yes):
-    grant, ruling = office._build_ruling(paragraph.case, 100)
+    grant, ruling = office.build_ruling(paragraph.case, 100)
     motion = _move(office, paragraph, MotionKind.AMENDMENT, grant, keys=(RULING_KEY,), ruling=ruling)
     _record(office, paragraph, motion.id, PROPOSAL)
 
 
 def _outvote_the_winner(office, paragraph, problem, _yes):
-    grant, ruling = office._build_ruling(paragraph.case, 100)
+    grant, ruling = office.build_ruling(paragraph.case, 100)
     motion = _move(office, paragraph, MotionKind.AMENDMENT, grant, keys=(RULING_KEY,), ruling=ruling)
     _record(office, paragraph, motion.id, problem.act[1])
 
 
 def _put_next(office, paragraph, _problem, yes):
-    office.find(paragraph, second_wins=yes)
+    find(office, paragraph, second_wins=yes)
 
 
 def _put_main_question(office, paragraph, problem, yes):
@@ -208,14 +221,12 @@ def _put_main_question(office, paragraph, problem, yes):
 
 def _remove_question(office, paragraph, problem, _yes):
     part, row_id = problem.act
-    deliberating.remove_from_paragraph(
-        office.session, part=part, row_id=row_id, **office._paragraph_arguments(paragraph)
-    )
+    deliberating.remove_from_paragraph(office.session, part=part, row_id=row_id, **office.about_paragraph(paragraph))
     paragraph.answers[:] = [a for a in paragraph.answers if (a.id, a.is_ballot) != (row_id, part is ActKind.BALLOT)]
 
 
 def _say_what_it_concerns(office, paragraph, problem, _yes):
-    office._change_motion(paragraph, paragraph.motions[problem.act[1]], keys=(), target_id=None)
+    change_motion(office, paragraph, paragraph.motions[problem.act[1]], keys=(), target_id=None)
 
 
 def _take_off_elsewhere(office, paragraph, _problem, _yes):
@@ -227,15 +238,15 @@ def _let_it_lapse(office, paragraph, _problem, _yes):
     for answer in paragraph.answers[::-1]:
         part = ActKind.BALLOT if answer.is_ballot else ActKind.PROPOSITION
         _remove_question(office, paragraph, replace(_problem, act=(part, answer.id)), _yes)
-    office.drop(paragraph)
+    drop(office, paragraph)
 
 
 ADVICE = {
-    "en fråga om beslutet är obesvarad": lambda office, paragraph, *_: office.confirm(paragraph),
+    "en fråga om beslutet är obesvarad": lambda office, paragraph, *_: confirm(office, paragraph),
     "Lägg till propositionen": _put_next,
     "som avgjorde ärendet": _put_main_question,
     "Ange vad som beslutades i stället": _fill_in,
-    "Välj ”Ändrar inte beslutet”": lambda office, paragraph, *_: office._enter(paragraph, None, None),
+    "Välj ”Ändrar inte beslutet”": lambda office, paragraph, *_: enter(office, paragraph, None, None),
     "är inte angivet": _fill_in,
     "Läs det och spara det igen": _fill_in,
     "behöver rättas": _fill_in,
@@ -245,16 +256,16 @@ ADVICE = {
     "anteckna den som ett ändringsyrkande som vann": _move_the_change,
     "nytt ändringsyrkande som vann mot det förra": _outvote_the_winner,
     "Välj Uppdatera bilagan": lambda office, paragraph, *_: rulings.update_annex(
-        office.session, **office._paragraph_arguments(paragraph)
+        office.session, **office.about_paragraph(paragraph)
     ),
     "eller ta bort den": _remove_question,
     "Ta bort den frågan": _remove_question,
     "Rätta propositionen": _remove_question,
     "Ange vad yrkandet gäller": _say_what_it_concerns,
-    "Ändra utfallet": lambda office, paragraph, *_: office.undo(paragraph),
+    "Ändra utfallet": lambda office, paragraph, *_: undo(office, paragraph),
     "Ta bort ärendet där": _take_off_elsewhere,
     "Ange att det utgår, och ta bort": _let_it_lapse,
-    "Skriv minst en att-sats": lambda office, paragraph, *_: office.add_free_clause(paragraph),
+    "Skriv minst en att-sats": lambda office, paragraph, *_: add_free_clause(office, paragraph),
 }
 
 
@@ -280,4 +291,4 @@ def mend_and_lock(office, meeting, yes):
         except DomainError as error:
             raise BrokenInvariant([("I15", f"the advice is refused, {error.code}: {followed[-4:]}")]) from error
         office.session.commit()
-    office.lock(meeting)
+    lock(office, meeting)

@@ -1,0 +1,16 @@
+"""All that people do with a decision, through the real services and pages. Importing a module registers its actions."""
+
+from tests.integration.decisions.matters.actions import (  # noqa: F401
+    authorities,
+    bookkeeping,
+    deciding,
+    paying,
+    preparing,
+    publishing,
+    questioning,
+    signing,
+    writing,
+)
+from tests.integration.decisions.matters.actions.registry import ACTIONS
+
+__all__ = ["ACTIONS"]
