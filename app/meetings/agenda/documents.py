@@ -65,7 +65,7 @@ def build_summons_context(session: Session, meeting: Meeting, previous_summons: 
     if budget_items := item_queries.list_budget_item_ids(session, meeting):
         context |= {"offentligt": _PUBLIC_MEETING_NOTICE, "budgetarenden": budget_items}
         # Among the details, which an office's own Word template prints too.
-        context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.details}".strip()
+        context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.announced_details}".strip()
     if previous_summons and (previous_context := previous_summons.data):
         is_old_secret = bool(secrecy.map_file_grounds(session, [db.require(previous_summons.file_version).sha256]))
         marks = changes.mark_changes(previous_context, context)

@@ -73,6 +73,9 @@ class MeetingForm(forms.EditForm):
         widget=URLInput(),
         description="Hela adressen. Den börjar med https.",
     )
+    is_remote = BooleanField(
+        "Alla deltar på distans", description="Styrelsen ska ha beslutat att tillåta det. Beslutet anges i protokollet."
+    )
     convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.coerce_id)
 
     @classmethod
@@ -107,7 +110,7 @@ class MeetingForm(forms.EditForm):
 
 
 def _meeting_form_data(meeting: Meeting) -> dict[str, Any]:
-    copied_fields = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link")
+    copied_fields = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link", "is_remote")
     return {name: getattr(meeting, name) for name in copied_fields} | {
         "ends_on": meeting.hours.other_day,
         "convener_id": meeting.convener_id or _NOBODY,

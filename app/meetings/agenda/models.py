@@ -61,6 +61,7 @@ class Meeting(Base):
     place: Mapped[str] = mapped_column(info=holds.typed("Plats för ett sammanträde"))
     details: Mapped[str] = mapped_column(default="", info=holds.typed("Upplysningar om ett sammanträde"))
     digital_link: Mapped[str] = mapped_column(default="", info=holds.corrected("Länk till ett sammanträde"))
+    is_remote: Mapped[bool] = mapped_column(default=False)  # everybody takes part at a distance (rule F16)
     convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     state: Mapped[MeetingState] = mapped_column(default=MeetingState.PLANNED)
     cancelled_because: Mapped[str] = mapped_column(
@@ -88,6 +89,11 @@ class Meeting(Base):
     def hours(self) -> Hours:
         """The planned start and end."""
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+    @property
+    def announced_details(self) -> str:
+        """The details as the summons gives them. Every template has a field for them, so distance is said here."""
+        return f"Alla deltar på distans.\n{self.details}".strip() if self.is_remote else self.details
 
 
 class FormerMeetingDay(Base):

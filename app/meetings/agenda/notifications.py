@@ -85,7 +85,7 @@ def _build_event(meeting: Meeting, mailing: Mailing, reply_link: str, *, cancell
     event = build_calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
     reply = reply_link and render_text("meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link)
     link = "" if mailing.own_link else mailing.link  # calendars are shared
-    if description := "\n\n".join(filter(None, [reply, meeting.details, meeting.digital_link, link])):
+    if description := "\n\n".join(filter(None, [reply, meeting.announced_details, meeting.digital_link, link])):
         event.add("description", description)
     event.add("transp", "OPAQUE")
     if link:

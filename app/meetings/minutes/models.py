@@ -55,6 +55,9 @@ class Minutes(Base):
     kept_at: Mapped[str] = mapped_column(default="", info=holds.minuted("Förvaringsplats för protokollet"))
     # the board's decision on it (F16)
     distance_basis: Mapped[str] = mapped_column(default="", info=holds.minuted("Stöd för deltagande på distans"))
+    is_link_unused: Mapped[bool] = mapped_column(default=False)  # somebody has confirmed that nobody was remote
+    # Chair, secretary or attesters were changed once settled, and nobody has said that it mended a slip.
+    has_unexplained_duties: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     meeting: Mapped[Meeting] = relationship()
@@ -69,6 +72,7 @@ class Attendance(Base):
     __table_args__ = (
         enum_check("capacity", terms.Capacity),
         enum_check("mode", terms.Mode),
+        enum_check("unsigned_because", terms.SignerAbsence),
         UniqueConstraint("meeting_id", "person_id"),
         CheckConstraint("NOT (chairs AND attests)", name="chair_is_no_attester"),  # rule ATT
         CheckConstraint("replaces_id IS NULL OR capacity = 'substitute'", name="only_substitutes"),
@@ -96,10 +100,13 @@ class Attendance(Base):
     chairs: Mapped[bool] = mapped_column(default=False)
     takes_minutes: Mapped[bool] = mapped_column(default=False)
     attests: Mapped[bool] = mapped_column(default=False)
+    # Who signs in this person's place, and why. The duties above stay as they were at the meeting.
+    signing_stand_in_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id", ondelete="SET NULL"))
+    unsigned_because: Mapped[terms.SignerAbsence | None]
 
     person: Mapped[Person] = relationship()
     member_organisation: Mapped[MemberOrganisation | None] = relationship()
-    replaces: Mapped[Attendance | None] = relationship(remote_side="Attendance.id")
+    replaces: Mapped[Attendance | None] = relationship(remote_side="Attendance.id", foreign_keys=replaces_id)
     changes: Mapped[list[AttendanceChange]] = relationship(
         order_by="AttendanceChange.id", cascade="all, delete-orphan", foreign_keys="AttendanceChange.attendance_id"
     )
@@ -532,15 +539,29 @@ class Signer(Base):
     """A person who must sign this frozen version; nobody is listed twice (rule ATT)."""
 
     __tablename__ = "signer"
-    __table_args__ = (enum_check("role", terms.SignerRole), UniqueConstraint("minutes_version_id", "person_id"))
+    __table_args__ = (
+        enum_check("role", terms.SignerRole),
+        enum_check("replaced_because", terms.SignerAbsence),
+        UniqueConstraint("minutes_version_id", "person_id"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.AWAITED)
     role: Mapped[terms.SignerRole]
     name: Mapped[str] = mapped_column(info=holds.kept("Den som justerar ett protokoll", Stays.MINUTES, personal=True))
+    # Of somebody who signs in the place of another, whose role it is.
+    replaced_name: Mapped[str] = mapped_column(
+        default="", info=holds.kept("Den som någon annan justerar i stället för", Stays.MINUTES)
+    )
+    replaced_because: Mapped[terms.SignerAbsence | None]
 
     person: Mapped[Person] = relationship()
+
+    @property
+    def title(self) -> str:
+        """What stands after the name: the role, or whose place the person signs in and why."""
+        return terms.format_signer_title(self.role, self.replaced_name, self.replaced_because)
 
 
 class Attestation(Base):

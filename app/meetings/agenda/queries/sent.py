@@ -37,7 +37,7 @@ def format_time_and_place(meeting: Meeting) -> dict[str, str]:
         "dag": format_day_with_weekday(meeting.held_on),
         "klockslag": meeting.hours.text,
         "plats": meeting.place,
-        "detaljer": meeting.details,
+        "detaljer": meeting.announced_details,
         "lank": meeting.digital_link,
     }
 

@@ -45,6 +45,7 @@ class MeetingValues(TypedDict, total=False):
     place: Required[str]
     details: str
     digital_link: str
+    is_remote: bool
     convener_id: int | None
 
 
@@ -121,6 +122,7 @@ _FIELD_NAMES = {
     "place": ("Plats", "platsen"),
     "details": ("Detaljer", "detaljerna"),
     "digital_link": ("Länk", "länken"),
+    "is_remote": ("Alla deltar på distans", "om alla deltar på distans"),
     "convener_id": ("", "sammankallande"),
 }
 _LABELS = {name: label for name, (label, _) in _FIELD_NAMES.items() if label}

@@ -171,6 +171,38 @@ class SignerRole(StrEnum):
 SIGNER_WORDS = {SignerRole.CHAIR: "ordförande", SignerRole.SECRETARY: "sekreterare", SignerRole.ATTESTER: "justerare"}
 
 
+class SignerAbsence(StrEnum):
+    """Why somebody does not sign. It is public, so no choice tells of anybody's health."""
+
+    PREVENTED = "prevented"
+    LEFT = "left"
+    UNREACHABLE = "unreachable"
+    DECLINES = "declines"
+    DECEASED = "deceased"
+
+
+ABSENCE_WORDS = {
+    SignerAbsence.PREVENTED: "har förhinder",
+    SignerAbsence.LEFT: "har lämnat sitt uppdrag",
+    SignerAbsence.UNREACHABLE: "inte går att nå",
+    SignerAbsence.DECLINES: "avstår från att justera",
+    SignerAbsence.DECEASED: "har avlidit",
+}
+_DEFINITE_SIGNER_WORDS = {
+    SignerRole.CHAIR: "ordföranden",
+    SignerRole.SECRETARY: "sekreteraren",
+    SignerRole.ATTESTER: "justeraren",
+}
+
+
+def format_signer_title(role: SignerRole, replaced_name: str = "", reason: SignerAbsence | None = None) -> str:
+    """Return "justerare", or "i stället för justeraren Karin Ek, som har förhinder"."""
+    if not replaced_name:
+        return SIGNER_WORDS[role]
+    title = f"i stället för {_DEFINITE_SIGNER_WORDS[role]} {replaced_name}"
+    return f"{title}, som {ABSENCE_WORDS[reason]}" if reason else title
+
+
 class AttestationMethod(StrEnum):
     """How the same frozen bytes were confirmed."""
 
@@ -225,6 +257,7 @@ class FixLocation(StrEnum):
     ATTENDANCE = "attendance"
     DISTANCE = "distance"  # who takes part from elsewhere, and with what support
     DUTIES = "duties"  # who leads, takes the minutes and attests, where and when
+    STAND_IN = "stand_in"  # who signs in the place of another
     CLOSING = "closing"
     NEW_PARAGRAPH = "new_paragraph"
     MEETING = "meeting"  # on the page of the meeting itself
