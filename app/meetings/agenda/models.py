@@ -24,6 +24,7 @@ from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.mentions import Wording
+from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
 
@@ -40,6 +41,7 @@ class Meeting(Base):
     __tablename__ = "meeting"
     __table_args__ = (
         enum_check("state", MeetingState),
+        enum_check("not_held_cause", NotHeldCause),
         CheckConstraint(
             "(ends_on IS NULL AND ends_at > starts_at) OR (ends_on IS NOT NULL AND ends_on > held_on)",
             name="ends_after_start",
@@ -67,6 +69,8 @@ class Meeting(Base):
     cancelled_because: Mapped[str] = mapped_column(
         default="", info=holds.typed("Skäl till att ett sammanträde ställdes in")
     )
+    # Set on a cancelled meeting that was not called off, but could not be held. Who came is in its attendance.
+    not_held_cause: Mapped[NotHeldCause | None]
     # Whether to remind e-mail recipients who have not opened the summons.
     remind_unopened: Mapped[bool] = mapped_column(default=False)
     calendar_uid: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # the same through updates and cancel

@@ -224,6 +224,8 @@ MEETING = Format(
         "attendance.unsigned_because": 5,
         "signer.replaced_name": 5,
         "signer.replaced_because": 5,
+        "meeting.not_held_cause": 5,
+        **{f"adjournment.{name}": 5 for name in ("starts_on", "resumes_on", "planned_ends_on")},
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{
@@ -248,7 +250,12 @@ def _check_times(document: Json) -> Iterator[JsonProblem]:
         expected = f"väntade en dag efter {meeting['held_on']}"
         yield JsonProblem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
     for index, adjournment in enumerate(minutes.get("adjournments", ())):
-        yield from _check_end_after_start(f"$.minutes.adjournments[{index}]", adjournment, may_pass_midnight=True)
+        path = f"$.minutes.adjournments[{index}]"
+        days = [adjournment.get("starts_on"), adjournment.get("resumes_on")]
+        if not any(days):
+            yield from _check_end_after_start(path, adjournment, may_pass_midnight=True)
+        elif not all(days) or days[1] <= days[0]:
+            yield JsonProblem(f"{path}.resumes_on", "väntade en dag efter starts_on, och båda eller ingen av dem.")
 
 
 def _check_end_after_start(path: str, period: Json, *, may_pass_midnight: bool) -> Iterator[JsonProblem]:
@@ -381,6 +388,10 @@ def _check_state(document: Json) -> Iterator[JsonProblem]:
     """Report a meeting state that does not match the file's minutes and versions."""
     state = MeetingState(document["meeting"]["state"])
     filled_lists = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
+    if document["meeting"].get("not_held_cause"):
+        filled_lists = [name for name in filled_lists if name != "attendance"]  # those who came
+        if state is not MeetingState.CANCELLED:
+            yield JsonProblem("$.meeting.not_held_cause", f"väntade null, eftersom statusen är {state}.")
     if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
         if document["minutes"] is not None:
             yield JsonProblem("$.minutes", f"väntade null, eftersom statusen är {state}.")

@@ -151,17 +151,25 @@ class AttendanceChange(Base):
 class Adjournment(Base):
     """A break in the meeting, recorded at the § that it came in or after.
 
-    One that ends earlier on the clock than it began goes on to the next day.
+    One that ends earlier on the clock than it began goes on to the next day. One with ``resumes_on``
+    is recorded at the first § of that day.
     """
 
     __tablename__ = "adjournment"
-    __table_args__ = (CheckConstraint("ends_at <> starts_at", name="takes_some_time"),)
+    __table_args__ = (
+        CheckConstraint("ends_at <> starts_at OR resumes_on IS NOT NULL", name="takes_some_time"),
+        CheckConstraint("(starts_on IS NULL) = (resumes_on IS NULL)", name="both_days_or_none"),
+        CheckConstraint("resumes_on > starts_on", name="resumes_later"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
     starts_at: Mapped[time]
     ends_at: Mapped[time]
+    starts_on: Mapped[date | None]
+    resumes_on: Mapped[date | None]
+    planned_ends_on: Mapped[date | None]  # the meeting's ``ends_on`` before it was adjourned to another day
 
 
 class Room(Base):

@@ -13,6 +13,7 @@ from app.kernel.core.hooks import PanelLink
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, NotHeldCause
 
 
 class MeetingState(StrEnum):
@@ -45,6 +46,10 @@ class MeetingEvent(StrEnum):
     FINISH = "finish"
     CANCEL = "cancel"
     REINSTATE = "reinstate"
+    TAKE_BACK_OPENING = "take_back_opening"
+    TAKE_BACK_RECORD = "take_back_record"  # of a meeting that was opened without a summons
+    RECORD_NOT_HELD = "record_not_held"
+    UNDO_NOT_HELD = "undo_not_held"  # while the summons still stands; else it is reinstated
 
 
 class InviteePart(StrEnum):
@@ -89,6 +94,11 @@ STATE_WORDS = {
     MeetingState.FINAL: "Klart",
     MeetingState.CANCELLED: "Inställt",
 }
+
+
+def describe_state(state: MeetingState, not_held_cause: NotHeldCause | None) -> str:
+    """Return the word for a meeting's state."""
+    return NOT_HELD_WORD if not_held_cause else STATE_WORDS[state]
 
 
 SUMMONS_WORDS = {
@@ -136,6 +146,16 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
         Transition(_S.DRAFTING, _E.CANCEL, _S.CANCELLED),
         Transition(_S.SUMMONED, _E.CANCEL, _S.CANCELLED),
         Transition(_S.CANCELLED, _E.REINSTATE, _S.DRAFTING),
+        Transition(_S.IN_SESSION, _E.TAKE_BACK_OPENING, _S.SUMMONED),
+        Transition(_S.MINUTES_DRAFTING, _E.TAKE_BACK_OPENING, _S.SUMMONED),
+        Transition(_S.IN_SESSION, _E.TAKE_BACK_RECORD, _S.DRAFTING),
+        Transition(_S.MINUTES_DRAFTING, _E.TAKE_BACK_RECORD, _S.DRAFTING),
+        Transition(_S.PLANNED, _E.RECORD_NOT_HELD, _S.CANCELLED),
+        Transition(_S.DRAFTING, _E.RECORD_NOT_HELD, _S.CANCELLED),
+        Transition(_S.SUMMONED, _E.RECORD_NOT_HELD, _S.CANCELLED),
+        Transition(_S.IN_SESSION, _E.RECORD_NOT_HELD, _S.CANCELLED),
+        Transition(_S.MINUTES_DRAFTING, _E.RECORD_NOT_HELD, _S.CANCELLED),
+        Transition(_S.CANCELLED, _E.UNDO_NOT_HELD, _S.SUMMONED),
     ],
 )
 
