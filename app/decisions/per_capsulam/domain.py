@@ -177,6 +177,12 @@ per_capsulam_machine: StateMachine[PcState, PcEvent, AskingFacts | None] = State
         Transition(S.ASKED, E.LAPSE, S.LAPSED),
         Transition(S.ASKED, E.WITHDRAW, S.WITHDRAWN),
     ],
+    final={
+        PcState.DECIDED: "A meeting reconsiders the matter.",
+        PcState.STOPPED: "A meeting takes the matter.",
+        PcState.LAPSED: "The board is asked again, or takes the matter at a meeting.",
+        PcState.WITHDRAWN: "The board is asked again, or takes the matter at a meeting.",
+    },
 )
 
 

@@ -91,6 +91,10 @@ INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFac
         Transition(InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_guard_no_pending_change,)),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
     ],
+    final={
+        InitiativeState.ENDED: "What remains is settled. More work needs a new application.",
+        InitiativeState.CANCELLED: "The owner applies again.",
+    },
 )
 
 FINISHED_STATES = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})

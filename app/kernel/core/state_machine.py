@@ -1,6 +1,6 @@
 """State machines as typed transition tables, and the life cycle of background jobs. Pure."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
@@ -24,11 +24,17 @@ class Transition(Generic[S, E, F]):
 
 
 class StateMachine(Generic[S, E, F]):
-    """A transition table. ``F`` is a frozen dataclass of the facts that the guards inspect."""
+    """A transition table. ``F`` is a frozen dataclass of the facts that the guards inspect.
 
-    def __init__(self, name: str, initial: S, transitions: Iterable[Transition[S, E, F]]) -> None:
+    ``final`` has every state that no event leaves, with what people do instead when they need to go on.
+    """
+
+    def __init__(
+        self, name: str, initial: S, transitions: Iterable[Transition[S, E, F]], *, final: Mapping[S, str] | None = None
+    ) -> None:
         self.name = name
         self.initial = initial
+        self.final = dict(final or {})
         self._transitions: dict[tuple[S, E], Transition[S, E, F]] = {}
         for transition in transitions:
             key = (transition.source, transition.event)
@@ -69,6 +75,7 @@ class StateMachine(Generic[S, E, F]):
         """Render the table as a Mermaid state diagram for the docs."""
         lines = ["stateDiagram-v2", f"    [*] --> {self.initial}"]
         lines += [f"    {t.source} --> {t.target}: {t.event}" for t in self]
+        lines += [f"    {state} --> [*]" for state in self.final]
         return "\n".join(lines) + "\n"
 
 

@@ -45,6 +45,10 @@ AGREEMENT_MACHINE: StateMachine[AgreementState, AgreementEvent, None] = StateMac
         Transition(AgreementState.DRAFT, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
         Transition(AgreementState.OFFERED, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
     ],
+    final={
+        AgreementState.SIGNED: "The owner applies for a change, or the board reconsiders the grant.",
+        AgreementState.GIVEN_UP: "The office begins a new agreement.",
+    },
 )
 
 

@@ -168,6 +168,7 @@ COMPLETION_MACHINE: StateMachine[CompletionState, CompletionEvent, None] = State
         Transition(CompletionState.OPEN, CompletionEvent.ANSWER, CompletionState.ANSWERED),
         Transition(CompletionState.OPEN, CompletionEvent.WITHDRAW, CompletionState.WITHDRAWN),
     ],
+    final={CompletionState.ANSWERED: "The office asks again.", CompletionState.WITHDRAWN: "The office asks again."},
 )
 
 # Two words per state: the office's and the applicant's. What the applicant sees says nothing of

@@ -113,6 +113,7 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] =
         *(Transition(state, _E.REFUSE, _S.REFUSED) for state in sorted(WITH_ASSOCIATION)),
         *(Transition(state, _E.WITHDRAW, _S.WITHDRAWN) for state in sorted(OPEN)),
     ],
+    final={_S.REFUSED: "The owner sends a new request.", _S.WITHDRAWN: "The owner sends a new request."},
 )
 
 STATE_TAGS = {

@@ -157,6 +157,7 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
         Transition(_S.MINUTES_DRAFTING, _E.RECORD_NOT_HELD, _S.CANCELLED),
         Transition(_S.CANCELLED, _E.UNDO_NOT_HELD, _S.SUMMONED),
     ],
+    final={_S.FINAL: "A slip gets a rättelse, and anything else a new decision."},
 )
 
 UNSENT = frozenset({_S.PLANNED, _S.DRAFTING})
