@@ -55,6 +55,7 @@ ELSEWHERE = {
         "activity": "what the budget and the books of this association point at",
         "application_invitation": "its link leads to the installation that sent it",
         "detached_attachment": "the attachment is exported as removed",
+        "earlier_call": "who has been told of a change of the call in this installation",
         "former_collaborator": "explains a closed page to somebody who had it open in this installation",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",

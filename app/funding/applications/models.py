@@ -55,6 +55,8 @@ class Call(Base):
     closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
     open_to_all: Mapped[bool]  # on the public page, or only by invitation
     published_at: Mapped[datetime | None]
+    is_called_off: Mapped[bool] = mapped_column(default=False)
+    criteria_changed_on: Mapped[date | None]  # the latest change that applicants could see
     # Its customisations of the full form.
     own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Egna frågor i en utlysning"))
     version_id: Mapped[int] = mapped_column()
@@ -68,8 +70,12 @@ class Call(Base):
 
     def state_on(self, day: date) -> CallState:
         """Return the call's state on a date."""
-        days = CallDays(self.opens_on, self.closes_on, self.published_at is not None)
+        days = CallDays(self.opens_on, self.closes_on, self.published_at is not None, self.is_called_off)
         return calls.compute_call_state(days, day)
+
+    @property
+    def terms(self) -> calls.CallTerms:
+        return calls.CallTerms(self.text.words, self.criteria.words, self.opens_on, self.closes_on, self.is_called_off)
 
 
 class Application(Base):
@@ -113,6 +119,12 @@ class Application(Base):
     form_version: Mapped[int]
     # the call's, as it was when this was begun
     own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Utlysningens frågor i en ansökan"))
+    # The call's, as they were when this was sent. Null in a draft, and where they are not known.
+    criteria = RichTextAttribute(Notation.PASTED)
+    criteria_words: Mapped[str | None] = mapped_column(
+        "criteria", info=holds.typed("Utlysningens bedömningskriterier i en ansökan")
+    )
+    criteria_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
     # What lists and searches ask for; written from the answers by the same service that saves them.
     name: Mapped[str] = mapped_column(default="", info=holds.naming(holds.typed("Namn på en ansökan")))
@@ -185,8 +197,20 @@ class Application(Base):
 
     @property
     def last_day(self) -> date | None:
-        """Return the last day to send it: the call's, unless the office has given another."""
-        return self.reopened_until or (self.call.closes_on if self.call else None)
+        """Return the last day to send it: the call's, unless the office has given a later one."""
+        return calls.compute_last_day(self.call.closes_on, self.reopened_until) if self.call else self.reopened_until
+
+    @property
+    def is_called_off(self) -> bool:
+        return self.call is not None and self.call.is_called_off
+
+    @property
+    def criteria_status(self) -> calls.CriteriaStatus:
+        """How the criteria that it was sent under compare with its call's today."""
+        if self.call is None or self.submitted_at is None:
+            return calls.CriteriaStatus.SAME
+        kept = None if self.criteria_words is None else self.criteria.words
+        return calls.compare_criteria(kept, self.call.criteria.words)
 
     @property
     def title(self) -> str:
@@ -213,6 +237,29 @@ class Application(Base):
     def awaits_agreement(self) -> bool:
         """Say whether it is granted, and neither signed for nor declined."""
         return self.state is domain.ApplicationState.DECIDED and self.outcome in domain.GRANTED
+
+
+class EarlierCall(Base):
+    """A call's terms as they were before a change that concerned this application."""
+
+    __tablename__ = "earlier_call"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    changed_on: Mapped[date]
+    purpose: Mapped[str] = mapped_column(info=holds.typed("Tidigare text i en utlysning"))
+    criteria: Mapped[str] = mapped_column(info=holds.typed("Tidigare bedömningskriterier i en utlysning"))
+    opens_on: Mapped[date]
+    closes_on: Mapped[date | None]
+    is_called_off: Mapped[bool]
+    # They have been told of the change, or need not be.
+    is_settled: Mapped[bool] = mapped_column(default=False)
+
+    application: Mapped[Application] = relationship()
+
+    @property
+    def terms(self) -> calls.CallTerms:
+        return calls.CallTerms(self.purpose, self.criteria, self.opens_on, self.closes_on, self.is_called_off)
 
 
 class ApplicationSection(Base):

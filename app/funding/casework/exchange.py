@@ -50,6 +50,7 @@ _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": 
 _BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
 _SHARES_VERSION = 4
+_CRITERIA_VERSION = 5
 _FILE_VERSION_BY_FORM = {1: 1, 2: 1, 3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
@@ -295,6 +296,10 @@ APPLICATION = exchange.Format(
         "opinion.text_blocks": _BLOCKS_VERSION,
         "preparation.notes_blocks": _BLOCKS_VERSION,
         "preparation.position_text_blocks": _BLOCKS_VERSION,
+        "application.criteria": _CRITERIA_VERSION,
+        "application.criteria_blocks": _CRITERIA_VERSION,
+        "application_call.criteria_changed_on": _CRITERIA_VERSION,
+        "application_call.is_called_off": _CRITERIA_VERSION,
         # No key of the file. It makes the schema allow the version of a form that adds no question.
         "latest_form": max(_FILE_VERSION_BY_FORM.values()),
     },

@@ -5,6 +5,7 @@ from dataclasses import asdict, dataclass
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING
 
+from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
@@ -20,7 +21,7 @@ from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, changes, form
 from app.funding.applications.domain.refusals import FormProblem, build_error
 from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
-from app.funding.applications.models import Application, Submission
+from app.funding.applications.models import Application, EarlierCall, Submission
 from app.funding.applications.services import (
     advance_application,
     notify_office,
@@ -272,6 +273,7 @@ def submit_application(
     application.submitted_at = (
         clock.now() if arrived_on == clock.today() else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
     )
+    _keep_criteria(session, application, arrived_on)
     is_file_application = (
         application.form.start is FormPreset.FILE
     )  # The scan is the application, so it becomes an attachment.
@@ -294,6 +296,17 @@ def submit_application(
     notice = f"Ny ansökan: {application.name}, {application.organisation}"
     notify_office(session, actor, application, notice)
     return submission
+
+
+def _keep_criteria(session: Session, application: Application, arrived_on: date) -> None:
+    """Copy the call's criteria, unless they may have changed since an application on paper came."""
+    call = application.call
+    if call is None:
+        return
+    if not (application.on_paper and call.criteria_changed_on and call.criteria_changed_on >= arrived_on):
+        application.criteria = call.criteria
+    if not application.on_paper:  # the page that sends it has shown the changes
+        session.execute(delete(EarlierCall).filter_by(application_id=application.id))
 
 
 def register_submission(

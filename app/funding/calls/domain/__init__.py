@@ -40,4 +40,5 @@ CALL_WORDS = {
     CallState.COMING: "Öppnar senare",
     CallState.OPEN: "Öppen",
     CallState.CLOSED: "Stängd",
+    CallState.CALLED_OFF: "Inställd",
 }

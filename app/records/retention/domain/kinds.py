@@ -110,7 +110,7 @@ KINDS = (
         "Namn, kontaktuppgifter och det som står i ansökan och yttranden",
         "Kansli, styrelse, revisorer, sökanden och beredande grupper",
         (
-            *("application", "application_call", "group_meeting"),
+            *("application", "application_call", "earlier_call", "group_meeting"),
             *("application_collaborator", "section_comment", "application_question"),
             *("former_collaborator", "opinion", "opinion_link"),
         ),

@@ -23,7 +23,7 @@ from app.records.erasure.queries.protection import list_referring_columns
 
 _OWNED_TABLES: dict[type[Base], Collection[str]] = {
     Application: {
-        *("application_section", "applied_year", "application_place", "application_file"),
+        *("application_section", "applied_year", "application_place", "application_file", "earlier_call"),
         *("application_collaborator", "application_invitation", "section_comment", "former_collaborator"),
     },
     User: {
