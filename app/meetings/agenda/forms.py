@@ -376,7 +376,31 @@ class OutsideSummonsForm(forms.Form):
     method = RadioField("Leveranssätt", choices=METHOD_CHOICES, coerce=OutsideMethod, default=OutsideMethod.EMAIL)
 
 
-class CancelForm(forms.Form):
+class CarryField(forms.MultiCheckboxField):
+    """Which of a meeting's own items wait for another meeting. All are ticked when the page opens."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        description = "Bakgrund, förslag, bilagor, medförfattare och sekretessmarkering följer med."
+        # An item may have gone since the page was opened. The service takes only those that are left.
+        super().__init__(
+            "För över till Väntande ärenden",
+            coerce=forms.coerce_id,
+            validate_choice=False,
+            description=description,
+            **kwargs,
+        )
+
+    def offer(self, items: Sequence[AgendaItem]) -> None:
+        self.choices = {str(item.id): item.heading for item in items}
+        if self.raw_data is None:
+            self.data = [item.id for item in items]
+
+
+class CarryForm(forms.Form):
+    carry = CarryField()
+
+
+class CancelForm(CarryForm):
     """Why the meeting is cancelled."""
 
     reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", plain="reason", limit=2000)

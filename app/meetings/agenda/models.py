@@ -256,7 +256,7 @@ class WaitingMatter(Base):
     wished_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     checksum: Mapped[int | None] = mapped_column(BigInteger)
     part: Mapped[int] = mapped_column(default=1)
-    earlier_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # put off
+    earlier_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # put off or carried over
     added_at: Mapped[datetime]
     added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # taken up at
@@ -273,6 +273,14 @@ class WaitingMatter(Base):
     def waits(self) -> bool:
         """Whether the matter is neither on an agenda nor dropped."""
         return self.agenda_item_id is None and self.dropped_at is None
+
+    @property
+    def is_carried(self) -> bool:
+        """Whether the matter stands for ``earlier_item``, an item of a meeting that was not held."""
+        return self.reason is WaitingReason.WISHED and self.earlier_item_id is not None
+
+
+IS_CARRIED = (WaitingMatter.reason == WaitingReason.WISHED) & WaitingMatter.earlier_item_id.is_not(None)
 
 
 class RequeuedMatter(Base):
@@ -496,6 +504,7 @@ secrecy.link(Annex.agenda_item_id, Annex.id)
 secrecy.link(Annex.paragraph_id, Annex.id)
 secrecy.link(Annex.id, Annex.file_version_id)
 secrecy.link(WaitingMatter.case_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.earlier_item_id, WaitingMatter.id, IS_CARRIED)
 secrecy.link(WaitingMatter.paragraph_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.commission_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.correction_id, WaitingMatter.id)

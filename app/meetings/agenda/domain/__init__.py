@@ -200,6 +200,7 @@ SENTENCES = {
     "agenda.order_unknown": "Dagordningen har ändrats av någon annan. Ladda om sidan.",
     "waiting.no_heading": "Skriv vad ärendet gäller.",
     "waiting.gone": "Ärendet är redan upptaget eller struket. Ladda om sidan.",
+    "waiting.not_cancelled": "Sammanträdet är inte inställt, så ärendena står kvar på dagordningen.",
     "waiting.no_reason": "Skriv varför ärendet stryks.",
     "waiting.must_notify": ("Beslutet ska anmälas för styrelsen och kan inte strykas. Ta upp det på dagordningen."),
     "reply.closed": "Det går inte längre att svara på kallelsen. Kontakta kansliet i stället.",

@@ -22,6 +22,7 @@ from app.meetings.agenda.domain.agenda import Origin, compute_item_labels
 from app.meetings.agenda.domain.references import parse_references
 from app.meetings.agenda.models import (
     ANNEX_ITSELF,
+    IS_CARRIED,
     AgendaItem,
     Annex,
     ItemAuthor,
@@ -341,6 +342,23 @@ def list_requeued_matters(session: Session, meeting_id: int) -> Sequence[Requeue
     """List the matters that left a meeting's items when it was cancelled."""
     statement = select(RequeuedMatter).join(AgendaItem).where(AgendaItem.meeting_id == meeting_id)
     return session.scalars(statement.order_by(RequeuedMatter.waiting_matter_id)).all()
+
+
+def list_items_without_matter(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
+    """List a meeting's items that no waiting matter would bring to another meeting."""
+    return _list_items_where(
+        session,
+        AgendaItem.meeting_id == meeting_id,
+        ~select(WaitingMatter.id).where(WaitingMatter.agenda_item_id == AgendaItem.id, ~IS_CARRIED).exists(),
+        ~select(WaitingMatter.id).where(WaitingMatter.earlier_item_id == AgendaItem.id, IS_CARRIED).exists(),
+        AgendaItem.id.not_in(select(RequeuedMatter.agenda_item_id)),
+    )
+
+
+def lock_matters_carried_from(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:
+    item_ids = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
+    statement = select(WaitingMatter).where(IS_CARRIED, WaitingMatter.earlier_item_id.in_(item_ids))
+    return session.scalars(statement.order_by(WaitingMatter.id).with_for_update()).all()
 
 
 def list_matters_on_agenda(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:

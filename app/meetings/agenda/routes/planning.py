@@ -23,14 +23,14 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, MeetingState, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.forms import CancelForm, DropForm, InviteesForm, MeetingForm, WishForm
+from app.meetings.agenda.forms import CancelForm, CarryForm, DropForm, InviteesForm, MeetingForm, WishForm
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
-from app.meetings.agenda.services import planning, restoring, summoning, waiting
+from app.meetings.agenda.services import carrying, planning, restoring, summoning, waiting
 from app.meetings.legacy_minutes import routes as legacy_routes
 
 _MEETING_PATH = "/<day:day>"
@@ -119,6 +119,7 @@ def cancel(day: date) -> ViewResponse:
     """Ask for a reason, cancel the meeting, and notify those whom Klubba has summoned."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = CancelForm()
+    form.carry.offer(carrying.list_own_items(db.session(), meeting))
     link = settings.absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(summoning.cancel_meeting, meeting=meeting, link=link):
         return flash_and_redirect("Sammanträdet är inställt.", "meetings.workspace", day=day)
@@ -130,6 +131,23 @@ def cancel(day: date) -> ViewResponse:
         recipient_count=len(newest.recipients) if newest and from_klubba else 0,
         summoned_outside=newest is not None and not from_klubba,
     )
+
+
+@routes.pages.post(f"{_MEETING_PATH}/for-over")
+@requires(PLAN_MEETINGS)
+def carry_over(day: date) -> ViewResponse:
+    """Put the chosen items of a cancelled meeting among the waiting matters."""
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    form = CarryForm()
+    form.carry.offer(carrying.list_own_items(db.session(), meeting))
+    if not form.carry.data:
+        flash("Välj minst ett ärende att föra över.", "error")
+    elif form.validate_on_submit() and form.run_service(
+        carrying.carry_over, actor=require_actor(), meeting=meeting, item_ids=form.carry.data
+    ):
+        flash("De valda ärendena finns nu bland Väntande ärenden.", "success")
+    form.flash_errors()
+    return redirect_to("meetings.workspace", day=day)
 
 
 @routes.pages.post(f"{_MEETING_PATH}/hall-anda")
@@ -182,7 +200,7 @@ def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
     postponement = f"{prefix} den {ui.long_date(until)}" if until else ""
     case_label = f"dnr {matter.case.number}" if matter.case else ""
     reason = agenda.WAITING_WORDS[matter.reason]
-    if postponement.startswith(reason) or matter.told.startswith(reason):
+    if matter.is_carried or postponement.startswith(reason) or matter.told.startswith(reason):
         reason = ""
     return {
         "act": f"take:{matter.id}",

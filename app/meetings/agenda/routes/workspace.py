@@ -23,13 +23,14 @@ from app.kernel.text.stepper import Step
 from app.meetings.agenda import domain, policies, queries, services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.agenda.forms import CarryForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, sending
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
 from app.meetings.agenda.routes.summons import record_opened
-from app.meetings.agenda.services import by_link
+from app.meetings.agenda.services import by_link, carrying
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -91,6 +92,7 @@ def workspace(day: date) -> ViewResponse:
         missing=_list_missing(whole, panels, summons_days, office=may_plan)
         + (replies_panel["lacks"] if replies_panel else []),
         answers=replies_panel,
+        carry_form=_build_carry_form(meeting) if may_plan and meeting.state is MeetingState.CANCELLED else None,
         panels=[panel for panel in panels if panel.links] if meeting.state in domain.NOT_OVER else (),
         papers=may_read_agenda
         and not (next_ and next_["endpoint"] == _PAPERS_ENDPOINT)
@@ -104,6 +106,12 @@ def workspace(day: date) -> ViewResponse:
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
         summoned_count=len(convened.everybody),
     )
+
+
+def _build_carry_form(meeting: Meeting) -> CarryForm:
+    form = CarryForm()
+    form.carry.offer(carrying.list_own_items(db.session(), meeting))
+    return form
 
 
 def _build_stepper(whole: MeetingWhole, summons_days: int | None) -> tuple[Step, ...]:

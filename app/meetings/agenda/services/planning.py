@@ -31,6 +31,7 @@ from app.meetings.agenda.services.agenda import (
     syncing_previous_minutes,
     transition_meeting,
 )
+from app.meetings.agenda.services.carrying import take_back_carried
 
 _record_audit = audit_log.Recorder("meeting")
 
@@ -234,7 +235,7 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
 
 def _reclaim_items(session: Session, actor: Actor | None, meeting: Meeting, moved_item_ids: set[int]) -> list[str]:
     """Reclaim a reinstated meeting's matters; remove items taken up elsewhere meanwhile."""
-    lost_item_ids = moved_item_ids | _reattach_waiting_matters(session, meeting)
+    lost_item_ids = moved_item_ids | _reattach_waiting_matters(session, meeting) | take_back_carried(session, meeting)
     lost_items = [item for item in agenda.list_item_entities(session, meeting.id) if item.id in lost_item_ids]
     headings = [item.heading for item in lost_items]
     for item in lost_items:

@@ -35,18 +35,12 @@ from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
-from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, Summons, SummonsOpening, SummonsRecipient
+from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.services import by_link
-from app.meetings.agenda.services.agenda import (
-    begin_agenda,
-    notify_case_of_agenda_change,
-    requeue_matters,
-    syncing_previous_minutes,
-    transition_meeting,
-)
+from app.meetings.agenda.services import by_link, carrying
+from app.meetings.agenda.services.agenda import begin_agenda, syncing_previous_minutes, transition_meeting
 from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_replies
 
 if TYPE_CHECKING:
@@ -426,8 +420,12 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
-def cancel_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = "") -> None:
+def cancel_meeting(
+    session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = "", carry: Collection[int] = ()
+) -> None:
     """Cancel a meeting, requeue its matters, and e-mail those whom Klubba has summoned.
+
+    ``carry`` has the ids of the meeting's own items that are to wait for another meeting.
 
     Raises:
         DomainError: ``meeting.no_reason`` on ``reason``; when the meeting has begun.
@@ -435,7 +433,6 @@ def cancel_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, r
     if not reason.strip():
         raise DomainError("meeting.no_reason", field="reason")
     queries.lock_meeting(session, meeting.id)
-    matters = queries.list_matters_on_agenda(session, meeting.id)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         transition_meeting(
             session,
@@ -446,10 +443,7 @@ def cancel_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, r
             note_text=reason.strip(),
         )
     meeting.cancelled_because = reason.strip()
-    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
-        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
-    session.add_all(RequeuedMatter(agenda_item_id=m.agenda_item_id, waiting_matter_id=m.id) for m in matters)
-    requeue_matters(session, matters)
+    carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=carry)
     newest = sending.find_last_summons(session, meeting.id)
     if newest is None:
         return

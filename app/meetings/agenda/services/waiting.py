@@ -15,13 +15,22 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, secrecy
+from app.kernel.database import audit_log, db, secrecy
 from app.kernel.text import cleaning
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, ItemCopy, Meeting, QuotedMatter, WaitingMatter
+from app.meetings.agenda.models import (
+    AgendaItem,
+    Annex,
+    ItemAuthor,
+    ItemCopy,
+    Meeting,
+    QuotedMatter,
+    WaitingMatter,
+    WithdrawnAnnex,
+)
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, references
@@ -258,6 +267,8 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     is_notification = matter.reason is WaitingReason.NOTIFICATION
     if is_notification:
         item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
+    elif matter.is_carried:
+        item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item))
     elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter):
         item = prepared_item
     else:
@@ -273,11 +284,22 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
             text = earlier_text.edit(item.wording, numbering, numbering)
             references.carry_references(session, item, text, _map_files(papers))
     matter.agenda_item_id = item.id
-    if not (is_notification and is_secret):
+    if not (matter.is_carried or (is_notification and is_secret)):
         session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
     matter_taken_up(session, actor, matter)
+    return item
+
+
+def _copy_carried_item(session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem) -> AgendaItem:
+    """Copy an item of a meeting that was not held, with its annexes and the co-authors who can still write."""
+    item = copy_item(session, actor=actor, meeting=meeting, item_id=source.id, with_annexes=True)
+    for annex in item_queries.list_annexes(session, source.meeting_id):
+        if annex.item_id == source.id and annex.is_withdrawn:
+            session.merge(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=annex.file_version_id))
+    author_ids = item_queries.map_possible_authors(session).keys() & item_queries.list_author_ids(session, source.id)
+    set_authors(session, actor=actor, meeting=meeting, item_id=item.id, person_ids=author_ids)
     return item
 
 

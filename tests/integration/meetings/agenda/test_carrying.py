@@ -1,0 +1,136 @@
+"""A cancelled meeting's own items wait for another meeting."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.services import agenda, annexes, carrying, planning, summoning, waiting
+from tests.factories import meetings as make
+from tests.integration.meetings.agenda.samples import DAY
+
+LEASE = "Uppsägning av hyresavtalet"
+PROVISION = "19 kap. 3 § OSL"
+
+
+@pytest.fixture
+def item(db_session, director, meeting):
+    return agenda.add_item(
+        db_session, actor=director, meeting=meeting, heading=LEASE, background="Hyran höjs.", clauses=["säga upp det"]
+    )
+
+
+@pytest.fixture
+def march(db_session, world):
+    return make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+
+
+def cancel(session, director, meeting):
+    own_ids = [item.id for item in carrying.list_own_items(session, meeting)]
+    summoning.cancel_meeting(session, actor=director, meeting=meeting, reason="Snöoväder", carry=own_ids)
+
+
+def list_waiting(session, meeting):
+    return queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.held_on)
+
+
+def take_up(session, director, meeting):
+    (matter,) = list_waiting(session, meeting)
+    return waiting.take_up_matter(session, actor=director, meeting=meeting, waiting_id=matter.id)
+
+
+def count_on_agenda(session, meeting):
+    return [row.heading for row in item_queries.load_agenda(session, meeting.id)].count(LEASE)
+
+
+def test_cancelling_offers_the_own_items_ticked(office, db_session, meeting, item):
+    page = office.get(f"{DAY}/stall-in")
+    assert LEASE in page.words
+
+    office.post(f"{DAY}/stall-in", data=page.form("") | {"reason": "Snöoväder"})
+
+    assert [matter.heading for matter in list_waiting(db_session, meeting)] == [LEASE]
+    assert "För över ärendena" not in office.get(DAY).words
+
+
+def test_a_post_without_the_field_carries_nothing_and_the_page_offers_it(office, db_session, meeting, item):
+    office.post(f"{DAY}/stall-in", data={"reason": "Snöoväder"})
+    assert not list_waiting(db_session, meeting)
+    fields = office.get(DAY).form(f"{DAY}/for-over")
+
+    for _ in range(2):
+        office.post(f"{DAY}/for-over", data=fields)
+
+    assert [matter.heading for matter in list_waiting(db_session, meeting)] == [LEASE]
+
+
+def test_only_a_cancelled_meeting_gives_its_items_away(db_session, director, meeting, item):
+    with pytest.raises(DomainError, match="not_cancelled"):
+        carrying.carry_over(db_session, actor=director, meeting=meeting, item_ids=[item.id])
+
+
+def test_a_matter_that_waits_by_itself_is_not_offered(db_session, director, meeting):
+    waiting.enqueue_matter(
+        db_session,
+        actor=director,
+        body_id=meeting.body_id,
+        reason=WaitingReason.WISHED,
+        kind=ItemKind.DECISION,
+        heading=LEASE,
+    )
+    take_up(db_session, director, meeting)
+
+    cancel(db_session, director, meeting)
+
+    assert len(list_waiting(db_session, meeting)) == 1
+    assert carrying.list_own_items(db_session, meeting) == []
+
+
+def test_text_annexes_authors_and_marks_come_along(db_session, world, director, meeting, item, march):
+    on_item = {"actor": director, "meeting": meeting, "item_id": item.id}
+    agenda.edit_item(db_session, **on_item, version=item.version_id, details=ItemDetails(secrecy=PROVISION))
+    annex = annexes.add_annex(db_session, **on_item, filename="Avtal.txt", content=b"Avtal", title="Avtalet")
+    waiting.set_authors(db_session, **on_item, person_ids=[world.chair.person_id])
+    cancel(db_session, director, meeting)
+    assert secrecy.find_provision(db_session, list_waiting(db_session, march)[0]) == PROVISION
+
+    taken = take_up(db_session, director, march)
+
+    assert (taken.heading, taken.background, taken.free_texts) == (LEASE, "Hyran höjs.", ("säga upp det",))
+    assert taken.secrecy == PROVISION
+    assert [row.file_version_id for row in item_queries.list_item_annexes(db_session, taken)] == [annex.file_version_id]
+    assert item_queries.list_author_ids(db_session, taken.id) == [world.chair.person_id]
+
+
+def test_reinstating_takes_the_item_back_once(db_session, director, meeting, item):
+    cancel(db_session, director, meeting)
+
+    assert planning.reinstate_meeting(db_session, actor=director, meeting=meeting) == []
+
+    assert (count_on_agenda(db_session, meeting), len(list_waiting(db_session, meeting))) == (1, 0)
+    assert carrying.list_own_items(db_session, meeting) == [item]
+
+
+def test_an_item_that_two_cancellations_have_moved_ends_on_one_agenda(
+    db_session, world, director, meeting, item, march
+):
+    cancel(db_session, director, meeting)
+    second = take_up(db_session, director, march)
+    agenda.edit_item(
+        db_session, actor=director, meeting=march, item_id=second.id, version=second.version_id, background="Ny hyra."
+    )
+    cancel(db_session, director, march)
+    april = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
+    assert take_up(db_session, director, april).background == "Ny hyra."
+
+    for cancelled in (march, meeting):
+        assert planning.reinstate_meeting(db_session, actor=director, meeting=cancelled) == [LEASE]
+
+    assert [count_on_agenda(db_session, one) for one in (meeting, march, april)] == [0, 0, 1]
+    assert not list_waiting(db_session, april)
