@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.leaving import Outcome
 from app.kernel.core.actor import Role
 from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse
@@ -96,6 +97,44 @@ class Seat(Base):
     person: Mapped[Person] = relationship()
     body: Mapped[Body | None] = relationship()
     member_organisation: Mapped[MemberOrganisation | None] = relationship()
+
+
+class Departure(Base):
+    """A person's last day, with what is needed to take it back."""
+
+    __tablename__ = "departure"
+    __table_args__ = (UniqueConstraint("person_id", "last_day"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
+    last_day: Mapped[date]
+    keeps_duties: Mapped[bool] = mapped_column(default=False)  # so she has not left, even without a seat
+    closes_account: Mapped[bool] = mapped_column(default=False)
+    is_pending: Mapped[bool] = mapped_column(default=True)  # until it is carried out, after the last day
+    # Each changed seat's id, its last day before and after as ISO dates, and whether it was added.
+    seat_changes: Mapped[list[dict[str, Any]]] = mapped_column(JSON, default=list, info=holds.NO_TEXT)
+
+    person: Mapped[Person] = relationship()
+    handovers: Mapped[list["Handover"]] = relationship(order_by="Handover.id", cascade="all, delete-orphan")
+
+
+class Handover(Base):
+    """What becomes of one kind of duty at a departure."""
+
+    __tablename__ = "handover"
+    __table_args__ = (
+        enum_check("outcome", Outcome),
+        CheckConstraint("(outcome = 'hand_over') = (successor_id IS NOT NULL)", name="successor_if_handed_over"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    departure_id: Mapped[int] = mapped_column(ForeignKey("departure.id"), index=True)
+    duty: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # its key
+    outcome: Mapped[Outcome]
+    successor_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
+    is_done: Mapped[bool] = mapped_column(default=False)
+    # Each moved row's id, her part in it, and the part that the successor had before.
+    moved: Mapped[list[Any]] = mapped_column(JSON, default=list, info=holds.NO_TEXT)
 
 
 class Setting(Base):

@@ -8,7 +8,7 @@ from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
 import sqlalchemy as sa
-from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, Select, and_, case, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.domain import LoginFactor
@@ -446,3 +446,54 @@ def get_login_factor(session: Session) -> LoginFactor:
 def list_stored_settings(session: Session) -> Sequence[Setting]:
     """Return the settings that differ from their defaults."""
     return session.scalars(select(Setting).order_by(Setting.name)).all()
+
+
+def holds_seat_after(person_id: ColumnExpressionArgument[Any], day: Any) -> ColumnElement[bool]:
+    """Build the SQL condition that a person has a seat on some day after a day or a column."""
+    is_later = or_(Seat.valid_to.is_(None), Seat.valid_to > day)
+    return sa.exists().where(Seat.person_id == person_id, is_later).correlate_except(Seat)
+
+
+def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnElement[bool]:
+    """Build the SQL condition that a person's account is closed, or that she has left and kept nothing.
+
+    An ended seat alone is not enough: an outgoing justerare still signs, and a group member may be an applicant.
+    """
+    departure = models.Departure
+    is_closed = sa.exists().where(User.person_id == person_id, User.closed_at.is_not(None))
+    has_departed = sa.exists().where(
+        departure.person_id == person_id,
+        departure.last_day < today,
+        ~departure.keeps_duties,
+        ~holds_seat_after(departure.person_id, departure.last_day),
+    )
+    return is_closed.correlate_except(User) | has_departed.correlate_except(departure)
+
+
+def list_ids_of_leavers(session: Session) -> set[int]:
+    return set(session.scalars(select(Person.id).where(has_left(Person.id, clock.today()))))
+
+
+def may_email(session: Session, address: str) -> bool:
+    """Tell whether papers, links, requests and reminders may go to an address. Every such sender asks this.
+
+    They may not if everybody who has the address has left. A successor may have inherited it.
+    """
+    return bool(address) and address.lower() not in db.memoize(session, "silenced", lambda: _list_silenced(session))
+
+
+def _list_silenced(session: Session) -> set[str]:
+    return {row.address for row in db.fetch_rows(session, _select_silenced(today=clock.today()))}
+
+
+@prepared
+def _select_silenced(*, today: date) -> Statement:
+    address = func.lower(Person.email).label("address")
+    is_gone = has_left(Person.id, today)
+    return select(address).where(is_gone).except_(select(address).where(~is_gone))
+
+
+def list_departures(session: Session, person_id: int) -> Sequence[models.Departure]:
+    """Return a person's departures, the latest first."""
+    statement = select(models.Departure).filter_by(person_id=person_id)
+    return session.scalars(statement.order_by(models.Departure.last_day.desc())).all()

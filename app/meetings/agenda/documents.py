@@ -17,6 +17,7 @@ from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
 from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convened, Convenee
 from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
 
@@ -83,7 +84,7 @@ def _format_convener(session: Session, meeting: Meeting, association: Associatio
 
     The role in the body that meets is preferred to the person's job title.
     """
-    person = meeting.convener
+    person = find_convener(session, meeting)
     if person is None:
         return association.name
     seats = organisation_queries.list_person_seats(session, person.id)

@@ -21,7 +21,7 @@ from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
-from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
+from app.meetings.agenda.domain import Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.not_held import NotHeldCause
@@ -338,17 +338,31 @@ class Annex(Base):
 
 
 class Invitee(Base):
-    """Somebody outside the body who gets the summons."""
+    """Somebody outside the body who gets the summons. Ask ``queries.invited`` who is summoned."""
 
     __tablename__ = "invitee"
-    __table_args__ = (enum_check("part", InviteePart), UniqueConstraint("meeting_id", "person_id"))
+    __table_args__ = (
+        enum_check("part", InviteePart),
+        enum_check("office", InviteeOffice),
+        UniqueConstraint("meeting_id", "person_id"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OFFICE)
     part: Mapped[InviteePart]
+    office: Mapped[InviteeOffice | None]  # the row counts only if she holds it on the day; None for a guest
 
     person: Mapped[Person] = relationship()
+
+
+class UninvitedOfficial(Base):
+    """Somebody at the office whom it has chosen not to summon to a meeting."""
+
+    __tablename__ = "uninvited_official"
+
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True, info=points.OWN)
 
 
 class Summons(Base):

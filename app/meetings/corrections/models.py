@@ -89,7 +89,7 @@ class CorrectionSignature(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("correction_proposal.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.AWAITED)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     name: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     role: Mapped[CorrectorRole]
     signed_at: Mapped[datetime]

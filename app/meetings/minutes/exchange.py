@@ -218,6 +218,7 @@ MEETING = Format(
         "motion.is_fallback": 4,
         "annex.paragraph_id": 4,
         "meeting.is_remote": 5,
+        "invitee.office": 5,
         "minutes.is_link_unused": 5,
         "minutes.has_unexplained_duties": 5,
         "attendance.signing_stand_in_id": 5,

@@ -138,6 +138,8 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         ),
     ),
     "Uppdrag": (
+        PersonalDataSource("departure", "person_id", {"last_day": "Sista dag"}),
+        PersonalDataSource("handover", "successor_id", {"departure.last_day": "Tog över efter någon som slutade"}),
         PersonalDataSource(
             "seat",
             "person_id",
@@ -154,6 +156,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
     ),
     "Kallelser": (
         PersonalDataSource("meeting", "convener_id", {"held_on": "Sammankallande till"}),
+        PersonalDataSource("uninvited_official", "person_id", {}, _MEETING, alone="Inte kallad till"),
         PersonalDataSource("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
         PersonalDataSource("item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"),
         PersonalDataSource(

@@ -196,7 +196,7 @@ class YearSignature(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"))
-    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.AWAITED)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     name: Mapped[str] = mapped_column(
         info=holds.kept("Den som undertecknar årsredovisningen", Stays.ANNUAL_REPORT, personal=True)
     )

@@ -52,6 +52,13 @@ class MeetingEvent(StrEnum):
     UNDO_NOT_HELD = "undo_not_held"  # while the summons still stands; else it is reinstated
 
 
+class InviteeOffice(StrEnum):
+    """The office because of which somebody is summoned. The values are those of ``Role``."""
+
+    DIRECTOR = "director"
+    ADMINISTRATOR = "administrator"
+
+
 class InviteePart(StrEnum):
     """The column of the summons that lists an invitee from outside the body."""
 

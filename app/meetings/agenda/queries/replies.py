@@ -17,7 +17,8 @@ from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
 from app.meetings.agenda.domain.replying import SummonedPerson
-from app.meetings.agenda.models import Invitee, Meeting, Reply
+from app.meetings.agenda.models import Meeting, Reply
+from app.meetings.agenda.queries.invited import select_part
 from app.meetings.agenda.queries.meetings import Convened
 
 
@@ -47,10 +48,7 @@ def _is_still_summoned(person_id: ColumnExpressionArgument[Any] = Reply.person_i
         Seat.valid_from <= Meeting.held_on,
         or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on),
     )
-    invited = exists().where(
-        Invitee.person_id == person_id, Invitee.meeting_id == Meeting.id, Invitee.part == InviteePart.OTHER
-    )
-    return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
+    return or_(seated.correlate_except(Seat), select_part(person_id).is_not_distinct_from(InviteePart.OTHER))
 
 
 def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:

@@ -14,7 +14,7 @@ from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import SeatRow
 from app.documents.files.models import FileVersion
-from app.kernel.core.actor import OFFICE_ROLES, Role
+from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.kernel.database.db import Statement, prepared
@@ -23,6 +23,7 @@ from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingEvent, Meetin
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.queries.addresses import SENT_AGAIN
 from app.meetings.agenda.queries.agenda import AUTOSAVED
+from app.meetings.agenda.queries.invited import select_invited, select_office, select_part
 from app.meetings.agenda.queries.meetings import (
     Convened,
     Convenee,
@@ -101,35 +102,20 @@ def _iter_invited_convenees(invited: Iterable[InvitedRow], seen_ids: set[int], p
 
 def list_invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
     """Return who outside the body gets the summons, in the order they were added."""
-    return db.fetch_all(session, InvitedRow, _select_invitees(meeting_id=meeting.id, held_on=meeting.held_on))
+    return db.fetch_all(session, InvitedRow, _select_invitees(meeting_id=meeting.id))
 
 
 @prepared
-def _select_invitees(*, meeting_id: int, held_on: date) -> Statement:
-    valid_to = Seat.valid_to
-    office_role = (
-        select(func.max(Seat.role))  # the director before the administrators
-        .where(
-            Seat.person_id == Person.id,
-            Seat.role.in_(sorted(OFFICE_ROLES)),
-            Seat.valid_from <= held_on,
-            or_(valid_to.is_(None), valid_to >= held_on),
-        )
-        .scalar_subquery()
-    )
-    return (
-        select(
-            Invitee.part,
-            Invitee.person_id,
-            Person.name.label("name"),
-            Person.title,
-            Person.organisation,
-            Person.email,
-            office_role.label("office_role"),
-        )
-        .join(Person, Person.id == Invitee.person_id)
-        .where(Invitee.meeting_id == meeting_id)
-        .order_by(Invitee.id)
+def _select_invitees(*, meeting_id: int) -> Statement:
+    return select_invited(
+        meeting_id,
+        select_part(Person.id).label("part"),
+        Person.id.label("person_id"),
+        Person.name.label("name"),
+        Person.title,
+        Person.organisation,
+        Person.email,
+        select_office(Person.id).label("office_role"),
     )
 
 

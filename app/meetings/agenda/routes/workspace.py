@@ -27,6 +27,7 @@ from app.meetings.agenda.forms import CarryForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, sending
+from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
 from app.meetings.agenda.routes.summons import record_opened
@@ -72,7 +73,8 @@ def workspace(day: date) -> ViewResponse:
     if may_read_agenda and not may_plan and whole.summonses:
         record_opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
-    replies_panel, convener = (replying.build_replies_panel(whole, actor, office=may_plan), meeting.convener)
+    replies_panel = replying.build_replies_panel(whole, actor, office=may_plan)
+    convener = None if whole.sent else find_convener(session, meeting)
     answers_by_person = replies_panel["by_person"] if replies_panel else {}
     # Answers are shown for the people that the forecast counts; a summons has only names.
     convened = whole.sent.convened if whole.sent and not answers_by_person else whole.convened

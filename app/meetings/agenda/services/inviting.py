@@ -1,17 +1,49 @@
 """Who outside the body gets a meeting's summons."""
 
+from collections.abc import Mapping
+
+from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.kernel.core.actor import Role
-from app.meetings.agenda.domain import InviteePart
-from app.meetings.agenda.models import Invitee, Meeting
+from app.meetings.agenda.domain import InviteeOffice, InviteePart
+from app.meetings.agenda.models import Invitee, Meeting, UninvitedOfficial
+from app.meetings.agenda.queries import sending
+
+
+def _map_offices(session: Session, meeting: Meeting) -> dict[int, InviteeOffice]:
+    offices: dict[int, InviteeOffice] = {}
+    for seat in organisation_queries.list_office_seats(session, meeting.held_on):
+        offices.setdefault(seat.person_id, InviteeOffice(seat.role))
+    return offices
 
 
 def invite_office(session: Session, meeting: Meeting) -> None:
     """Invite the director, and let the administrators have the summons for information."""
-    parts: dict[int, InviteePart] = {}
-    for seat in organisation_queries.list_office_seats(session, meeting.held_on):
-        part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
-        parts.setdefault(seat.person_id, part)
-    session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)
+    for person_id, office in _map_offices(session, meeting).items():
+        part = InviteePart.OTHER if office is InviteeOffice.DIRECTOR else InviteePart.FOR_INFORMATION
+        session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part, office=office))
+
+
+def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[int, InviteePart]) -> bool:
+    """Summon exactly these people, and return whether that changes anything.
+
+    Whoever is at the office on the meeting's day is summoned because of it. Anybody else is a guest.
+    """
+    current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
+    if current == parts_by_person:
+        return False
+    offices = _map_offices(session, meeting)
+    rows = {row.person_id: row for row in sending.list_invitee_entities(session, meeting.id)}
+    for person_id in rows.keys() - parts_by_person.keys():
+        session.delete(rows[person_id])
+    for person_id in {**current, **parts_by_person}:  # those who are summoned already keep their order
+        if person_id in parts_by_person:
+            row = rows.get(person_id) or Invitee(meeting_id=meeting.id, person_id=person_id)
+            row.part = parts_by_person[person_id]
+            row.office = offices.get(person_id)
+            session.add(row)
+    session.execute(delete(UninvitedOfficial).filter_by(meeting_id=meeting.id))
+    for person_id in sorted(offices.keys() - parts_by_person.keys()):
+        session.add(UninvitedOfficial(meeting_id=meeting.id, person_id=person_id))
+    return True

@@ -18,8 +18,8 @@ from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
-from app.meetings.agenda.models import FormerMeetingDay, Invitee, Meeting, WaitingMatter
-from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.models import FormerMeetingDay, Meeting, WaitingMatter
+from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.queries.replies import list_reply_entities
 from app.meetings.agenda.services import inviting
 from app.meetings.agenda.services.agenda import (
@@ -192,18 +192,8 @@ def set_invitees(
     """Replace the list of invitees from outside the body, each with a column in the summons."""
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
-    parts_by_person = dict(invited)
-    rows = {row.person_id: row for row in sending.list_invitee_entities(session, meeting.id)}
-    if {person_id: row.part for person_id, row in rows.items()} == parts_by_person:
+    if not inviting.store_invitees(session, meeting, dict(invited)):
         return
-    for person_id, row in rows.items():
-        if person_id not in parts_by_person:
-            session.delete(row)
-        else:
-            row.part = parts_by_person[person_id]
-    for person_id, part in parts_by_person.items():
-        if person_id not in rows:
-            session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part))
     _record_audit(session, actor, meeting, "invitees", "ändrade vilka utanför styrelsen som kallas")
 
 

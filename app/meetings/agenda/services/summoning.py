@@ -38,6 +38,7 @@ from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_s
 from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convenee
 from app.meetings.agenda.services import by_link, carrying
 from app.meetings.agenda.services.agenda import begin_agenda, syncing_previous_minutes, transition_meeting
@@ -355,7 +356,8 @@ def build_summons_email(
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
     previous_organiser = notifications.read_organiser(sending.find_last_calendar_invitation(session, meeting.id))
-    convener_email = meeting.convener.email if meeting.convener else ""
+    convener = find_convener(session, meeting)
+    convener_email = convener.email if convener else ""
     organiser = previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
     return Mailing(kind, association.name, organiser, link, previous_summons.data if previous_summons else {})
 

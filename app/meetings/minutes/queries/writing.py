@@ -14,7 +14,8 @@ from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
-from app.meetings.agenda.models import AgendaItem, Annex, Invitee, Meeting
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.agenda.queries.invited import select_invited, select_part
 from app.meetings.minutes import models
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import Unfinished, UnlistedNumber
@@ -58,12 +59,8 @@ def _select_unfinished(only_own: bool, /, *, person_id: int | None) -> Statement
 
 def list_invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
     """Return who outside the body is called to the meeting, by Swedish alphabet."""
-    return session.scalars(
-        select(Person)
-        .join(Invitee, Invitee.person_id == Person.id)
-        .where(Invitee.meeting_id == meeting_id, Invitee.part == InviteePart.OTHER)
-        .order_by(Person.sort_key, Person.id)
-    ).all()
+    called = select_invited(meeting_id, Person).where(select_part(Person.id) == InviteePart.OTHER)
+    return session.scalars(called.order_by(None).order_by(Person.sort_key, Person.id)).all()
 
 
 def find_earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:

@@ -85,7 +85,16 @@ KINDS = (
         _OFFICIALS,
         "Namn, e-postadress, svar och när kallelsen öppnades",
         "De kallade och kansliet",
-        ("invitee", "item_author", "summons", "packet", "summons_recipient", "summons_opening", "reply"),
+        (
+            "invitee",
+            "uninvited_official",
+            "item_author",
+            "summons",
+            "packet",
+            "summons_recipient",
+            "summons_opening",
+            "reply",
+        ),
         disposal=Disposal(
             Disposable.SUMMONSES,
             "sammanträdet",
@@ -251,7 +260,7 @@ KINDS = (
         "Förtroendevalda, anställda, revisorer och kontaktpersoner",
         "Namn, titel, arbetsplats, kontaktuppgifter och uppdrag",
         _BOARD,
-        ("person", "seat", "approver_confirmation"),
+        ("person", "seat", "departure", "handover", "approver_confirmation"),
     ),
     RecordKind(
         "Användarkonton",
