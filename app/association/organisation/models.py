@@ -147,6 +147,15 @@ class Setting(Base):
     changed_at: Mapped[datetime]
 
 
+class ConfirmedBoardSize(Base):
+    """The board's ordinary seats by the charter, from a day until the next row (rule F13)."""
+
+    __tablename__ = "confirmed_board_size"
+
+    valid_from: Mapped[date] = mapped_column(primary_key=True)
+    seats: Mapped[int]  # 0: no number is confirmed
+
+
 class ParagraphPattern(Base):
     """A body's own § number format from a year on, overriding the default (rule NUM)."""
 

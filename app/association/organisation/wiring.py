@@ -6,7 +6,7 @@ from flask import Flask
 from app.association.organisation import queries, routes, services
 from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
-from app.association.organisation.routes import features, numbers, papers, parts, terms
+from app.association.organisation.routes import board_size, features, numbers, papers, parts, terms
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks

@@ -14,7 +14,7 @@ from app.documents.word import parse_prose
 from app.kernel.core import clock
 from app.kernel.http import ui
 from app.kernel.text.swedish import format_datetime
-from app.meetings.minutes.domain.sentences import describe_vacant_seats
+from app.meetings.minutes.domain.sentences import BY_THE_REGISTER, describe_vacant_seats
 
 _FORM = (
     "Beslutet är fattat per capsulam: {who} har svarat för sig, utan sammanträde."
@@ -34,8 +34,10 @@ def build_decision_context(
     respondents, voters_label = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in question.holders):
         respondents, voters_label = (f"{respondents}, eller en ersättare på ledig plats,", "tillfrågade")
-    vacant = charter.board_seats - len(answers)
-    vacancy_text = f" {question.body.name} hade {describe_vacant_seats(vacant)}." if vacant > 0 else ""
+    size = organisation_queries.count_board_seats(session, clock.today())
+    vacant = size.seats - len(answers)
+    source = "" if size.is_confirmed else BY_THE_REGISTER
+    vacancy_text = f" {question.body.name} hade {describe_vacant_seats(vacant)}{source}." if vacant > 0 else ""
     sent_at = question.sent_at or clock.now()
     return {
         "dokumenttyp": "Beslut per capsulam",

@@ -94,6 +94,7 @@ SENTENCES = {
         "så, eller håll ett kort sammanträde på distans, där en ersättare tjänstgör."
     ),
     "per_capsulam.not_asked": "Frågan väntar inte på svar längre.",
+    "per_capsulam.too_late": "Svarstiden gick ut {deadline}. Frågan tar inte emot fler svar.",
     "per_capsulam.answered": "Du har redan svarat. Ett svar kan inte ändras.",
     "per_capsulam.not_a_voter": "Bara de ordinarie ledamöter som har fått frågan svarar på den.",
     "per_capsulam.not_yours": "Du svarar inte längre på frågan.",
@@ -119,7 +120,7 @@ class AskingFacts:
     deadline: date
     today: date
     regulars: int  # seated today
-    seats: int  # by the charter; as many as are seated when 0
+    seats: int  # the vacant ones included
     chaired: bool  # there is somebody whose vote breaks a tie
     unreachable: Sequence[str]  # who cannot be asked, with what is lacking
     nobody_recused: bool
@@ -138,10 +139,13 @@ def _guard_deadline(facts: AskingFacts) -> str | None:
     return None if days >= SHORTEST_DAYS else "per_capsulam.deadline_near"
 
 
+def has_quorum(voters: int, seats: int) -> bool:
+    """Say whether more than half of the regular seats are filled (rule F13/K11), vacant ones counted."""
+    return 2 * voters > seats
+
+
 def _guard_quorum(facts: AskingFacts) -> str | None:
-    """More than half of the regular seats are filled (rule F13/K11), vacant ones counted."""
-    enough = facts.regulars * 2 > max(facts.seats, facts.regulars)
-    return None if enough else "per_capsulam.not_quorate"
+    return None if has_quorum(facts.regulars, facts.seats) else "per_capsulam.not_quorate"
 
 
 def _guard_has_chair(facts: AskingFacts) -> str | None:

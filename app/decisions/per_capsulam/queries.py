@@ -114,8 +114,8 @@ def list_regulars(session: Session, body_id: int) -> list[SeatRow]:
 
 
 def find_tie_breaker(seats: Iterable[SeatRow]) -> int | None:
-    """Return the person id of the chair, or else of the vice chair (rule F14)."""
-    by_role = {seat.role: seat.person_id for seat in seats}
+    """Return the person id of the chair, or else of the vice chair who is first in order (rule F14)."""
+    by_role = {seat.role: seat.person_id for seat in reversed(list(seats))}
     return by_role.get(Role.CHAIR, by_role.get(Role.VICE_CHAIR))
 
 
@@ -196,7 +196,7 @@ def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody
         deadline=question.deadline,
         today=clock.today(),
         regulars=len(seats),
-        seats=charter.board_seats,
+        seats=organisation_queries.count_board_seats(session, clock.today()).seats,
         chaired=find_tie_breaker(seats) is not None,
         unreachable=tuple(f"{name} ({missing})" for name, missing in lacking if missing),
         nobody_recused=nobody_recused,

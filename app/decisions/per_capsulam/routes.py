@@ -20,6 +20,7 @@ from app.decisions.per_capsulam import forms, policies, queries, services
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, SENTENCES, STATE_WORDS, PcState, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.documents.sealing import queries as sealing
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_reasons
 from app.kernel.core.hooks import PanelLink, Task
@@ -288,7 +289,7 @@ def send(decision_id: int) -> ViewResponse:
     ):
         message = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
-    vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
+    vacant = organisation_queries.count_board_seats(db.session(), clock.today()).seats - len(voters)
     vacancy_text = describe_vacant_seats(vacant) if vacant > 0 else ""
     review = review_ruling(
         find_undecided_matter(db.session(), question.case_id), MatterRuling.from_json(question.ruling)

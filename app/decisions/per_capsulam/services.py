@@ -250,6 +250,7 @@ def withdraw_question(session: Session, *, actor: Actor, decision_id: int, reaso
 
 
 _OVERTAKEN = "Ärendet har ändrats, avgjorts eller tagits upp på ett sammanträde sedan frågan skickades."
+_NO_QUORUM = "De som svarade har inte mer än hälften av styrelsens ordinarie platser."
 _STOP_REASONS = {
     FormAnswer.NO: "{name} sade nej till formen.",
     FormAnswer.RECUSED: "{name} är jävig, och då går formen inte att använda.",
@@ -306,12 +307,19 @@ def record_answer(
         _end_without_decision(session, actor, question, event, _STOP_REASONS[form].format(name=voter.name))
 
 
+def _require_open(question: models.PerCapsulamDecision) -> None:
+    """Refuse a question that has ended, or whose last day has passed although the worker has not ended it yet."""
+    if question.state is not PcState.ASKED:
+        raise DomainError("per_capsulam.not_asked")
+    if clock.today() > question.deadline:
+        raise DomainError("per_capsulam.too_late", deadline=question.deadline)
+
+
 def _require_pending_voter(
     session: Session, question: models.PerCapsulamDecision, actor: Actor
 ) -> models.PerCapsulamVoter:
     """Ask any new seat holders, then return the actor's unanswered voter row or raise."""
-    if question.state is not PcState.ASKED:
-        raise DomainError("per_capsulam.not_asked")
+    _require_open(question)
     seated = _ask_new_holders(session, question).seated
     voter = next((candidate for candidate in seated if candidate.person_id == actor.person_id), None)
     if voter is None:
@@ -428,6 +436,9 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
+    if not domain.has_quorum(len(question.counted), organisation_queries.count_board_seats(session, today).seats):
+        _end_without_decision(session, actor, question, PcEvent.STOP, _NO_QUORUM)
+        return
     ruling = MatterRuling.from_json(question.ruling)
     if ruling is not None:
         between.get_matter(session, question.case_id).lock()
@@ -519,8 +530,7 @@ def call_in_substitute(session: Session, *, actor: Actor, decision_id: int, vote
             ``per_capsulam.no_substitute`` or ``per_capsulam.substitute_lacks``.
     """
     question = queries.get_question(session, decision_id, locked=True)
-    if question.state is not PcState.ASKED:
-        raise DomainError("per_capsulam.not_asked")
+    _require_open(question)
     places = queries.load_places(session, question)
     departed_voter = next((voter for voter in places.vacant if voter.id == voter_id), None)
     if departed_voter is None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime, time
 from typing import Any, cast
 
-from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Text, UniqueConstraint, exists
+from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Text, UniqueConstraint, exists, false
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
@@ -466,6 +466,9 @@ class Reply(Base):
     answered_at: Mapped[datetime | None]
     answered_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     serves_for_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)  # asked to serve
+    serves_vacancy: Mapped[bool] = mapped_column(
+        default=False, server_default=false()
+    )  # asked to serve in a vacant seat
     version_id: Mapped[int] = mapped_column()
 
     person: Mapped[Person] = relationship(foreign_keys=[person_id])

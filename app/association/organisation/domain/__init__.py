@@ -220,7 +220,7 @@ class Charter:
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
     decisions_by_mail: bool = True  # whether everybody may ask for the notices by mail
     minutes_kept_at: str = "Förbundets kansli"
-    board_seats: int = 0  # rule F13: ordinary seats by the charter; 0: as many as are filled
+    board_seats: int = 0  # rule F13: the number confirmed last, or 0; only BoardRegister counts with it
     term_years: int = 4  # rule F11
     term_starts: str = "04-01"
     attestation_days: int = 14  # rule K7
@@ -410,6 +410,15 @@ SENTENCES = {
         "{name} har redan ett uppdrag här som {role} under den tiden ({span}). Ändra datumen eller det andra uppdraget."
     ),
     "association.chair_taken": ("{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."),
+    "association.vice_chairs_taken": (
+        "{names} är redan vice ordförande under den tiden, och de kan vara högst två. Avsluta ett av uppdragen först."
+    ),
+    "association.no_stepping_in": (
+        "Ersättaren kan inte inträda. Platsen är redan tillsatt, uppdraget slutar med mandattiden, "
+        "eller så är ersättaren inte utsedd av samma medlem."
+    ),
+    "association.seats_day": "Välj en dag från {low} till {high}.",
+    "association.seats_too_few": "Fler ledamöter än så har uppdrag {day}. Rätta antalet, dagen eller uppdragen.",
     "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",
     "association.seat_used": (
         "{name} har redan kallats, deltagit eller arbetat med stöd av uppdraget. Avsluta det med "

@@ -5,12 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
+from itertools import combinations
 
 from app.association.organisation import domain
 from app.association.organisation.domain import Charter, PartyType
+from app.association.organisation.domain.board_size import NO_FIXED_SIZE, BoardSize
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing
+
+MOST_HOLDERS = {Role.CHAIR: 1, Role.VICE_CHAIR: 2}  # at a time (rule F10)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,8 +46,8 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
     """Reject a seat that conflicts with the others in the same body.
 
     Raises:
-        DomainError: it ends before it starts, the person sits there already, or somebody else
-            is chair or vice chair on some of its days.
+        DomainError: it ends before it starts, the person sits there already, or there is a chair
+            or two vice chairs on some of its days.
     """
     if new.valid_to is not None and new.valid_to < new.valid_from:
         raise DomainError("association.seat_ends_before_start", field="valid_to", valid_from=new.valid_from)
@@ -53,8 +57,15 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
         message_values = {"name": other.name, "role": domain.ROLE_WORDS[other.role], "span": other.span}
         if other.person_id == new.person_id:
             raise DomainError("association.seat_overlaps", field="person_id", **message_values)
-        if other.role == new.role and new.role in {Role.CHAIR, Role.VICE_CHAIR}:
+        if other.role == new.role and new.role is Role.CHAIR:
             raise DomainError("association.chair_taken", field="role", **message_values)
+    if new.role is Role.VICE_CHAIR:
+        vice_chairs = [other for other in others if other.role is new.role and new.overlaps(other)]
+        for first, second in combinations(vice_chairs, MOST_HOLDERS[new.role]):
+            if first.overlaps(second):
+                raise DomainError(
+                    "association.vice_chairs_taken", field="role", names=f"{first.name} och {second.name}"
+                )
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +84,9 @@ def list_shortcomings(
     day: date,
     *,
     outside_region: Collection[int] = (),
+    size: BoardSize = NO_FIXED_SIZE,
 ) -> list[Shortcoming]:
-    """List how the members and the board's seats deviate from F1, F9, F11 and F13.
+    """List how the members and the board's seats deviate from F1, F9, F10, F11 and F13.
 
     ``members`` holds (name, party type) by id; ``outside_region`` are the ids of the kommuner
     that belong to no region.
@@ -82,7 +94,8 @@ def list_shortcomings(
     return [
         *_check_party_types(members, outside_region),
         *_check_member_seats(members, seats),
-        *_check_vacancies(seats, charter.board_seats),
+        *_check_chairs(seats),
+        *_check_vacancies(seats, size),
         *_check_substitute_count(seats),
         *_check_double_representation(seats),
         *_check_term_length(charter),
@@ -120,11 +133,20 @@ def _check_member_seats(
             yield Shortcoming("F9", text, "board")
 
 
-def _check_vacancies(seats: Sequence[SeatFacts], seat_count: int) -> Iterator[Shortcoming]:
+def _check_chairs(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
+    """Rule F10: the board elects a chair and at least one vice chair."""
+    lacking = [domain.ROLE_WORDS[role] for role in MOST_HOLDERS if all(seat.role is not role for seat in seats)]
+    if seats and lacking:
+        text = f"Styrelsen saknar {' och '.join(lacking)}. Styrelsen väljer bland sina ledamöter."
+        yield Shortcoming("F10", text, "board")
+
+
+def _check_vacancies(seats: Sequence[SeatFacts], size: BoardSize) -> Iterator[Shortcoming]:
     """Rule F13: vacant ordinary seats count when the quorum is computed."""
     filled = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
-    if filled < seat_count:
-        text = f"{filled} av styrelsens {seat_count} ordinarie platser är besatta."
+    if filled < size.seats and (seats or size.is_confirmed):
+        assumed = "" if size.is_confirmed else " Antalet platser är ett antagande."
+        text = f"{filled} av styrelsens {size.seats} ordinarie platser är besatta.{assumed}"
         yield Shortcoming("F13", text, "board")
 
 

@@ -65,7 +65,7 @@ class SettingsForm(InlineConflictForm):
     attestation_reminder_days = _create_number_field("attestation_reminder_days", "Så många dagar efter sammanträdet.")
     minutes_kept_at = TextField(_get_label("minutes_kept_at"), "Skriv var protokollen förvaras.")
     board_seats = _create_number_field(
-        "board_seats", "Vakanta platser räknas med. 0 betyder så många som är tillsatta.", "Skriv ett antal, eller 0."
+        "board_seats", "Vakanta platser räknas med. Med 0 antas antalet utifrån uppdragen.", "Skriv ett antal, eller 0."
     )
     appeal_text = LongTextField(
         _get_label("appeal_text"), "Skriv hur ett beslut överklagas.", plain="statement", limit=3000

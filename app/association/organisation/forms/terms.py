@@ -45,9 +45,10 @@ class TermForm(Form):
         fields: dict[str, Any] = {"places": open_places}
         for place in open_places:
             holder = place.holder
+            role = Role.SUBSTITUTE if place.role is Role.SUBSTITUTE else Role.REGULAR  # the new board elects its chairs
             place_fields = {
                 "person": SelectField("Person", choices=names, default=str(holder.person_id) if holder else ""),
-                "role": SelectField("Roll", choices=_ROLES, default=place.role.value),
+                "role": SelectField("Roll", choices=_ROLES, default=role.value),
                 "order": WholeNumberField("Ordning", [Optional()], default=(holder and holder.order_of_call) or None),
                 "given_name": TextField("Förnamn", limit=100),
                 "family_name": TextField("Efternamn", limit=100),

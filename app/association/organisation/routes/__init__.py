@@ -27,6 +27,7 @@ from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_bo
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
 from app.association.organisation.services.features import choose_features
+from app.association.organisation.services.stepping_in import list_offers
 from app.config import COMMAND
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -68,7 +69,20 @@ def index() -> ViewResponse:
         unfilled=_list_unfilled_links(session, member_boards, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
         may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
+        **_describe_board_size(session, day),
     )
+
+
+def _describe_board_size(session: Session, day: date) -> dict[str, Any]:
+    register = queries.get_board_register(session)
+    confirmation = register.find_confirmation(day)
+    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    return {
+        "size": register.count_seats(day) if seats else None,
+        "confirmed_seats": confirmation.seats if confirmation else None,
+        "size_since": register.suggest_first_day(day),
+        "offers": list_offers(session, seats, day),
+    }
 
 
 def _list_missing_links(
@@ -129,6 +143,7 @@ def _list_shortcomings(
         queries.get_charter(session),
         day,
         outside_region={member.member_id for member in members if member.outside_region},
+        size=queries.count_board_seats(session, day),
     )
 
 
@@ -431,6 +446,10 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         and (last_day := find_earlier_board_end(seat, seats))
         and last_day <= today + ASK_AHEAD
     ]
+    has_meetings = Feature.MEETINGS not in queries.get_hidden_features(session)
+    if sitting and has_meetings and not queries.count_board_seats(session, today).is_confirmed:
+        href = url_for("association.index", _anchor="platser")
+        tasks.append(Task(text="Bekräfta antalet ordinarie platser i styrelsen", href=href))
     members = queries.list_member_boards(session, today)
     # Until a board is registered, that is the first of the first steps.
     is_new = not seats and queries.get_association(session).shows_first_steps
@@ -438,7 +457,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
         text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
         tasks.append(Task(text=text, href=url_for("association.index")))
-    if (gaps := _list_notice_board_gaps(members)) and Feature.MEETINGS not in queries.get_hidden_features(session):
+    if (gaps := _list_notice_board_gaps(members)) and has_meetings:
         tasks.append(
             Task(
                 text="Ange medlemmarnas anslagstavlor och registratorer",

@@ -14,6 +14,7 @@ from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import Series, parse_pattern_fields, settings
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
 from app.association.organisation.domain.seats import SeatFacts, check_seat, normalize_organisation_number
+from app.association.organisation.services.board_size import follow_setting
 from app.association.register.domain import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
@@ -590,10 +591,13 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     changes = list(settings.describe_changes(queries.get_charter(session), charter))
     if not changes:
         return
+    follow_setting(session, charter)
     overrides = domain.diff_from_defaults(charter)
     for row in queries.list_stored_settings(session):
         if row.name not in overrides:
             session.delete(row)
+        elif row.value == overrides[row.name]:
+            del overrides[row.name]  # it keeps the day on which it was set
     for name, value in overrides.items():
         session.merge(models.Setting(name=name, value=value, changed_at=clock.now()))
     association = queries.get_association(session)

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import models, queries
 from app.association.organisation.domain import COMMITTEES, ROLE_WORDS, terms
+from app.association.organisation.domain.seats import MOST_HOLDERS
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import SeatValues, add_seat, edit_seat
 from app.kernel.core import clock
@@ -153,16 +154,18 @@ def _appoint(
 
 
 def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> None:
-    """Reject a person, chair or vice chair that is chosen twice in the same form.
+    """Reject a person or chair that is chosen twice in the same form, and a third vice chair.
 
     The error from ``add_seat`` would speak of a stored seat.
     """
     for seat in unsaved:
         if seat.person_id == values.person_id:
             raise DomainError("association.term_person_twice", name=seat.person.name)
-        if seat.role == values.role and seat.role in {Role.CHAIR, Role.VICE_CHAIR}:
-            name, role = seat.person.name, ROLE_WORDS[seat.role]
-            raise DomainError("association.term_role_twice", field="role", name=name, role=role)
+    holders = [seat.person.name for seat in unsaved if seat.role is values.role]
+    if len(holders) == MOST_HOLDERS.get(values.role):
+        raise DomainError(
+            "association.term_role_twice", field="role", name=" och ".join(holders), role=ROLE_WORDS[values.role]
+        )
 
 
 def _build_term_change(session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date) -> TermChange:

@@ -9,7 +9,6 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -41,8 +40,7 @@ _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not 
 
 def compute_quorum_forecast(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
     """Forecast the quorum from the current replies (rule F13/K11)."""
-    is_board = meeting.body.kind is BodyKind.BOARD
-    seats = organisation_queries.get_charter(db.session()).board_seats if is_board else 0
+    seats = organisation_queries.count_body_seats(db.session(), meeting.body.kind, meeting.held_on).seats
     return forecast_quorum(build_summoned_from_convened(convened, rows), seats)
 
 

@@ -8,7 +8,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, format_mid_sentence
+from app.association.organisation.domain import format_mid_sentence
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
@@ -116,9 +116,8 @@ def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> I
         meeting_replies = list(group)
         held_on, body_id = meeting_replies[0].held_on, meeting_replies[0].body_id
         seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)
-        is_board = meeting_replies[0].body_kind is BodyKind.BOARD
-        charter_seats = organisation_queries.get_charter(session).board_seats if is_board else 0
-        quorum = replying.forecast_quorum(build_summoned_from_seats(seats, meeting_replies), charter_seats)
+        size = organisation_queries.count_body_seats(session, meeting_replies[0].body_kind, held_on)
+        quorum = replying.forecast_quorum(build_summoned_from_seats(seats, meeting_replies), size.seats)
         if replying.is_quorum_at_risk(quorum, held_on, today):
             body = format_mid_sentence(meeting_replies[0].body_name)
             yield Task(

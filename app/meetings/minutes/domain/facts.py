@@ -315,6 +315,8 @@ class MinutesFacts:
     attestation_time: time | None = None
     kept_at: str = ""
     distance_basis: str = ""  # the board's decision that allows distance (rule F16)
+    seats_are_proposed: bool = False  # the office has not confirmed their number
+    vacant_member_ids: tuple[int, ...] = ()  # whose seats are vacant
     breaks: tuple[Break, ...] = ()
     attendees: tuple[Attendee, ...] = ()
     paragraphs: tuple[ParagraphFacts, ...] = ()

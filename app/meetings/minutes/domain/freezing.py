@@ -190,14 +190,23 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         yield paragraph.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
     if any(not text.strip() for text in paragraph.clauses):
         yield paragraph.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
-    for question in facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) else ():
+    # A § that is attested cannot be changed. If it lacked a quorum, the audit of decisions says so.
+    is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
+    assumed = (
+        " Antalet platser är ett antagande, som bekräftas under Förbundet."
+        if facts.seats_are_proposed and facts.table.vacant
+        else ""
+    )
+    for question in (
+        facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) and not is_attested else ()
+    ):
         quorum = facts.table.quorum(paragraph.place, question)
         if not quorum.reached:
             yield paragraph.problem(
                 "no_quorum",
                 f"{facts.body_name.lower()} är inte "
                 f"beslutsför{format_question_suffix(question)} ({quorum.text}). "
-                "Rätta närvaron om den är fel. Annars kan ärendet bara bordläggas eller antecknas.",
+                f"Rätta närvaron om den är fel. Annars kan ärendet bara bordläggas eller antecknas.{assumed}",
             )
     yield from check_paragraph_duties(facts, paragraph)
     if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):

@@ -12,6 +12,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import SignerFacts, build_signature_row, paragraph_problems
 from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
+from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
 
 KIND_HEADING = "Omedelbart justerad paragraf"
@@ -91,6 +92,13 @@ def with_attendee_names(facts: MinutesFacts, names: Mapping[int, str]) -> Minute
     """Return the minutes with other names for some people, by person id."""
     people = (replace(attendee, name=names.get(attendee.person_id, attendee.name)) for attendee in facts.attendees)
     return replace(facts, attendees=tuple(people))
+
+
+def with_frozen_seats(facts: MinutesFacts, frozen: Mapping[str, Any]) -> MinutesFacts:
+    """Return the minutes with the number of seats that a § was frozen with. Only its document holds that."""
+    _serving, _of, seats = frozen["deltagande"]["paragrafer"][0]["beslutsforhet"].partition(",")[0].split()
+    is_proposed = any(BY_THE_REGISTER in sentence for sentence in frozen["paragrafer"][0]["narvaro"])
+    return replace(facts, seats=int(seats), seats_are_proposed=is_proposed)
 
 
 def _extract_participation(context: Mapping[str, Any], place: int) -> list[object]:

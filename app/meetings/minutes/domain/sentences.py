@@ -13,6 +13,7 @@ from app.meetings.minutes.domain.terms import ChangeKind, Mode, Run
 
 _MODES = {Mode.VIDEO: "deltar på distans med ljud och bild", Mode.AUDIO: "deltar på distans med enbart ljud"}
 OPENING = "Ordföranden hälsar välkommen och förklarar sammanträdet öppnat."
+BY_THE_REGISTER = " enligt förbundets förteckning över uppdrag"
 APPROVE_AGENDA = "godkänna dagordningen"
 
 
@@ -82,7 +83,8 @@ def _describe_vacancies(facts: MinutesFacts, place: int) -> Iterator[str]:
     """At the first §, yield how many seats are vacant; they count in the quorum (F13/K11)."""
     if place == 1 and facts.table.vacant:
         adjective = "vakant" if facts.table.vacant == 1 else "vakanta"
-        seats = f"{strip_abbreviation(facts.body_name)} har {facts.table.seats} platser"
+        source = BY_THE_REGISTER if facts.seats_are_proposed else ""
+        seats = f"{strip_abbreviation(facts.body_name)} har {facts.table.seats} platser{source}"
         yield f"{seats}, varav {_spell_number(facts.table.vacant)} är {adjective}."
 
 

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, Charter
+from app.association.organisation.domain.board_size import NO_FIXED_SIZE, BoardSize
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.models import Case
@@ -172,14 +173,14 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     ballots, dissents or statements.
     """
     minutes = db.or_404(db.execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
-    charter = _load_charter(session, minutes.meeting)
+    charter, size = _load_charter_and_size(session, minutes.meeting)
     paragraphs = _load_paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
     breaks = tuple(
         db.from_row(facts.Break, row, place=places[row.paragraph_id]) for row in list_adjournments(session, meeting_id)
     )
     attendees = _load_attendees(session, meeting_id, places)
-    return _build_minutes(minutes, charter, paragraphs, attendees, breaks)
+    return _build_minutes(minutes, charter, size, paragraphs, attendees, breaks)
 
 
 @db.prepared
@@ -225,18 +226,21 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
         **_convert_written(row),
     )
     minutes = rows[0].Minutes
-    return _build_minutes(minutes, _load_charter(session, minutes.meeting), (paragraph,))
+    return _build_minutes(minutes, *_load_charter_and_size(session, minutes.meeting), (paragraph,))
 
 
-def _load_charter(session: Session, meeting: Meeting) -> Charter:
-    """Return the charter, adapted to the meeting's body unless that is the board."""
-    charter = organisation_queries.get_charter(session)
-    return charter if meeting.body.kind is BodyKind.BOARD else charter.adapt_to_body(meeting.body.name)
+def _load_charter_and_size(session: Session, meeting: Meeting) -> tuple[Charter, BoardSize]:
+    """Return the charter and the number of seats, as they apply to the meeting's body and day."""
+    register = organisation_queries.get_board_register(session)
+    if meeting.body.kind is BodyKind.BOARD:
+        return register.charter, register.count_seats(meeting.held_on)
+    return register.charter.adapt_to_body(meeting.body.name), NO_FIXED_SIZE
 
 
 def _build_minutes(
     minutes: models.Minutes,
     charter: Charter,
+    size: BoardSize,
     paragraphs: tuple[facts.ParagraphFacts, ...],
     attendees: tuple[Attendee, ...] = (),
     breaks: tuple[facts.Break, ...] = (),
@@ -259,7 +263,9 @@ def _build_minutes(
         case_id=meeting.case_id,
         case_number=meeting.case.number,
         charter=charter,
-        seats=max(charter.board_seats, seated) if meeting.body.kind is BodyKind.BOARD else seated,
+        seats=max(size.seats, seated),
+        seats_are_proposed=not size.is_confirmed,
+        vacant_member_ids=size.vacant_member_ids,
         series=series_of(meeting.body_id, meeting.held_on.year),
         kept_at=minutes.kept_at or charter.minutes_kept_at,
         breaks=breaks,

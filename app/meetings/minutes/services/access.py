@@ -19,7 +19,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.immediate import list_changes_since_frozen, with_attendee_names
+from app.meetings.minutes.domain.immediate import list_changes_since_frozen, with_attendee_names, with_frozen_seats
 from app.meetings.minutes.domain.roster import former_recusal_sentences
 from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel, Problem
 from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
@@ -70,7 +70,7 @@ def _build_context_with_differences(
 ) -> tuple[documents.Context, dict[int, list[str]]]:
     """Build the minutes' context, and what has changed in each § frozen alone (rule IMM).
 
-    In such a § people keep the names that they had when it was frozen.
+    In such a § people keep the names, and the board the seats, that they had when it was frozen.
     """
     association, differences_by_id = organisation.get_association(session), {}
     context: dict[str, Any] = documents.build_minutes_context(facts, association)
@@ -85,11 +85,14 @@ def _build_context_with_differences(
         context["paragrafer"][paragraph.place - 1] |= signed_fields
         if list_changes_since_frozen(version.data, context, paragraph.place):
             facts_with_old_names = with_attendee_names(facts, map_former_names(session, version.frozen_at))
+            facts_with_old_names = with_frozen_seats(facts_with_old_names, version.data)
             if signed["jav"] == former_recusal_sentences(facts_with_old_names, paragraph.place):
                 signed_fields["jav"] = signed["jav"]
             old_names_context: dict[str, Any] = documents.build_minutes_context(facts_with_old_names, association)
             old_names_context["paragrafer"][paragraph.place - 1] |= signed_fields
             context["paragrafer"][paragraph.place - 1] = old_names_context["paragrafer"][paragraph.place - 1]
+            quorum = old_names_context["deltagande"]["paragrafer"][paragraph.place - 1]["beslutsforhet"]
+            context["deltagande"]["paragrafer"][paragraph.place - 1]["beslutsforhet"] = quorum
             differences_by_id[paragraph.id] = list_changes_since_frozen(
                 version.data, old_names_context, paragraph.place
             )

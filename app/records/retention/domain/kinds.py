@@ -296,7 +296,7 @@ KINDS = (
         "Namn och kontaktuppgifter",
         _BOARD,
         (
-            *("association", "setting", "body", "member_organisation", "notice_board"),
+            *("association", "setting", "body", "member_organisation", "notice_board", "confirmed_board_size"),
             *("planned_meeting", "duty_done", "paragraph_pattern", "retention_term", "accessibility_statement"),
         ),
         "Sparas tills vidare",

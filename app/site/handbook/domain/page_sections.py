@@ -87,6 +87,7 @@ PAGE_SECTIONS = {
     "association.features": "kom-igang#kontrollera-inställningarna",
     "association.member_board": "kom-igang#ange-anslagstavlorna",
     "association.new_notice_board": "kom-igang#ange-anslagstavlorna",
+    "association.board_size": "kom-igang#bekrafta-antalet-platser",
     "association.new_term": "kom-igang#byt-styrelse-vid-en-ny-mandatperiod",
     "association.next_numbers": "kom-igang#kontrollera-inställningarna",
     "association.paper": "mallar#ändra-en-mall",

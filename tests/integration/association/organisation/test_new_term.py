@@ -83,14 +83,17 @@ def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
     clock.stop("2019-05-01T12:00")
     office = as_user(world.director)
     assert office.post(PATH, data=office.get(PATH).form() | {"do": "save"}).status_code == 303
-    assert list_board(db_session, date(2019, 3, 21)) == before
+    # The new board has not elected its chairs yet.
+    unelected = {Role.CHAIR: Role.REGULAR, Role.VICE_CHAIR: Role.REGULAR}
+    expected = {name: (unelected.get(role, role), member) for name, (role, member) in before.items()}
+    assert list_board(db_session, date(2019, 3, 21)) == expected
 
 
 def test_invalid_form_saves_nothing(db_session, world, office, keys):
     seats, key = queries.list_body_seats(db_session, body_id=world.board.id), keys["Rut Boman"]
     fields = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
     for fault in (
-        {f"{key}-role": "chair"},
+        {f"{key}-role": "chair", f"{keys[world.chair.person.name]}-role": "chair"},
         {f"{key}-person": str(world.chair.person_id)},
         {f"{key}-given_name": "Viola"},
         {"first_day": "2010-01-01"},

@@ -17,6 +17,7 @@ from app.association.organisation.domain import (
     to_display_patterns,
     to_stored_patterns,
 )
+from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.domain.seats import (
     SeatFacts,
     check_seat,
@@ -92,8 +93,7 @@ def test_rule_f9_as_many_substitutes_as_regulars() -> None:
 
 
 def test_rule_f13_vacant_seats_are_reported_when_the_charter_sets_the_number() -> None:
-    charter = Charter(board_seats=6)
-    [line] = list_shortcomings(MEMBERS, build_full_board(), charter, DAY)
+    [line] = list_shortcomings(MEMBERS, build_full_board(), Charter(), DAY, size=BoardSize(6, is_confirmed=True))
     assert (line.rule, line.text) == ("F13", "4 av styrelsens 6 ordinarie platser är besatta.")
 
 
@@ -165,11 +165,28 @@ def test_nobody_sits_twice_in_the_same_body_at_the_same_time() -> None:
     assert "Person 1 har redan ett uppdrag här som ersättare" in format_message(refused.value)
 
 
-@pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR])
-def test_there_is_one_chair_and_one_vice_chair_at_a_time(role: Role) -> None:
+@pytest.mark.parametrize(("role", "lacking"), [(Role.CHAIR, "ordförande"), (Role.VICE_CHAIR, "vice ordförande")])
+def test_rule_f10_a_board_without_chair_or_vice_chair_says_so(role: Role, lacking: str) -> None:
+    seats = [replace(seat, role=Role.REGULAR) if seat.role is role else seat for seat in build_full_board()]
+    assert list_warnings(MEMBERS, seats) == [f"F10: Styrelsen saknar {lacking}. Styrelsen väljer bland sina ledamöter."]
+
+
+def test_rule_f10_a_second_vice_chair_may_outlast_two_who_follow_each_other() -> None:
+    first = build_seat(2, Role.VICE_CHAIR, 2, valid_to=date(2016, 12, 31))
+    check_seat(
+        build_seat(1, Role.VICE_CHAIR, 1), [first, build_seat(3, Role.VICE_CHAIR, 3, valid_from=date(2017, 1, 1))]
+    )
+
+
+@pytest.mark.parametrize(
+    ("role", "most", "code"), [(Role.CHAIR, 1, "chair_taken"), (Role.VICE_CHAIR, 2, "vice_chairs_taken")]
+)
+def test_rule_f10_there_is_one_chair_and_at_most_two_vice_chairs_at_a_time(role: Role, most: int, code: str) -> None:
+    others = [build_seat(person, role, person) for person in range(2, 2 + most)]
+    check_seat(build_seat(1, role, 1), others[1:])
     with pytest.raises(DomainError) as refused:
-        check_seat(build_seat(1, role, 1), [build_seat(2, role, 2)])
-    assert refused.value.code == "association.chair_taken"
+        check_seat(build_seat(1, role, 1), others)
+    assert refused.value.code == f"association.{code}"
     assert refused.value.field == "role"
 
 

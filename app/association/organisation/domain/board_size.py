@@ -1,0 +1,129 @@
+"""How many ordinary seats the board has on a day, and which of them are vacant (rule F13). Pure."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from app.association.organisation.domain import MAX_TERM_YEARS, Charter
+
+ONE_DAY = timedelta(days=1)
+# Somebody who leaves this soon after another has begun is handing over one seat.
+_HANDOVER = timedelta(days=31)
+_ELECTION_YEAR = 2018
+_ELECTION_MONTH = 9
+
+
+@dataclass(frozen=True, slots=True)
+class Membership:
+    """When an organisation is a member; both days are included."""
+
+    member_id: int
+    first_day: date
+    last_day: date
+
+
+@dataclass(frozen=True, slots=True)
+class Tenure:
+    """When a person holds an ordinary seat for a member; both days are included."""
+
+    member_id: int
+    person_id: int
+    first_day: date
+    last_day: date
+
+
+@dataclass(frozen=True, slots=True)
+class Confirmation:
+    """The office's word on the number of seats from a day on; 0 takes an earlier one back."""
+
+    valid_from: date
+    seats: int
+
+
+@dataclass(frozen=True, slots=True)
+class BoardSize:
+    """The ordinary seats on a day. Unless it is confirmed, the number is proposed from the register."""
+
+    seats: int
+    is_confirmed: bool
+    vacant_member_ids: tuple[int, ...] = ()  # one for each vacant seat whose member is known
+
+
+NO_FIXED_SIZE = BoardSize(0, is_confirmed=True)
+"""Another body than the board has as many seats as are filled."""
+
+
+@dataclass(frozen=True, slots=True)
+class BoardRegister:
+    """Everything that the board's size follows from, for all days."""
+
+    charter: Charter
+    memberships: tuple[Membership, ...] = ()
+    tenures: tuple[Tenure, ...] = ()
+    confirmations: tuple[Confirmation, ...] = ()  # the earliest first
+    settings_saved_on: date | None = None  # the day of the number in the settings
+
+    def count_seats(self, day: date) -> BoardSize:
+        """Return the number that every quorum of the board is counted against."""
+        proposed = self._propose_by_member(day)
+        held = [tenure.member_id for tenure in self.tenures if tenure.first_day <= day <= tenure.last_day]
+        confirmation = self.find_confirmation(day)
+        seats = max(len(held), confirmation.seats if confirmation else sum(proposed.values()))
+        vacant = [member_id for member_id, count in proposed.items() for _ in range(count - held.count(member_id))]
+        vacant.sort(key=held.count)  # a member without any ledamot surely has a vacant seat
+        return BoardSize(seats, confirmation is not None, tuple(vacant[: seats - len(held)]))
+
+    def list_confirmations(self) -> tuple[Confirmation, ...]:
+        """Return what is confirmed. Up to 1.0.0 there was only a number in the settings, without a first day."""
+        if self.confirmations or not (self.charter.board_seats and self.settings_saved_on):
+            return self.confirmations
+        return (Confirmation(self._find_period_start(self.settings_saved_on), self.charter.board_seats),)
+
+    def find_confirmation(self, day: date) -> Confirmation | None:
+        """Return the confirmation of a day. It lapses when the members change, or when more people sit."""
+        latest = next((each for each in reversed(self.list_confirmations()) if each.valid_from <= day), None)
+        if latest is None or not latest.seats or self._list_member_ids(day) != self._list_member_ids(latest.valid_from):
+            return None
+        return latest if _count_most_at_once(self.tenures, latest.valid_from, day) <= latest.seats else None
+
+    def suggest_first_day(self, day: date) -> date:
+        """Return the day since which the register shows the same board as on ``day``, within its term."""
+        start = self._find_period_start(day)
+        changes = {start, *(tenure.first_day for tenure in self.tenures if start < tenure.first_day <= day)}
+        proposed = self._propose_by_member(day)
+        return min(change for change in (*changes, day) if self._propose_by_member(change) == proposed)
+
+    def find_term_start(self, day: date) -> date:
+        """Return the first day of the term that includes a day. Terms follow the general elections (rule F11)."""
+        month, day_of_month = (int(part) for part in self.charter.term_starts.split("-"))
+        first_year = _ELECTION_YEAR + (month <= _ELECTION_MONTH)
+        year = day.year - (date(day.year, month, day_of_month) > day)
+        return date(year - (year - first_year) % min(self.charter.term_years, MAX_TERM_YEARS), month, day_of_month)
+
+    def _find_period_start(self, day: date) -> date:
+        """Return the term's first day, or the later day on which the members last changed."""
+        joined = [each.first_day for each in self.memberships if each.first_day <= day]
+        left = [each.last_day + ONE_DAY for each in self.memberships if each.last_day < day]
+        return max([self.find_term_start(day), *joined, *left])
+
+    def _list_member_ids(self, day: date) -> list[int]:
+        return sorted(each.member_id for each in self.memberships if each.first_day <= day <= each.last_day)
+
+    def _propose_by_member(self, day: date) -> dict[int, int]:
+        """Give each member the most seats that it has held at once so far in the term, and at least one (rule F9)."""
+        start = self.find_term_start(day)
+        return {
+            member_id: max(1, _count_most_at_once([t for t in self.tenures if t.member_id == member_id], start, day))
+            for member_id in self._list_member_ids(day)
+        }
+
+
+def _count_most_at_once(tenures: Sequence[Tenure], first_day: date, last_day: date) -> int:
+    starts = {first_day, *(tenure.first_day for tenure in tenures if first_day < tenure.first_day <= last_day)}
+    return max(_count_without_handovers(tenures, day) for day in starts)
+
+
+def _count_without_handovers(tenures: Sequence[Tenure], day: date) -> int:
+    staying = {tenure.person_id for tenure in tenures if tenure.first_day <= day + _HANDOVER <= tenure.last_day}
+    sitting = [tenure for tenure in tenures if tenure.first_day <= day <= tenure.last_day]
+    return sum(tenure.first_day == day or tenure.person_id in staying for tenure in sitting)

@@ -1,0 +1,71 @@
+"""The office's confirmation of how many ordinary seats the board has (rule F13)."""
+
+from dataclasses import replace
+from datetime import date
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.organisation import models, queries
+from app.association.organisation.domain import Charter
+from app.association.organisation.domain.board_size import Confirmation
+from app.association.organisation.domain.settings import SETTINGS
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+_record_audit = audit_log.Recorder("association")
+_EARLIEST = date(2004, 1, 1)  # lag (2003:1210) came into force
+
+
+def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, valid_from: date | None = None) -> None:
+    """Store the charter's number from a day on, by default for as long back as the board has looked the same.
+
+    Raises:
+        DomainError: on ``seats`` or ``valid_from``, when the register shows that the number cannot be right.
+    """
+    today = clock.today()
+    register = queries.get_board_register(session)
+    confirmation = Confirmation(valid_from or register.suggest_first_day(today), seats)
+    most = SETTINGS["board_seats"].most
+    if not 1 <= seats <= most:
+        raise DomainError("association.out_of_range", field="seats", low=1, high=most)
+    if not _EARLIEST <= confirmation.valid_from <= today:
+        raise DomainError("association.seats_day", field="valid_from", low=_EARLIEST, high=today)
+    if replace(register, confirmations=(confirmation,)).find_confirmation(confirmation.valid_from) is None:
+        raise DomainError("association.seats_too_few", field="seats", day=confirmation.valid_from)
+    latest = _store(session, confirmation)
+    session.merge(models.Setting(name="board_seats", value=latest.seats, changed_at=clock.now()))
+    sentence = f"bekräftade att styrelsen har {seats} ordinarie platser från {confirmation.valid_from}"
+    _record_audit(session, actor, queries.get_association(session), "board_seats", sentence)
+
+
+def follow_setting(session: Session, charter: Charter) -> None:
+    """Take a new number from the settings, before they are saved. Days that are confirmed keep theirs."""
+    today = clock.today()
+    register = queries.get_board_register(session)
+    seats = charter.board_seats
+    if seats == register.charter.board_seats:
+        return
+    confirmation = register.find_confirmation(today)
+    if confirmation is None:
+        first_day = max([register.suggest_first_day(today), *(each.valid_from for each in register.confirmations)])
+    else:  # a number that was typed today is corrected
+        first_day = confirmation.valid_from if register.settings_saved_on == today else today
+    _store(session, Confirmation(first_day, seats))
+
+
+def _store(session: Session, new: Confirmation) -> Confirmation:
+    """Add a confirmation, and return the latest. It replaces the later ones that it would itself reach."""
+    register = queries.get_board_register(session)
+    alone = replace(register, confirmations=(new,))
+    kept = [
+        each
+        for each in register.list_confirmations()
+        if each.valid_from < new.valid_from
+        or (each.valid_from > new.valid_from and alone.find_confirmation(each.valid_from) is None)
+    ]
+    session.execute(delete(models.ConfirmedBoardSize))
+    session.add_all(models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*kept, new))
+    return max([*kept, new], key=lambda each: each.valid_from)

@@ -1,0 +1,64 @@
+"""A substitute steps in for a ledamot who resigns (rule F12)."""
+
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import models, queries
+from app.association.organisation.domain.board_size import ONE_DAY
+from app.association.organisation.domain.stepping_in import list_entitled_substitutes
+from app.association.organisation.queries import SeatRow
+from app.association.organisation.services import SeatValues, add_seat, edit_seat
+from app.kernel.core.actor import Actor, Role
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+
+class Offer(NamedTuple):
+    """A seat that has been given a last day, and who is next in turn for it."""
+
+    seat: SeatRow
+    substitute: SeatRow
+    first_day: date
+
+
+def _list_entitled(session: Session, seat_id: int, last_day: date) -> list[SeatRow]:
+    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seat = next((row for row in seats if row.id == seat_id), None)
+    return list_entitled_substitutes(seat, last_day, seats, queries.get_board_register(session)) if seat else []
+
+
+def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
+    """Return the seat of the substitute who is next in turn, if a seat that ends on a day is a resignation."""
+    return next(iter(_list_entitled(session, seat_id, last_day)), None)
+
+
+def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[Offer]:
+    """List the resignations in this term that nobody has stepped in for. ``seats`` are all the board's."""
+    register = queries.get_board_register(session)
+    term_start = register.find_term_start(today)
+    ended = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to >= term_start]
+    offers: dict[int | None, Offer] = {}  # one for each member at a time
+    for last_day, seat in sorted(ended, key=lambda pair: pair[0]):
+        entitled = list_entitled_substitutes(seat, last_day, seats, register)
+        if substitute := next((row for row in entitled if (row.valid_to or today) >= today), None):
+            offers.setdefault(seat.member_organisation_id, Offer(seat, substitute, last_day + ONE_DAY))
+    return list(offers.values())
+
+
+def step_in(session: Session, *, actor: Actor, seat_id: int, substitute_seat_id: int) -> models.Seat:
+    """Make a substitute a ledamot from the day after a seat's last, for the rest of her own term.
+
+    She never inherits the chair, which the board elects (rule F10).
+
+    Raises:
+        DomainError: ``association.no_stepping_in``.
+    """
+    last_day = queries.get_row(session, models.Seat, seat_id).valid_to
+    if last_day is None or substitute_seat_id not in {row.id for row in _list_entitled(session, seat_id, last_day)}:
+        raise DomainError("association.no_stepping_in")
+    own = queries.get_row(session, models.Seat, substitute_seat_id)
+    values = db.from_row(SeatValues, own, role=Role.REGULAR, valid_from=last_day + ONE_DAY)
+    edit_seat(session, actor=actor, seat_id=own.id, values=db.from_row(SeatValues, own, valid_to=last_day))
+    return add_seat(session, actor=actor, values=values)
