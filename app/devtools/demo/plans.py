@@ -34,6 +34,7 @@ class DemoMeeting:
     items: tuple[DemoItem, ...]
     place: str = OFFICE_ROOM
     digital_link: str = ""
+    distance_basis: str = ""  # of a meeting where everybody is remote
     signed_after: int = 5  # days from the meeting until everybody has signed
 
     @property

@@ -30,6 +30,7 @@ from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import Proof, freezing, session, writing
+from app.meetings.minutes.services.attendance import set_distance
 from app.meetings.minutes.services.decisions import list_typed_clauses
 from app.meetings.minutes.services.rulings import confirm_text
 from app.meetings.signing import services as signing
@@ -53,7 +54,7 @@ class Player:
         """Play a meeting up to its state."""
         day = self.next_day(demo.days)
         with frozen_on(min(day, clock.today()) - timedelta(days=60), 10):
-            meeting = self.plan(day, demo.place, demo.digital_link)
+            meeting = self.plan(day, demo.place, demo.digital_link, is_remote=bool(demo.distance_basis))
         if demo.upto is _S.CANCELLED:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
             summoning.cancel_meeting(**self.cast.on(meeting), reason=reason)
@@ -90,7 +91,7 @@ class Player:
         self._last = day
         return day
 
-    def plan(self, day: date, place: str = OFFICE_ROOM, digital_link: str = "") -> Meeting:
+    def plan(self, day: date, place: str = OFFICE_ROOM, digital_link: str = "", *, is_remote: bool = False) -> Meeting:
         """Plan a meeting of the board."""
         return agenda_services.create_meeting(
             **self.cast.office,
@@ -100,6 +101,7 @@ class Player:
             ends_at=ENDS,
             place=place,
             digital_link=digital_link,
+            is_remote=is_remote,
             convener_id=self.cast.people["ingrid"].id,
         )
 
@@ -177,6 +179,8 @@ class Player:
         """Let the office write what the board decides about applications, and close the meeting."""
         for key in demo.applications:
             self.desk.record_ruling(key)
+        if demo.distance_basis:
+            set_distance(**self.cast.on(meeting), basis=demo.distance_basis)
         meeting_events.play_meeting_events(self.cast, meeting, demo.days)
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 

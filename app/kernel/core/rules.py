@@ -446,7 +446,8 @@ RULES: tuple[Rule, ...] = (
         "F16",
         "För var och en antecknas om deltagandet sker i rummet, på distans med ljud och bild "
         "eller med enbart ljud. Distans kräver att protokollet anger det beslut som tillåter det, "
-        "och enbart ljud dessutom ett skäl. Allt skrivs ut i protokollet.",
+        "och enbart ljud dessutom ett skäl. Allt skrivs ut i protokollet, "
+        "i en enda mening när alla deltar på distans.",
         "lag (2003:1210) 19 a §",
         (E,),
         "meetings.minutes.domain",

@@ -51,8 +51,9 @@ from app.meetings.corrections.domain import (
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.freezing import list_appointed_signers
 from app.meetings.minutes.domain.presence import is_recused_in_any_part
-from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label
+from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label, format_signer_title
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting, WaitingMatter
@@ -154,6 +155,9 @@ def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[orga
     """
     paragraph, version, _ = get_attested_paragraph(session, meeting, number)
     signer_roles = {signer.person_id: signer.role for signer in version.signers}
+    if any(signer.replaced_name for signer in version.signers):  # one who could not sign then may be back
+        appointed = list_appointed_signers(minutes.load_minutes(session, meeting.id))
+        signer_roles = {signer.person_id: signer.role for signer in appointed} | signer_roles
     recused_ids = _list_recused_ids(session, meeting, paragraph)
     correctors = {}
     for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
@@ -208,14 +212,20 @@ def _render(
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
     today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
     context = build_correction_context(
-        version, row, request, number=next_number, made_on=today, signers=_name_roles(signers)
+        version, row, request, number=next_number, made_on=today, signers=_name_roles(version, signers)
     )
     rendered = files.render_document(session, kinds.RATTELSE, context, build_correction_properties(context, today))
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
 
 
-def _name_roles(signers: Sequence[tuple[str, CorrectorRole]]) -> list[tuple[str, str]]:
-    return [(name, CORRECTOR_WORDS[role]) for name, role in signers]
+def _name_roles(version: MinutesVersion, signers: Sequence[tuple[str, CorrectorRole]]) -> list[tuple[str, str]]:
+    """Pair each name with its role. Somebody who signed the minutes for another is not given that person's title."""
+    stand_in_titles = {
+        (signer.name, signer.role.value): f"justerade {format_signer_title(signer.role, signer.replaced_name)}"
+        for signer in version.signers
+        if signer.replaced_name
+    }
+    return [(name, stand_in_titles.get((name, role.value), CORRECTOR_WORDS[role])) for name, role in signers]
 
 
 def _confirm(
@@ -249,7 +259,7 @@ def sign_correction(
     role = _get_own_role(actor, meeting)
     if prepared.needs:
         return _propose(session, actor, meeting, number, prepared, assurance)
-    made_by = format_signers(_name_roles([(actor.name, role)]))
+    made_by = format_signers(_name_roles(prepared.version, [(actor.name, role)]))
     authority = SignedCorrection([(actor.person_id, role)])
     return _make_correction(session, actor, meeting, prepared, made_by, assurance, authority)
 
@@ -346,7 +356,7 @@ def countersign_correction(
     signers = [(by_role[needed].name, needed) for needed in prepared.needs if needed in by_role]
     rendered = _render(session, meeting, number, prepared.request, signers)
     authority = SignedCorrection([(signature.person_id, signature.role) for signature in proposal.signatures])
-    made_by = format_signers(_name_roles(signers))
+    made_by = format_signers(_name_roles(rendered.version, signers))
     correction = _make_correction(session, actor, meeting, rendered, made_by, assurance, authority)
     proposal.closed_at, proposal.correction_id = clock.now(), correction.id
     agenda_services.enqueue_matter(

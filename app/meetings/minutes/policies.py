@@ -89,6 +89,8 @@ READ_MINUTES = permission(
 )
 # Freeze and unlock them, and register what was signed on paper.
 FREEZE_MINUTES = permission("minutes.freeze", is_office)
+# Lock the same text again with another signer. The chair may, since the office can be the one that is away.
+RELOCK_MINUTES = permission("minutes.relock", is_office, chairs_its_body)
 # Sign the frozen version oneself.
 ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, is_signer))
 # Read a § that was frozen by itself, before the whole minutes are (rule IMM).

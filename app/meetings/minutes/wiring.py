@@ -12,6 +12,7 @@ from app.kernel.http import menu
 from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
 from app.meetings.minutes.domain import SENTENCES
+from app.meetings.minutes.domain.stand_ins import SENTENCES as STAND_IN_SENTENCES
 from app.meetings.minutes.policies import READ_DECISIONS
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
@@ -22,6 +23,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     quick_actions,
     reading,
     room,
+    stand_ins,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
 from app.meetings.minutes.services import access, attestation, freezing, writing
@@ -29,6 +31,7 @@ from app.meetings.minutes.services import access, attestation, freezing, writing
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
+    errors.register_messages(STAND_IN_SENTENCES)
     app.register_blueprint(routes.pages)
     app.add_template_global(routes.may_read_meeting_pages, "inside_meeting")
     app.add_template_global(reading.confirmations_to_sign)

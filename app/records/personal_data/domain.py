@@ -11,7 +11,7 @@ from app.funding.applications.domain import PART_WORDS, form
 from app.kernel.core.actor import is_office, is_signed_in, permission
 from app.meetings.agenda.domain import ANSWER_WORDS
 from app.meetings.minutes.domain.ballots import CHOICE_WORDS
-from app.meetings.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
+from app.meetings.minutes.domain.terms import ABSENCE_WORDS, CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -66,6 +66,7 @@ CONTACT_FIELDS = {  # of the answers about a contact person in an application
 WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("seat", "role"): ROLE_WORDS,
     ("attendance", "capacity"): CAPACITY_WORDS,
+    ("attendance", "unsigned_because"): ABSENCE_WORDS,
     ("signer", "role"): SIGNER_WORDS,
     ("attestation", "method"): METHOD_WORDS,
     ("reply", "answer"): ANSWER_WORDS,

@@ -64,6 +64,7 @@ SENTENCES = {
     ),
     "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
     "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
+    "attendance.all_are_remote": "Någon står som På plats. Avmarkera först Alla deltar på distans.",
     "attendance.already_there": "{name} finns redan i närvaron.",
     "attendance.name_missing": "Välj en person eller skriv ett efternamn.",
     "attendance.only_outsiders": (

@@ -47,6 +47,17 @@ def check_unseated_attendees(facts: MinutesFacts, seated_person_ids: Container[i
             yield Problem("freeze.unseated", None, sentence, where, Severity.WARNING, attendee.id)
 
 
+def is_link_unexplained(facts: MinutesFacts) -> bool:
+    """Return whether the meeting has a link, nobody is remote, and nobody has said that this is right (rule F16)."""
+    return facts.has_link and not facts.is_link_unused and not list_remote_attendees(facts.table)
+
+
+def warn_of_unused_link(facts: MinutesFacts) -> Iterator[Problem]:
+    if is_link_unexplained(facts):
+        sentence = "Sammanträdet har en länk, men ingen står som deltagare på distans."
+        yield Problem("freeze.link_unused", None, sentence, FixLocation.DISTANCE, Severity.WARNING)
+
+
 def _check_remote_attendance(facts: MinutesFacts) -> Iterator[Problem]:
     """Check that remote attendance has a board decision, and audio only a reason (rule F16)."""
     people = list_remote_attendees(facts.table)
@@ -54,7 +65,8 @@ def _check_remote_attendance(facts: MinutesFacts) -> Iterator[Problem]:
         yield Problem(
             "freeze.distance_basis",
             None,
-            "Någon deltar på distans men det framgår inte vilket beslut som tillåter det. Ange beslutet.",
+            f"{'Alla' if facts.is_remote else 'Någon'} deltar på distans men det framgår inte vilket beslut som "
+            "tillåter det. Ange beslutet.",
             FixLocation.DISTANCE,
         )
     for person in people:

@@ -317,6 +317,10 @@ class MinutesFacts:
     distance_basis: str = ""  # the board's decision that allows distance (rule F16)
     seats_are_proposed: bool = False  # the office has not confirmed their number
     vacant_member_ids: tuple[int, ...] = ()  # whose seats are vacant
+    is_remote: bool = False  # everybody takes part at a distance
+    has_link: bool = False
+    is_link_unused: bool = False
+    has_unexplained_duties: bool = False
     breaks: tuple[Break, ...] = ()
     attendees: tuple[Attendee, ...] = ()
     paragraphs: tuple[ParagraphFacts, ...] = ()
@@ -388,6 +392,10 @@ class MinutesFacts:
     def attendee(self, attendee_id: int | None) -> Attendee | None:
         """Return one person of the roster."""
         return next((person for person in self.attendees if person.id == attendee_id), None)
+
+    def by_person(self, person_id: int) -> Attendee:
+        """Return the attendee of a person who is known to be on the roster."""
+        return next(person for person in self.attendees if person.person_id == person_id)
 
     def names(self, ids: Container[int]) -> list[str]:
         """Return the names of some people, in the order of the roster."""

@@ -9,7 +9,7 @@ from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes.domain.acts import check_deliberation
-from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster
+from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster, warn_of_unused_link
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
@@ -20,7 +20,17 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, has_recusal
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, FixLocation, Outcome, Problem, Severity, SignerRole
+from app.meetings.minutes.domain.terms import (
+    SIGNER_WORDS,
+    Capacity,
+    FixLocation,
+    Outcome,
+    Problem,
+    Severity,
+    SignerAbsence,
+    SignerRole,
+    format_signer_title,
+)
 from app.meetings.minutes.domain.wall import is_unread, lacks_decision, needs_quorum
 
 
@@ -31,6 +41,20 @@ class SignerFacts:
     person_id: int
     name: str
     role: SignerRole
+    replaced: Attendee | None = None  # whose role it is, when this person signs instead
+
+    @property
+    def replaced_name(self) -> str:
+        return self.replaced.name if self.replaced else ""
+
+    @property
+    def replaced_because(self) -> SignerAbsence | None:
+        return self.replaced.unsigned_because if self.replaced else None
+
+    @property
+    def title(self) -> str:
+        """What stands after the name: the role, or whose place the person signs in and why."""
+        return format_signer_title(self.role, self.replaced_name, self.replaced_because)
 
 
 def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()) -> list[Problem]:
@@ -41,6 +65,7 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
     return [
         *_check_roles(facts),
         *check_roster(facts),
+        *warn_of_unused_link(facts),
         *(problem for paragraph in facts.paragraphs for problem in paragraph_problems(facts, paragraph)),
         *_check_attester_presence(facts),
         *_warn_of_items_left_out(left_out),
@@ -95,7 +120,22 @@ def filter_blocking(problems: Iterable[Problem]) -> list[Problem]:
 
 
 def list_signers(facts: MinutesFacts) -> list[SignerFacts]:
-    """List the minutes' signers, once each: chairs, secretaries and attesters (rule ATT).
+    """List those who are to sign the minutes: the appointed signers, or their stand-ins (rule ATT)."""
+    return with_stand_ins(facts, list_appointed_signers(facts))
+
+
+def with_stand_ins(facts: MinutesFacts, appointed: Iterable[SignerFacts]) -> list[SignerFacts]:
+    """Return the signers, with each stand-in in the place of the one who cannot sign."""
+    signers = []
+    for signer in appointed:
+        attendee = facts.by_person(signer.person_id)
+        stand_in = facts.attendee(attendee.signing_stand_in_id)
+        signers.append(SignerFacts(stand_in.person_id, stand_in.name, signer.role, attendee) if stand_in else signer)
+    return signers
+
+
+def list_appointed_signers(facts: MinutesFacts) -> list[SignerFacts]:
+    """List the signers that the meeting made, once each: chairs, secretaries and attesters (rule ATT).
 
     Somebody who both chaired and took the minutes signs as chair. An attester who chaired or took
     the minutes for a few §§ signs as attester.
@@ -120,17 +160,35 @@ def _choose_signer_role(person: Attendee, *, led: bool, wrote: bool) -> SignerRo
 
 
 def format_signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
-    """Return the §§ that a signature covers, "§§ 57–63, 65–70"; empty when it covers all.
+    """Return the §§ that a signature covers, "§§ 57–63, 65–70"; empty when it covers all."""
+    places = list_places_to_sign(facts, signer)
+    return "" if len(places) == len(facts.paragraphs) else facts.spans(places)
 
-    Chairs and secretaries sign the §§ they chaired or recorded. Nobody signs a § they were recused
-    from (rule ATT).
+
+def list_places_to_sign(facts: MinutesFacts, signer: SignerFacts) -> list[int]:
+    """List the §§ that a signature covers (rule ATT).
+
+    Chairs and secretaries sign the §§ they chaired or recorded, and a stand-in those of them that
+    they served at. Nobody signs a § they were recused from.
     """
     table = facts.table
-    person = next(p for p in facts.attendees if p.person_id == signer.person_id)
+    person = signer.replaced or facts.by_person(signer.person_id)
     duty_places = [place for place in table.every if person in table.on_duty(place)]
     places = table.every if signer.role is SignerRole.ATTESTER else duty_places
-    signed_places = [place for place in places if not has_recusal(person, place)]
-    return "" if len(signed_places) == len(facts.paragraphs) else facts.spans(signed_places)
+    if signer.replaced:
+        witnessed = list_places_witnessed(facts, facts.by_person(signer.person_id), signer.role)
+        places = [place for place in places if place in witnessed]
+    return [place for place in places if not has_recusal(person, place)]
+
+
+def list_places_witnessed(facts: MinutesFacts, person: Attendee, role: SignerRole) -> list[int]:
+    """List the §§ that somebody could sign in another's place. An official serves only in a secretary's."""
+    table = facts.table
+    if role is SignerRole.SECRETARY and person.capacity is Capacity.OFFICIAL:
+        places = [place for place in table.every if table.overall_presence(person, place)]
+    else:
+        places = [place for place in table.every if person in table.servers(place)]
+    return [place for place in places if not has_recusal(person, place)]
 
 
 def is_chair_and_secretary(facts: MinutesFacts, signer: SignerFacts) -> bool:
@@ -141,7 +199,7 @@ def is_chair_and_secretary(facts: MinutesFacts, signer: SignerFacts) -> bool:
 
 def build_signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
     """Build a document's signature line; the role may be "ordförande och sekreterare"."""
-    role = SIGNER_WORDS[signer.role]
+    role = signer.title
     if wrote_too:
         role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
     return {
@@ -167,6 +225,16 @@ def _check_roles(facts: MinutesFacts) -> Iterator[Problem]:
         yield Problem("freeze.no_attester", None, f"Ingen är utsedd att justera. {sentence}")
     for person in facts.attesters:
         yield from _check_attester(facts.table, person)
+    yield from warn_of_changed_duties(facts)
+
+
+def warn_of_changed_duties(facts: MinutesFacts) -> Iterator[Problem]:
+    if facts.has_unexplained_duties:
+        sentence = (
+            "Ordförande, sekreterare eller justerare har ändrats i efterhand. Bekräfta att det rättar en felskrivning. "
+            "Kan någon inte justera ändrar du tillbaka och anger vem som justerar i stället."
+        )
+        yield Problem("freeze.duties_changed", None, sentence, weight=Severity.WARNING, field="change")
 
 
 def _check_attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:

@@ -9,10 +9,17 @@ from typing import Any
 
 from app.kernel.text.swedish import format_time
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import SignerFacts, build_signature_row, paragraph_problems
+from app.meetings.minutes.domain.freezing import (
+    SignerFacts,
+    build_signature_row,
+    paragraph_problems,
+    warn_of_changed_duties,
+    with_stand_ins,
+)
 from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
+from app.meetings.minutes.domain.stand_ins import check_paragraph_stand_ins
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
 
 KIND_HEADING = "Omedelbart justerad paragraf"
@@ -43,6 +50,11 @@ _COMPARED_FIELDS = {
 
 
 def list_paragraph_signers(facts: MinutesFacts, place: int) -> list[SignerFacts]:
+    """List those who are to sign a § attested alone: the appointed signers, or their stand-ins."""
+    return with_stand_ins(facts, list_appointed_paragraph_signers(facts, place))
+
+
+def list_appointed_paragraph_signers(facts: MinutesFacts, place: int) -> list[SignerFacts]:
     """List the signers of a § attested alone: chair, secretary, attesters (rules IMM, ATT).
 
     An attester who was recused from the § does not sign it. A person with two roles signs once.
@@ -70,7 +82,9 @@ def immediate_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[P
     if not facts.attesters:
         advice = "Välj den som utsågs på sammanträdet, så att paragrafen kan justeras."
         problems.append(Problem("immediate.no_attester", None, f"Ingen justerare är vald. {advice}"))
-    return [*problems, *paragraph_problems(facts, paragraph)]
+    signers = list_appointed_paragraph_signers(facts, paragraph.place)
+    problems += check_paragraph_stand_ins(facts, signers, paragraph.place)
+    return [*problems, *warn_of_changed_duties(facts), *paragraph_problems(facts, paragraph)]
 
 
 def list_changes_since_frozen(frozen: Mapping[str, Any], current: Mapping[str, Any], place: int) -> list[str]:

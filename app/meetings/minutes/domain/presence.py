@@ -67,6 +67,8 @@ class Attendee:
     chairs: bool = False
     takes_minutes: bool = False
     attests: bool = False
+    signing_stand_in_id: int | None = None  # the attendee who signs in this person's place
+    unsigned_because: terms.SignerAbsence | None = None
     changes: tuple[Change, ...] = ()
 
     @property

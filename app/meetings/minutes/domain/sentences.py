@@ -156,9 +156,12 @@ def _describe_service(service: Service, span: str) -> str:
 def _describe_remote_attendance(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Yield who attends remotely, once each, and the decision that allows it (rule F16)."""
     first_places = {person.id: _first_place(facts.table, person) for person in list_remote_attendees(facts.table)}
+    if facts.is_remote and place == min(first_places.values(), default=0):
+        has_exceptions = any(person.mode is Mode.AUDIO for person in list_remote_attendees(facts.table))
+        yield "Alla deltar på distans med ljud och bild" + (", om inget annat anges." if has_exceptions else ".")
     groups: dict[str, list[str]] = {}
     for person in list_remote_attendees(facts.table):
-        if first_places[person.id] == place:
+        if first_places[person.id] == place and (person.mode is Mode.AUDIO or not facts.is_remote):
             groups.setdefault(_describe_mode(person), []).append(person.name)
     for mode_text, names in groups.items():
         yield f"{join_words(names)} {mode_text}."

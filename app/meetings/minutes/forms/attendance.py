@@ -22,6 +22,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.meetings.minutes.domain import roster, terms
+from app.meetings.minutes.domain.duties import changes_settled_duties
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
@@ -30,6 +31,8 @@ from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, Mode
 
 _TO_THE_END = -1
 _VACANT = -1
+SLIP = "slip"
+REPLACEMENT = "replacement"
 MODE_WORDS = {
     Mode.IN_ROOM: "På plats",
     Mode.VIDEO: "På distans med ljud och bild",
@@ -255,6 +258,14 @@ class DutiesForm(InlineConflictForm):
     chair = SelectField("Ordförande", [Optional()], coerce=coerce_choice_id)
     secretary = SelectField("Sekreterare", [Optional()], coerce=coerce_choice_id)
     attesters = MultiCheckboxField("Justerare", coerce=coerce_choice_id)
+    change = RadioField(
+        "Om du byter någon: varför?",
+        [Optional()],
+        choices={
+            SLIP: "Felskrivning: protokollet ska ändras till det som hände på sammanträdet",
+            REPLACEMENT: "Någon kan inte justera: protokollet står kvar, och en annan justerar i stället",
+        },
+    )
     attestation_place = TextField(
         "Justeringens plats", limit=200, description="Som det ska stå i protokollet: på kansliet."
     )
@@ -292,7 +303,21 @@ class DutiesForm(InlineConflictForm):
             "attestation_place": self.attestation_place.data or "",
             "attestation_on": self.attestation_on.data,
             "attestation_time": self.attestation_time.data,
+            "is_slip": self.change.data == SLIP,
         }
+
+    def rewrites(self, facts: MinutesFacts) -> bool:
+        """Return whether the form changes duties that are settled."""
+        return changes_settled_duties(
+            facts, chair_id=self.chair.data, secretary_id=self.secretary.data, attester_ids=self.attesters.data or []
+        )
+
+    def find_dropped(self, facts: MinutesFacts) -> Attendee | None:
+        """Return the first person whom the form takes off a duty."""
+        dropped = [person for person in facts.attesters if person.id not in (self.attesters.data or [])]
+        holders = ((facts.chair, self.chair), (facts.secretary, self.secretary))
+        dropped += [person for person, field in holders if person is not None and person.id != field.data]
+        return dropped[0] if dropped else None
 
     def times(self) -> dict[str, Any]:
         """Return the opening, closing and place fields as arguments for the service."""
@@ -315,6 +340,7 @@ class ModeRow(PlainForm):
 class DistanceForm(_RowsForm):
     """How each person attends, and the decision that allows remote attendance."""
 
+    is_remote = BooleanField("Alla deltar på distans", description="Med ljud och bild, om du inte anger annat nedan.")
     basis = TextField(
         "Beslutet som tillåter distans",
         limit=200,
@@ -327,13 +353,13 @@ class DistanceForm(_RowsForm):
     def of(cls, facts: MinutesFacts, suggestion: str) -> DistanceForm:
         """Return the form filled from the roster; ``suggestion`` is the earlier meeting's basis."""
         rows = [{"attendance_id": p.id, "mode": p.mode, "reason": p.mode_reason} for p in facts.attendees]
-        return cls(data={"basis": facts.distance_basis or suggestion, "people": rows})
+        return cls(data={"is_remote": facts.is_remote, "basis": facts.distance_basis or suggestion, "people": rows})
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The basis and the modes as keyword arguments for the service."""
         marks = [ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "") for row in self.people.data]
-        return {"basis": self.basis.data or "", "marks": marks}
+        return {"is_remote": self.is_remote.data, "basis": self.basis.data or "", "marks": marks}
 
 
 _NO_GROUND = ""

@@ -1,6 +1,6 @@
 """The form for a meeting that has already been held."""
 
-from wtforms import RadioField
+from wtforms import BooleanField, RadioField
 
 from app.kernel.http import forms
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
@@ -11,5 +11,6 @@ class HeldForm(forms.Form):
 
     opened_at = forms.TimeField("Öppnades", "Fyll i när sammanträdet öppnades.")
     closed_at = forms.TimeField("Avslutades", "Fyll i när sammanträdet avslutades.")
+    is_remote = BooleanField("Alla deltar på distans")
     sent_on = forms.DateField("Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse.")
     method = RadioField("Leveranssätt", choices=METHOD_CHOICES, coerce=OutsideMethod, default=OutsideMethod.EMAIL)

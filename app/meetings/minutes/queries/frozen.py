@@ -8,10 +8,12 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, case, extract, false, func, or_, select, true
 from sqlalchemy.orm import Session, joinedload, selectinload
 
+from app.association.accounts.models import User
 from app.association.organisation import queries as organisation
-from app.association.organisation.models import Body
+from app.association.organisation.models import Body, Seat
 from app.association.register.models import Case, RecordFile
 from app.documents.files.models import FileVersion
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -58,6 +60,7 @@ class WaitingRow:
     name: str
     body_id: int = 0
     number: int | None = None  # of the § by itself (rule IMM)
+    is_gone: bool = False  # has no seat any longer, or a closed account
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,14 +114,18 @@ def _attestation_matches_signer() -> ColumnElement[bool]:
 
 def list_waiting_signatures(session: Session) -> list[WaitingRow]:
     """List all missing signatures on frozen minutes and §§, in one statement."""
-    return db.fetch_all(session, WaitingRow, _select_waiting_signatures())
+    return db.fetch_all(session, WaitingRow, _select_waiting_signatures(today=clock.today()))
 
 
 @prepared
-def _select_waiting_signatures() -> Statement:
+def _select_waiting_signatures(*, today: date) -> Statement:
+    seats = select(Seat.id).where(Seat.person_id == Signer.person_id)
+    has_left = seats.exists() & ~seats.where(or_(Seat.valid_to.is_(None), Seat.valid_to >= today)).exists()
+    is_closed = select(User.id).where(User.person_id == Signer.person_id, User.closed_at.is_not(None)).exists()
     is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
     return (
         select_current_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
+        .add_columns(or_(has_left, is_closed).label("is_gone"))
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(is_frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)

@@ -25,7 +25,7 @@ from app.meetings.minutes.domain import facts
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.presence import Attendee, Change
-from app.meetings.minutes.domain.terms import OptionKind, counter_name, format_label, series_of
+from app.meetings.minutes.domain.terms import Mode, OptionKind, counter_name, format_label, series_of
 from app.meetings.minutes.queries.frozen import map_immediate_facts
 from app.meetings.minutes.queries.writing import list_adjournments, list_attendance_changes
 
@@ -268,10 +268,17 @@ def _build_minutes(
         vacant_member_ids=size.vacant_member_ids,
         series=series_of(meeting.body_id, meeting.held_on.year),
         kept_at=minutes.kept_at or charter.minutes_kept_at,
+        is_remote=meeting.is_remote,
+        has_link=bool(meeting.digital_link),
         breaks=breaks,
-        attendees=attendees,
+        attendees=tuple(map(_move_out_of_room, attendees)) if meeting.is_remote else attendees,
         paragraphs=paragraphs,
     )
+
+
+def _move_out_of_room(person: Attendee) -> Attendee:
+    """Return an attendee of a wholly remote meeting, which has no room (rule F16)."""
+    return replace(person, mode=Mode.VIDEO) if person.mode is Mode.IN_ROOM else person
 
 
 @db.prepared

@@ -11,13 +11,14 @@ from app.association.accounts import queries as accounts_queries
 from app.association.organisation.queries import list_seats_on
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.attending import check_roster, check_unseated_attendees
+from app.meetings.minutes.domain.duties import are_duties_settled
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.presence import (
     Attendee,
@@ -31,11 +32,11 @@ from app.meetings.minutes.domain.sentences import describe_change, describe_vaca
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 from app.meetings.minutes.domain.wall import list_undecided
 from app.meetings.minutes.forms import attendance as forms
-from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.routes.outcomes import describe_substitute
 from app.meetings.minutes.services import attendance as attendance_services
-from app.meetings.minutes.services import changes
+from app.meetings.minutes.services import changes, remote
 from app.meetings.minutes.services import session as session_services
 
 if TYPE_CHECKING:
@@ -91,7 +92,8 @@ def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.Roste
 
 
 def _build_roster_row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[str, Any]:
-    distance = [] if person.mode is Mode.IN_ROOM else [forms.MODE_WORDS[person.mode].lower()]
+    usual_mode = Mode.VIDEO if facts.is_remote else Mode.IN_ROOM
+    distance = [] if person.mode is usual_mode else [forms.MODE_WORDS[person.mode].lower()]
     return {
         "person": person,
         "role": person.role,
@@ -200,7 +202,17 @@ def duties(day: date) -> ViewResponse:
     """Show and save the chair, secretary, attesters, attestation, actual times and place."""
     meeting, facts = routes.load_for_writer(day)
     form = forms.DutiesForm.of(facts)
-    if form.validate_on_submit():
+    if not form.is_submitted() and (chosen_ids := request.args.getlist("justerare", type=int)):
+        form.attesters.data = chosen_ids
+    is_valid = form.validate_on_submit()
+    if is_valid and form.change.data == forms.REPLACEMENT:
+        dropped = form.find_dropped(facts)
+        flash("Uppdrag och tider är oförändrade. Ange här vem som justerar i stället.")
+        return redirect_to("minutes.replace_signer", day=day, person=dropped.person_id if dropped else None)
+    # A page that did not ask, such as one of an earlier release, is saved. The lock then warns.
+    if is_valid and "asks_why" in request.form and not form.change.data and form.rewrites(facts):
+        form.change.errors = ["Valet står redan i protokollet. Ange varför det ändras."]
+    elif is_valid:
         with form.catch_domain_errors(), db.transaction() as session:
             session_services.set_duties(session, actor=require_actor(), meeting=meeting, **form.duties())
             session_services.set_times(session, actor=require_actor(), meeting=meeting, **form.times())
@@ -208,7 +220,12 @@ def duties(day: date) -> ViewResponse:
         if not form.summary_errors:
             endpoint = "minutes.lead" if routes.get_origin_args() == routes.FROM_LEADING else "minutes.attendance"
             return flash_and_redirect("Uppdrag och tider är sparade.", endpoint, day=day)
-    return form.render("meetings/minutes/attendance_duties.html", meeting=meeting, facts=facts)
+    return form.render(
+        "meetings/minutes/attendance_duties.html",
+        meeting=meeting,
+        facts=facts,
+        asks_why=are_duties_settled(facts) or facts.has_unexplained_duties,
+    )
 
 
 @routes.pages.route(_PERSON, methods=GET_POST)
@@ -292,7 +309,7 @@ def distance(day: date) -> ViewResponse:
     meeting, facts = routes.load_writable_or_redirect(day)
     suggestion = "" if facts.distance_basis else writing.find_earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
-    if form.run_on_submit(attendance_services.set_distance, meeting=meeting):
+    if form.run_on_submit(remote.save_distance, meeting=meeting):
         return flash_and_redirect("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
     return form.render(
         "meetings/minutes/distance.html",
@@ -300,6 +317,22 @@ def distance(day: date) -> ViewResponse:
         suggested=suggestion,
         rows=[(p, p.role, form.row_of(p.id)) for p in facts.attendees],
     )
+
+
+@routes.pages.post("/<day:day>/narvaro/distans/svar")
+@requires(FREEZE_MINUTES)
+def answer_link(day: date) -> ViewResponse:
+    """Save the lock page's answer on a meeting with a link: everybody was remote, or nobody."""
+    meeting, facts = routes.load_writable_or_redirect(day)
+    authorize(FREEZE_MINUTES, meeting)
+    if request.form.get("remote") != "all":
+        routes.run_in_transaction(remote.confirm_nobody_remote, meeting)
+        return flash_and_redirect("Ingen står som deltagare på distans.", "minutes.freeze", day=day)
+    routes.run_in_transaction(remote.set_wholly_remote, meeting, is_remote=True)
+    if facts.distance_basis:
+        return flash_and_redirect("Alla står som deltagare på distans.", "minutes.freeze", day=day)
+    message = "Alla står som deltagare på distans. Ange beslutet som tillåter det."
+    return flash_and_redirect(message, "minutes.distance", day=day)
 
 
 _ANSWERS = {"here": {"present": True}, "distance": {"present": True, "distance": True}, "away": {"present": False}}

@@ -23,13 +23,14 @@ def record_held(day: date) -> ViewResponse:
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     if meeting.state not in AGENDA_OPEN:
         return redirect_to("meetings.workspace", day=day)
-    form = HeldForm(data={"opened_at": meeting.starts_at, "closed_at": meeting.ends_at})
+    form = HeldForm(data={"opened_at": meeting.starts_at, "closed_at": meeting.ends_at, "is_remote": meeting.is_remote})
     if form.validate_on_submit() and form.run_service(
         held.record_held_meeting,
         actor=require_actor(),
         meeting=meeting,
         opened_at=form.opened_at.data,
         closed_at=form.closed_at.data,
+        is_remote=form.is_remote.data,
         summons=build_sending(form.sent_on.data, form.method.data),
     ):
         message = "Sammanträdet är registrerat, och inget har skickats. Pricka av vilka som deltog."

@@ -26,7 +26,7 @@ from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import list_paragraph_signers
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, Severity, format_label
+from app.meetings.minutes.domain.terms import Severity, format_label
 from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
@@ -86,7 +86,7 @@ def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
     return [
         {
             "name": signer.name,
-            "note": SIGNER_WORDS[signer.role],
+            "note": signer.title,
             "state": f"Justerat {short_date(attestation.attested_on)}" if attestation else "Väntar",
             "kind": "done" if attestation else "coming",
         }
@@ -247,9 +247,7 @@ def _build_draft_context(
     problems = freezing.list_immediate_problems(db.session(), facts, paragraph)
     return {
         "d": context,
-        "people": [
-            {"name": s.name, "note": SIGNER_WORDS[s.role]} for s in list_paragraph_signers(facts, paragraph.place)
-        ],
+        "people": [{"name": s.name, "note": s.title} for s in list_paragraph_signers(facts, paragraph.place)],
         "errors": list_problem_links(meeting.day, problems, Severity.ERROR),
         "warnings": list_problem_links(meeting.day, problems, Severity.WARNING),
         "form": form,

@@ -137,7 +137,11 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
         dates = attestation_dates(row.over_on, charter)
         subject = f"protokollet från den {ui.long_date(row.held_on)}"
         due = url_for("signing.attestation", day=row.held_on), dates.last_day, dates.rule
-        if row.number is not None:
+        if is_office and row.is_gone:
+            text = f"{row.name} har slutat eller har ett stängt konto. Ordna justeringen av {subject}"
+            href = url_for("minutes.replace_signer", day=row.held_on, person=row.person_id)
+            tasks.append(Task(text, href, dates.last_day, dates.rule))
+        elif row.number is not None:
             tasks += list_immediate_tasks(row, actor, charter)
         elif row.person_id == actor.person_id:
             tasks.append(Task(f"Justera {subject}", *due, mine=True, act=_SIGN_LABEL))

@@ -18,6 +18,7 @@ _PAGES = {
     FixLocation.ATTENDANCE: ("minutes.attendance", "people"),
     FixLocation.DISTANCE: ("minutes.distance", "basis"),
     FixLocation.DUTIES: ("minutes.duties", "attesters"),
+    FixLocation.STAND_IN: ("minutes.replace_signer", "innehall"),
     FixLocation.CLOSING: ("minutes.close_meeting", "closed_at"),
     FixLocation.NEW_PARAGRAPH: ("minutes.edit", "ny-rubrik"),
     FixLocation.MEETING: ("meetings.workspace", "innehall"),

@@ -13,6 +13,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.meetings.minutes import routes
+from app.meetings.minutes.domain.duties import are_duties_settled
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.shortcuts import Shortcut
 from app.meetings.minutes.forms.attendance import MovementForm
@@ -79,7 +80,12 @@ def take_back(day: date) -> ViewResponse:
 def choose_attesters(day: date) -> ViewResponse:
     """Save the attesters ticked in the editor; warn if none is chosen."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    if chosen := request.form.getlist("attester", type=int):
+    chosen = request.form.getlist("attester", type=int)
+    is_changed = set(chosen) != {person.id for person in facts.attesters}
+    if chosen and is_changed and "asks_why" in request.form and are_duties_settled(facts):
+        flash("Valet av justerare står redan i protokollet. Ange varför det ändras, och spara.", "warning")
+        return routes.see_other(url_for("minutes.duties", day=day, justerare=chosen))
+    if chosen:
         _run_or_flash(shortcuts.choose_attesters, meeting, attester_ids=chosen)
     else:
         flash("Välj vem som justerar.", "warning")

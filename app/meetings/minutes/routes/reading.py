@@ -26,6 +26,7 @@ from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import Context, build_signed_context, compute_attestation_dates
 from app.meetings.minutes.domain import outcomes, terms
+from app.meetings.minutes.domain.attending import is_link_unexplained
 from app.meetings.minutes.domain.freezing import UnlistedNumber, find_number_gaps, list_signers
 from app.meetings.minutes.domain.terms import ParagraphNote, Severity, format_label
 from app.meetings.minutes.forms import CloseAndFreezeForm, ExtractForm, FreezeForm
@@ -260,9 +261,10 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         facts=facts,
         errors=list_problem_links(meeting.day, problems, Severity.ERROR),
         warnings=list_problem_links(meeting.day, problems, Severity.WARNING),
+        asks_about_link=is_link_unexplained(facts),
         unsaved=queries.list_unsaved_texts(session, meeting.id),
         left_out=freezing.list_texts_missing_from_word(session, facts),
-        signers=[{"name": signer.name, "note": terms.SIGNER_WORDS[signer.role]} for signer in list_signers(facts)],
+        signers=[{"name": signer.name, "note": signer.title} for signer in list_signers(facts)],
         dates=compute_attestation_dates(facts),
         open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
         send_check=check_before_send(

@@ -235,6 +235,8 @@ def edit_person(
     new_capacity = capacity or row.capacity
     if new_capacity is not row.capacity and not {new_capacity, row.capacity} <= NON_MEMBER_CAPACITIES:
         raise DomainError("attendance.only_outsiders", field="capacity")
+    if mode is Mode.IN_ROOM and meeting.is_remote:
+        raise DomainError("attendance.all_are_remote", field="mode")
     before = (row.capacity, row.title, row.organisation)
     after = (new_capacity, title.strip(), organisation.strip())
     mode_changed = mode is not None and set_mode(row, mode, mode_reason)

@@ -32,7 +32,7 @@ from app.meetings.minutes.documents import Context, build_extract_context
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
+from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
 from app.meetings.minutes.queries.frozen import (
     list_all_attestations,
@@ -212,7 +212,7 @@ def build_attested_minutes(session: Session, version: MinutesVersion) -> Atteste
         attested_on=max(attestation.attested_on for attestation in version.attestations),
         kept_at=frozen["anslag"]["forvaras"],
         sha256=version.sha256,
-        signers=tuple(f"{signer.name}, {SIGNER_WORDS[signer.role]}" for signer in version.signers),
+        signers=tuple(f"{signer.name}, {signer.title}" for signer in version.signers),
         letterhead=frozen["forbund"],
         dates=frozen["sammantradesdatum"],
         paragraph_id=version.paragraph_id,

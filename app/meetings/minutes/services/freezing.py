@@ -36,6 +36,7 @@ from app.meetings.minutes.domain.immediate import (
     immediate_problems,
     list_paragraph_signers,
 )
+from app.meetings.minutes.domain.stand_ins import check_stand_ins
 from app.meetings.minutes.domain.terms import Problem, counter_name, format_label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
@@ -62,7 +63,7 @@ def list_freezing_problems(
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     references = warn_of_references(session, facts, facts.paragraphs)
-    return [*freezing.freezing_problems(facts, left_out), *effects, *immediate, *references]
+    return [*freezing.freezing_problems(facts, left_out), *check_stand_ins(facts), *effects, *immediate, *references]
 
 
 def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
@@ -108,9 +109,10 @@ def hash_context(context: Mapping[str, Any]) -> str:
 
 
 def list_texts_missing_from_word(session: Session, facts: MinutesFacts) -> list[str]:
-    """Return the texts of the §§ that the Word template leaves out of the signed document."""
+    """Return the texts of the §§, and on who signs for whom, that the Word template leaves out."""
     context = access.build_current_context(session, facts)
-    return files.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
+    stand_in_titles = [signer.title for signer in list_signers(facts) if signer.replaced]
+    return files.list_omitted_texts(session, PROTOKOLL, context, among=[context["paragrafer"], *stand_in_titles])
 
 
 def freeze_minutes(
@@ -241,7 +243,16 @@ def _add_version(
         sha256=file_version.sha256,
         frozen_at=clock.now(),
         frozen_by=actor.name if actor else audit_log.SYSTEM_NAME,
-        signers=[Signer(person_id=signer.person_id, role=signer.role, name=signer.name) for signer in signed_by],
+        signers=[
+            Signer(
+                person_id=signer.person_id,
+                role=signer.role,
+                name=signer.name,
+                replaced_name=signer.replaced_name,
+                replaced_because=signer.replaced_because,
+            )
+            for signer in signed_by
+        ],
     )
     session.add(new_version)
     return new_version

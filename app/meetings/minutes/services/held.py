@@ -52,6 +52,7 @@ def record_held_meeting(
     opened_at: time,
     closed_at: time,
     summons: OutsideSending | None = None,
+    is_remote: bool | None = None,
 ) -> None:
     """Open and close the meeting in one step; ``summons`` is how it was summoned, if known.
 
@@ -63,6 +64,8 @@ def record_held_meeting(
     session.refresh(meeting)
     if obstacle := find_obstacle(session, meeting):
         raise obstacle
+    if is_remote is not None:
+        meeting.is_remote = is_remote
     agenda_services.begin_agenda(session, actor=actor, meeting=meeting)
     is_summoned = meeting.state is MeetingState.SUMMONED
     agenda_services.transition_meeting(

@@ -21,6 +21,7 @@ from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPa
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences
 from app.meetings.minutes.domain.drafts import draft_from_proposal
+from app.meetings.minutes.domain.duties import changes_settled_duties
 from app.meetings.minutes.domain.facts import Break, MinutesFacts
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
@@ -431,11 +432,12 @@ def set_duties(
     attestation_place: str = "",
     attestation_on: date | None = None,
     attestation_time: time | None = None,
+    is_slip: bool = False,
 ) -> None:
     """Set the chair, the secretary and the attesters, by the ids of their roster rows.
 
     The § where the attesters are elected names them, unless somebody has written another decision
-    there.
+    there. Once they are settled, the lock warns of a change unless ``is_slip`` says that the record was wrong.
 
     Raises:
         DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
@@ -447,6 +449,13 @@ def set_duties(
     _check_duties(chair, secretary, attesters)
     if attestation_on is not None and attestation_on < meeting.held_on:
         raise DomainError("minutes.attested_before", field="attestation_on")
+    is_rewritten = changes_settled_duties(
+        queries.load_minutes(session, meeting.id),
+        chair_id=chair_id,
+        secretary_id=secretary_id,
+        attester_ids=[row.id for row in attesters],
+    )
+    minutes.has_unexplained_duties = not is_slip and (is_rewritten or minutes.has_unexplained_duties)
     old_wording = _AttesterWording.of(minutes, [row for row in rows.values() if row.attests])
     for row in rows.values():
         row.chairs, row.takes_minutes = row is chair, row is secretary
@@ -456,6 +465,8 @@ def set_duties(
     if attesters:
         _write_attesters(session, meeting, old_wording, _AttesterWording.of(minutes, attesters))
     sentence = "angav ordförande, sekreterare och justerare"
+    if is_slip:
+        sentence += ", som rättelse av en felskrivning"
     audit_roster_change(session, actor, meeting, "duties", sentence)
 
 

@@ -27,7 +27,6 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
-from app.meetings.minutes.domain.terms import SIGNER_WORDS
 from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, is_signer
 from app.meetings.review import domain, queries, services
 from app.meetings.review.forms import CommentForm, RefusalForm
@@ -315,7 +314,7 @@ def _build_signer_rows(
     return [
         {
             "name": signer.name,
-            "role": SIGNER_WORDS[signer.role],
+            "role": signer.title,
             "reading": last_readings.get(signer.person_id),
             "current": signer.person_id in last_readings and last_readings[signer.person_id].version_id == version.id,
             "since": _describe_changes_since(last_readings.get(signer.person_id), version),

@@ -25,8 +25,8 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.documents import build_signed_context
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, list_signed_spans
-from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_IMMEDIATE, READ_MINUTES
+from app.meetings.minutes.domain.terms import AttestationMethod, list_signed_spans
+from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_IMMEDIATE, READ_MINUTES, RELOCK_MINUTES
 from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
 from app.meetings.signing.forms import ApproveForm, FirstApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
@@ -129,6 +129,7 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         "meetings/signing/attestation.html",
         meeting=meeting,
         office=is_office,
+        may_replace=bool(waiting) and actor.may(RELOCK_MINUTES, meeting),
         inside=actor.may(READ_MEETINGS, meeting),
         version=version,
         number=number,
@@ -221,7 +222,7 @@ def _build_signer_rows(version: MinutesVersion) -> list[dict[str, Any]]:
     return [
         {
             "name": signer.name,
-            "role": SIGNER_WORDS[signer.role],
+            "role": signer.title,
             "spans": span,
             "person_id": signer.person_id,
             "given": signature,

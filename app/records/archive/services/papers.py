@@ -22,7 +22,7 @@ from app.kernel.core import clock, days
 from app.kernel.database import db, secrecy
 from app.meetings.corrections import queries as corrections
 from app.meetings.legacy_minutes import queries as legacy_minutes
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
+from app.meetings.minutes.domain.terms import AttestationMethod, SignerRole
 from app.meetings.signing.domain import describe_signature
 from app.meetings.signing.queries import find_attested_document
 from app.records.archive import domain, queries
@@ -317,7 +317,7 @@ def _build_minutes_paper(session: Session, version: MinutesVersion) -> Paper:
 
 def _build_signatory(signer: Signer) -> domain.AgentFacts:
     kind = "main_signatory" if signer.role is SignerRole.CHAIR else "other_signatory"
-    return domain.AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role])
+    return domain.AgentFacts(kind, signer.name, signer.title)
 
 
 def _list_signature_acts(version: MinutesVersion) -> Iterator[domain.ActFacts]:

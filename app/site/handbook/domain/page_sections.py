@@ -185,6 +185,7 @@ PAGE_SECTIONS = {
     "minutes.proposition": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "minutes.record_held": "sammantrade#registrera-något-som-redan-har-skett",
     "minutes.recusal": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
+    "minutes.replace_signer": "protokoll#när-någon-inte-kan-justera",
     "minutes.roll_call": "protokoll#öppna-sammanträdet-och-för-närvaro",
     "money": "utbetalningar#omfördela-återkräv-och-slutreglera",
     "moving_in": "import#importera-filer",

@@ -1,0 +1,42 @@
+"""The form that says who signs the minutes in the place of another."""
+
+from __future__ import annotations
+
+from wtforms import RadioField
+from wtforms.validators import InputRequired
+
+from app.kernel.http.forms import EnumRadioField, Form
+from app.kernel.text.swedish import capfirst
+from app.meetings.minutes.domain import stand_ins
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.freezing import SignerFacts
+from app.meetings.minutes.domain.terms import ABSENCE_WORDS
+from app.meetings.minutes.forms.attendance import coerce_choice_id
+
+
+class StandInForm(Form):
+    """Who signs instead, and why."""
+
+    stand_in_id = RadioField(
+        "Vem justerar i stället?",
+        [InputRequired("Välj vem som justerar i stället.")],
+        coerce=coerce_choice_id,
+        description="Bara den som var närvarande och tjänstgjorde kan väljas, och ingen undertecknar två gånger.",
+    )
+    reason = EnumRadioField(
+        "Skäl", {reason: capfirst(words) for reason, words in ABSENCE_WORDS.items()}, "Välj ett skäl."
+    )
+
+    @classmethod
+    def of(cls, facts: MinutesFacts, signer: SignerFacts) -> StandInForm:
+        """Return the form with those who may sign for a signer, and with what is already chosen."""
+        replaced = facts.by_person(signer.person_id)
+        chosen = facts.attendee(replaced.signing_stand_in_id)
+        form = cls(data={"stand_in_id": chosen.person_id, "reason": replaced.unsigned_because} if chosen else None)
+        choices = {}
+        for person in stand_ins.list_candidates(facts, signer):
+            missed = stand_ins.list_places_missed(facts, signer, person)
+            note = f" (justerar inte {facts.spans(missed)})" if missed else ""
+            choices[str(person.person_id)] = f"{person.name}, {person.role}{note}"
+        form.stand_in_id.choices = choices
+        return form

@@ -1,0 +1,105 @@
+"""The page for a signer who cannot sign."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from flask import abort, flash, render_template, request, url_for
+
+from app.kernel.database import db
+from app.kernel.http.authz import authorize, require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
+from app.meetings.minutes import policies, queries, routes
+from app.meetings.minutes.domain.freezing import list_appointed_signers
+from app.meetings.minutes.domain.stand_ins import find_appointed_signer
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.forms.stand_ins import StandInForm
+from app.meetings.minutes.services import stand_ins
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.domain.facts import MinutesFacts
+    from app.meetings.minutes.domain.freezing import SignerFacts
+    from app.meetings.minutes.models import MinutesVersion
+
+
+@routes.pages.route("/<day:day>/i-stallet", methods=GET_POST)
+@requires(policies.WRITE_MINUTES)
+def replace_signer(day: date) -> ViewResponse:
+    """List the signers, or save who signs in the place of the one in ``person``, or take that back."""
+    meeting, facts = routes.load_for_writer(day)
+    if meeting.state in ATTESTED:
+        return redirect_to("signing.attestation", day=day)
+    signer = _find_signer(facts, request.args.get("person", 0, type=int))
+    if signer is None:
+        return _render_signers(meeting, facts)
+    versions = stand_ins.list_versions_to_relock(db.session(), facts, signer.person_id)
+    if versions:
+        authorize(policies.RELOCK_MINUTES, meeting)
+    form = StandInForm.of(facts, signer)
+    is_restoring = request.form.get("do") == "restore"
+    if is_restoring or form.validate_on_submit():
+        service = stand_ins.restore_signer if is_restoring else stand_ins.replace_signer
+        choice = {} if is_restoring else form.service_kwargs
+        with form.catch_domain_errors():
+            is_locked = routes.run_in_transaction(service, meeting, person_id=signer.person_id, **choice)
+            return _redirect_after_change(meeting, versions, is_locked=is_locked)
+    signed_names = [s.name for version in versions for s in version.signers if version.signature_of(s.person_id)]
+    return form.render(
+        "meetings/minutes/stand_in.html",
+        meeting=meeting,
+        signer=signer,
+        stand_in=facts.attendee(facts.by_person(signer.person_id).signing_stand_in_id),
+        is_locked=bool(versions),
+        signed_names=list(dict.fromkeys(signed_names)),
+        back=_build_return_url(meeting, versions),
+    )
+
+
+def _find_signer(facts: MinutesFacts, person_id: int) -> SignerFacts | None:
+    """Return the appointed signer. A link that names a stand-in leads to the one whose place it is."""
+    signer = find_appointed_signer(facts, person_id)
+    if signer is not None:
+        return signer
+    for appointed in list_appointed_signers(facts):
+        stand_in = facts.attendee(facts.by_person(appointed.person_id).signing_stand_in_id)
+        if stand_in is not None and stand_in.person_id == person_id:
+            abort(redirect_to("minutes.replace_signer", day=facts.held_on, person=appointed.person_id))
+    return None
+
+
+def _render_signers(meeting: Meeting, facts: MinutesFacts) -> ViewResponse:
+    version = queries.find_current_version(db.session(), meeting.id)
+    links = []
+    for signer in list_appointed_signers(facts):
+        if version is not None and version.signature_of(signer.person_id):
+            continue
+        stand_in = facts.attendee(facts.by_person(signer.person_id).signing_stand_in_id)
+        links.append(
+            {
+                "text": f"{signer.name}, {signer.title}",
+                "href": url_for("minutes.replace_signer", day=meeting.day, person=signer.person_id),
+                "note": f"{stand_in.name} justerar i stället" if stand_in else "",
+            }
+        )
+    return render_template("meetings/minutes/stand_ins.html", meeting=meeting, links=links)
+
+
+def _build_return_url(meeting: Meeting, versions: list[MinutesVersion]) -> str:
+    if versions:
+        return url_for("signing.attestation", day=meeting.day, number=versions[0].paragraph_number)
+    may_freeze = require_actor().may(policies.FREEZE_MINUTES, meeting)
+    return url_for("minutes.freeze" if may_freeze else "minutes.edit", day=meeting.day)
+
+
+def _redirect_after_change(meeting: Meeting, versions: list[MinutesVersion], *, is_locked: bool) -> ViewResponse:
+    if is_locked:
+        flash("Bytet är sparat, och alla justerar den nya versionen." if versions else "Bytet är sparat.", "success")
+        return routes.see_other(_build_return_url(meeting, versions))
+    flash(
+        "Bytet är sparat, men texten är upplåst: något annat har ändrats eller behöver åtgärdas. "
+        "Kansliet läser igenom den och låser den igen.",
+        "warning",
+    )
+    return routes.see_other(_build_return_url(meeting, []))

@@ -1,0 +1,50 @@
+"""A meeting that is held wholly at a distance, or whose link nobody used (rule F16)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes.domain.terms import Mode
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.attendance import ModeMark, set_distance
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def set_wholly_remote(session: Session, *, actor: Actor | None, meeting: Meeting, is_remote: bool) -> None:
+    """Say whether everybody takes part at a distance. Each person's own mode is kept, for when it is taken back."""
+    access.lock_and_refresh_meeting(session, meeting.id)
+    access.require_writable(session, meeting)
+    if meeting.is_remote == is_remote:
+        return
+    meeting.is_remote = is_remote
+    sentence = "angav att alla deltar på distans" if is_remote else "angav att inte alla deltar på distans"
+    access.audit_roster_change(session, actor, meeting, "distance", sentence)
+
+
+def save_distance(
+    session: Session, *, actor: Actor | None, meeting: Meeting, is_remote: bool, basis: str, marks: Sequence[ModeMark]
+) -> None:
+    """Save the page on distance: the choice for all, the board's decision, and each person's mode."""
+    was_remote = access.lock_and_refresh_meeting(session, meeting.id).is_remote
+    is_anybody_in_room = any(mark.mode is Mode.IN_ROOM for mark in marks)
+    if was_remote and is_remote and is_anybody_in_room:
+        raise DomainError("attendance.all_are_remote", field="is_remote")
+    if was_remote and not is_anybody_in_room:  # the page showed video for all, which was nobody's own choice
+        marks = [ModeMark(mark.attendance_id, Mode.IN_ROOM) if mark.mode is Mode.VIDEO else mark for mark in marks]
+    set_wholly_remote(session, actor=actor, meeting=meeting, is_remote=is_remote)
+    set_distance(session, actor=actor, meeting=meeting, basis=basis, marks=marks)
+
+
+def confirm_nobody_remote(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Record that everybody was in the room, although the meeting has a link."""
+    minutes = access.require_writable(session, meeting)
+    if not minutes.is_link_unused:
+        minutes.is_link_unused = True
+        access.record_audit(session, actor, meeting, "distance", "angav att ingen deltog på distans")

@@ -1,0 +1,132 @@
+"""Letting somebody sign the minutes in the place of one who cannot (rules ATT, UNL).
+
+The duties and the §§ stay as the meeting left them. The signers' names are in the signed bytes, so
+what is locked is unlocked and locked again.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import stand_ins
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.freezing import SignerFacts
+from app.meetings.minutes.domain.immediate import list_appointed_paragraph_signers
+from app.meetings.minutes.domain.terms import ATTESTED, SignerAbsence
+from app.meetings.minutes.services import access, freezing
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import MinutesVersion
+
+# A § is often locked while the meeting goes on, and its document then gets the closing time.
+_MAY_DIFFER = frozenset({"underskrifter", "signatarer"})
+_MAY_DIFFER_IN_PARAGRAPH = _MAY_DIFFER | {"plats_och_tid"}
+
+
+def replace_signer(
+    session: Session, *, actor: Actor | None, meeting: Meeting, person_id: int, stand_in_id: int, reason: SignerAbsence
+) -> bool:
+    """Let one person sign in the place of another. Return False if something that was locked stays unlocked."""
+    facts, signer = _lock_signer(session, meeting, person_id)
+    stand_in = next((p for p in stand_ins.list_candidates(facts, signer) if p.person_id == stand_in_id), None)
+    if stand_in is None:
+        raise DomainError("stand_in.unfit", field="stand_in_id")
+    event = f"{stand_in.name} justerar i stället för {signer.name}"
+    return _change_signer(session, actor, meeting, facts, person_id, (stand_in.id, reason), event)
+
+
+def restore_signer(session: Session, *, actor: Actor | None, meeting: Meeting, person_id: int) -> bool:
+    """Let a replaced signer sign after all. Return False if something that was locked stays unlocked."""
+    facts, signer = _lock_signer(session, meeting, person_id)
+    return _change_signer(session, actor, meeting, facts, person_id, (None, None), f"{signer.name} justerar själv")
+
+
+def list_versions_to_relock(session: Session, facts: MinutesFacts, person_id: int) -> list[MinutesVersion]:
+    """List what is locked and awaits signatures, and has a line for this person or for their stand-in."""
+    if whole := queries.find_current_version(session, facts.meeting_id):
+        return [whole] if whole.waiting else []
+    versions = []
+    for version in queries.list_immediate_versions(session, facts.meeting_id):
+        signers = list_appointed_paragraph_signers(facts, facts.by_id(version.paragraph_id or 0).place)
+        is_concerned = any(signer.person_id == person_id for signer in signers)
+        if version.waiting and is_concerned and not version.signature_of(person_id):
+            versions.append(version)
+    return versions
+
+
+def _lock_signer(session: Session, meeting: Meeting, person_id: int) -> tuple[MinutesFacts, SignerFacts]:
+    if access.lock_and_refresh_meeting(session, meeting.id).state in ATTESTED:
+        raise DomainError("attest.done")
+    facts = queries.load_minutes(session, meeting.id)
+    signer = stand_ins.find_appointed_signer(facts, person_id)
+    if signer is None:
+        raise DomainError("stand_in.not_signer")
+    whole = queries.find_current_version(session, meeting.id)
+    if whole is not None and whole.signature_of(person_id):
+        raise DomainError("stand_in.has_signed", name=signer.name)
+    return facts, signer
+
+
+def _change_signer(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    facts: MinutesFacts,
+    person_id: int,
+    choice: tuple[int | None, SignerAbsence | None],
+    event: str,
+) -> bool:
+    row = access.get_meeting_attendance(session, meeting, facts.by_person(person_id).id)
+    if (row.signing_stand_in_id, row.unsigned_because) == choice:
+        return True
+    versions = list_versions_to_relock(session, facts, person_id)
+    for version in versions:
+        _unlock(session, actor, meeting, version, f"{event}.")
+    access.require_writable(session, meeting)
+    row.signing_stand_in_id, row.unsigned_because = choice
+    access.record_audit(session, actor, meeting, "stand_in", f"angav att {event}", person_id=person_id)
+    session.flush()
+    relocked = [_relock(session, actor, meeting, version) for version in versions]
+    return all(relocked)
+
+
+def _unlock(session: Session, actor: Actor | None, meeting: Meeting, version: MinutesVersion, reason: str) -> None:
+    if version.paragraph_id is None:
+        freezing.unlock_minutes(session, actor=actor, meeting=meeting, reason=reason)
+    else:
+        freezing.unlock_immediate(
+            session, actor=actor, meeting=meeting, paragraph_id=version.paragraph_id, reason=reason
+        )
+    session.flush()
+
+
+def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: MinutesVersion) -> bool:
+    """Lock the same text with the new signers. One that reads otherwise, or that the lock refuses, needs a person."""
+    facts = queries.load_minutes(session, meeting.id)
+    try:
+        if voided.paragraph_id is None:
+            if not _reads_the_same(voided, access.build_current_context(session, facts), _MAY_DIFFER):
+                return False
+            freezing.freeze_minutes(session, actor=actor, meeting=meeting)
+        else:
+            context = freezing.build_current_immediate_context(session, facts, facts.by_id(voided.paragraph_id))
+            if not _reads_the_same(voided, context, _MAY_DIFFER_IN_PARAGRAPH):
+                return False
+            freezing.freeze_immediate(session, actor=actor, meeting=meeting, paragraph_id=voided.paragraph_id)
+    except DomainError:  # raised before anything is written; the lock's own page tells why
+        return False
+    return True
+
+
+def _reads_the_same(version: MinutesVersion, context: Mapping[str, Any], ignored: frozenset[str]) -> bool:
+    names = version.data.keys() - ignored
+    before = freezing.hash_context({name: version.data[name] for name in names})
+    return before == freezing.hash_context({name: context.get(name) for name in names})
