@@ -10,7 +10,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.sent import format_time_and_place
 from app.meetings.minutes.domain.freezing import freezing_problems
 from app.meetings.minutes.domain.sentences import list_remote_attendees, presence_sentences
-from app.meetings.minutes.domain.terms import Mode
+from app.meetings.minutes.domain.terms import FixLocation, Mode
 from app.meetings.minutes.services import attendance, remote
 from tests.factories import cycle
 
@@ -20,7 +20,8 @@ SUPPORT = f"Deltagandet på distans sker med stöd av {BASIS}."
 
 
 def list_codes(session, meeting):
-    return [problem.code for problem in freezing_problems(cycle.load_minutes_facts(session, meeting))]
+    problems = freezing_problems(cycle.load_minutes_facts(session, meeting))
+    return [problem.code for problem in problems if problem.place is FixLocation.DISTANCE]
 
 
 def list_sentences(session, meeting):
@@ -44,11 +45,20 @@ def test_rule_f16_the_choice_in_the_plan_reaches_the_summons_and_the_minutes(db_
     assert list_sentences(db_session, meeting) == ["Alla deltar på distans med ljud och bild.", SUPPORT]
 
 
+def test_rule_f16_nobody_is_asked_to_come_to_a_remote_meeting(db_session, world, as_user, clock):
+    cycle.create_summoned_meeting(db_session, world).is_remote = True
+    clock.stop("2016-11-15T12:00")
+
+    page = as_user(world.board_users[3]).get(DAY)
+
+    assert [button.get("value") for button in page.tree.findall(".//button[@name='answer']")] == ["distance", "absent"]
+
+
 def test_rule_f16_a_held_meeting_is_registered_as_remote(db_session, world, as_user):
     meeting = cycle.create_summoned_meeting(db_session, world)
     office = as_user(world.director)
 
-    office.post(f"{DAY}/hallet", data=office.get(f"{DAY}/hallet").form(f"{DAY}/hallet") | {"is_remote": "y"})
+    office.post(f"{DAY}/hallet", data=office.get(f"{DAY}/hallet").form() | {"is_remote": "y"})
 
     assert {person.mode for person in cycle.load_minutes_facts(db_session, meeting).attendees} == {Mode.VIDEO}
 
