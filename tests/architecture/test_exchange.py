@@ -45,6 +45,7 @@ ELSEWHERE = {
         "shown_paragraph": "published where the minutes were attested",
         "review_reminder": "the round before the signatures is over when a meeting is moved",
         "room": "which § is dealt with right now",
+        "told_occasion": "what people were told from this installation",
         "signed_ruling": "what took effect where the matter is handled; the § has its own ruling",
         "signing_request": "under way at a service that knows the first association",
         "summons_opening": "who has read what was sent from elsewhere",

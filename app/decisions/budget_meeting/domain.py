@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from datetime import date
-from typing import Any
 
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
@@ -17,11 +16,8 @@ SENTENCES = {
 }
 
 
-def describe_occasion(summons: Mapping[str, Any]) -> str:
-    """Return when and where a summons says that a public meeting is held; empty for any other."""
-    if not summons.get("offentligt"):
-        return ""
-    time = summons["tid"]
+def describe_occasion(time: Mapping[str, str]) -> str:
+    """Return when and where a meeting is held, from that part of its summons."""
     return f"{time['dag']} {time['klockslag']}, {mask_personal_numbers(time['plats'])}"
 
 

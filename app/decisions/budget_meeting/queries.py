@@ -9,18 +9,40 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import NoticeBoard
 from app.decisions.budget_meeting import domain
 from app.decisions.budget_meeting.models import MeetingAnnouncement
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.domain.telling import Audience, Holder
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.told import get_announced_time
 
 
 def get_announced_occasion(session: Session, meeting: Meeting) -> str:
-    """Return when and where the summons in force says that a public meeting is held, or ""."""
+    """Return when and where a public meeting has been announced to be held, or ""."""
     if meeting.state in UNSENT or meeting.state is MeetingState.CANCELLED:
         return ""
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
-    return domain.describe_occasion(summons.data) if summons else ""
+    if summons is None or not summons.data.get("offentligt"):
+        return ""
+    return domain.describe_occasion(get_announced_time(session, meeting, summons.data["tid"], Audience.NOTICE_BOARDS))
+
+
+def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Holder]:
+    """Return the boards that announce a meeting. After a summons outside Klubba, the office tells the registrars."""
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    if summons is None or not summons.data.get("offentligt"):
+        return {}
+    return {
+        board: Holder(
+            Audience.NOTICE_BOARDS, board.name, is_emailed=bool(board.registrar_email and not summons.outside)
+        )
+        for board in list_boards(session, clock.today())
+    }
+
+
+def list_holders(session: Session, meeting: Meeting) -> list[Holder]:
+    return list(map_holders(session, meeting).values())
 
 
 def list_boards(session: Session, day: date) -> list[NoticeBoard]:

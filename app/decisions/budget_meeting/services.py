@@ -19,6 +19,7 @@ from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
+    from app.meetings.agenda.domain.telling import Channel
     from app.meetings.agenda.models import Meeting
 
 PROPOSAL_PATH = "/anslagstavla/budget/{day}"
@@ -56,6 +57,16 @@ def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> 
         _save_announcement(session, meeting, board, occasion, posted_on=None)
         if board.registrar_email and not is_outside:
             _request_posting(session, actor, meeting, board, occasion)
+
+
+def on_told(session: Session, actor: Actor | None, meeting: Meeting, channel: Channel) -> None:
+    """Renew the announcements of a meeting whose time or place has changed since the summons."""
+    occasion = queries.get_announced_occasion(session, meeting)
+    for board, holder in queries.map_holders(session, meeting).items() if occasion else ():
+        if holder.channel == channel:
+            _save_announcement(session, meeting, board, occasion, posted_on=None)
+            if holder.is_emailed:
+                _request_posting(session, actor, meeting, board, occasion)
 
 
 def _withdraw_announcements(

@@ -2,14 +2,18 @@
 
 from flask import Flask
 
-from app.decisions.budget_meeting import domain, routes, services
+from app.decisions.budget_meeting import domain, queries, routes, services
 from app.kernel.core import errors, hooks
+from app.meetings.agenda.queries.holders import other_holders
 from app.meetings.agenda.services import summons_sent, workspace_panels
+from app.meetings.agenda.services.telling import others_told
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     summons_sent.subscribe(services.on_summons_sent)
+    other_holders.subscribe(queries.list_holders)
+    others_told.subscribe(services.on_told)
     workspace_panels.subscribe(routes.build_announcement_panel)
     hooks.tasks.subscribe(routes.list_announcement_tasks)

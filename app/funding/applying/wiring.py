@@ -19,10 +19,12 @@ from app.funding.applying.routes import (
     start,
     submissions,
 )
-from app.funding.applying.services import attachments, declines, detaching
+from app.funding.applying.services import attachments, board_day, declines, detaching
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
+from app.meetings.agenda.queries.holders import other_holders
+from app.meetings.agenda.services.telling import others_told
 
 
 def init_app(app: Flask) -> None:
@@ -34,6 +36,8 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations))
     register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
     register.matter_called.subscribe(declines.put_decline_on_agenda)
+    other_holders.subscribe(board_day.list_holders)
+    others_told.subscribe(board_day.on_told)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

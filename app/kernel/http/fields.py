@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Literal
 
+from flask import has_request_context, request
 from werkzeug.datastructures import FileStorage
 from wtforms import (
     BooleanField,
@@ -145,7 +146,12 @@ class TellField(BooleanField):
     """
 
     def __init__(self, **kwargs: Any) -> None:
-        super().__init__("Meddela dem", default=True, **kwargs)
+        super().__init__("Meddela dem", default=not _is_empty_post(), **kwargs)
+
+
+def _is_empty_post() -> bool:
+    """Tell whether this is a post with no fields at all, which WTForms treats as a form that is first shown."""
+    return has_request_context() and request.method == "POST" and not request.form
 
 
 class MultiCheckboxField(SelectMultipleField):

@@ -14,12 +14,14 @@ from app.association.organisation.domain import BodyKind, build_letterhead, form
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
+from app.meetings.agenda.domain.telling import Audience
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convened, Convenee
 from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
+from app.meetings.agenda.queries.told import get_present_occasion, map_told
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association
@@ -73,10 +75,19 @@ def build_summons_context(session: Session, meeting: Meeting, previous_summons: 
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
-        context["andringar"] = changes.describe_changes(previous_context, context, is_old_secret=is_old_secret)
+        told_context = {**previous_context, "tid": _add_undone_notices(session, meeting, previous_context["tid"])}
+        context["andringar"] = changes.describe_changes(told_context, context, is_old_secret=is_old_secret)
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context
+
+
+def _add_undone_notices(session: Session, meeting: Meeting, sent_time: Mapping[str, str]) -> dict[str, str]:
+    """Return the time of a summons, with what a later notice has said and no longer holds."""
+    present = get_present_occasion(meeting).as_time()
+    told = [occasion for (whom, _), occasion in map_told(session, meeting).items() if whom is Audience.SUMMONED]
+    undone = {key: text for occasion in told for key, text in occasion.as_time().items() if text != present[key]}
+    return {**sent_time, **undone}
 
 
 def _format_convener(session: Session, meeting: Meeting, association: Association) -> str:

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.queries import ItemRow
 
 _NOBODY = 0
+_LATE_NOTICE = "Meddela dem trots att beskedet är sent"
 
 
 def _build_secrecy_field(subject: str) -> forms.TextField:
@@ -77,6 +78,8 @@ class MeetingForm(forms.EditForm):
         "Alla deltar på distans", description="Styrelsen ska ha beslutat att tillåta det. Beslutet anges i protokollet."
     )
     convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.coerce_id)
+    tell = forms.TellField()
+    late_accepted = BooleanField(_LATE_NOTICE)
 
     @classmethod
     def for_meeting(
@@ -106,7 +109,7 @@ class MeetingForm(forms.EditForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values as keyword arguments for the services."""
-        return super().service_kwargs | {"convener_id": self.convener_id.data or None}
+        return self.service_kwargs_except("tell", "late_accepted") | {"convener_id": self.convener_id.data or None}
 
 
 def _meeting_form_data(meeting: Meeting) -> dict[str, Any]:
@@ -392,7 +395,7 @@ class CarryField(forms.MultiCheckboxField):
 
     def offer(self, items: Sequence[AgendaItem]) -> None:
         self.choices = {str(item.id): item.heading for item in items}
-        if self.raw_data is None:
+        if request.method != "POST":
             self.data = [item.id for item in items]
 
 
@@ -404,6 +407,17 @@ class CancelForm(CarryForm):
     """Why the meeting is cancelled."""
 
     reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", plain="reason", limit=2000)
+    tell = forms.TellField()  # the applicants; the summoned are always told
+
+
+class ReinstateForm(forms.Form):
+    tell = forms.TellField()
+
+
+class TellForm(forms.ConfirmForm):
+    """Its version is that of the time and place that the page showed."""
+
+    late_accepted = BooleanField(_LATE_NOTICE)
 
 
 PART_WORDS = {InviteePart.OTHER: "Kallas (Övriga)", InviteePart.FOR_INFORMATION: "För kännedom"}

@@ -27,6 +27,7 @@ from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
+from app.meetings.agenda.domain.telling import Audience, Occasion
 
 
 def _default_day_from_held_on(context: DefaultExecutionContext) -> date:
@@ -109,6 +110,27 @@ class FormerMeetingDay(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
     day: Mapped[MeetingDate] = mapped_column(OccasionType, info=holds.NO_TEXT)
     was_shared: Mapped[bool]  # a summons has the URL, so no other meeting may take it
+
+
+class ToldOccasion(Base):
+    """What some of those who hold a meeting's day were last told. Without a row, the summons says it (ADR 76)."""
+
+    __tablename__ = "told_occasion"
+    __table_args__ = (enum_check("audience", Audience),)
+
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id", ondelete="CASCADE"), primary_key=True)
+    audience: Mapped[Audience] = mapped_column(primary_key=True)
+    is_emailed: Mapped[bool] = mapped_column(primary_key=True)
+    day: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    hours: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    place: Mapped[str] = mapped_column(info=holds.typed("Plats i ett besked om ett sammanträde"))
+    link: Mapped[str] = mapped_column(info=holds.typed("Länk i ett besked om ett sammanträde"))
+    is_remote: Mapped[bool]
+    is_cancelled: Mapped[bool]
+
+    @property
+    def occasion(self) -> Occasion:
+        return Occasion(self.day, self.hours, self.place, self.link, self.is_remote, self.is_cancelled)
 
 
 class AgendaItem(Base):
@@ -458,7 +480,11 @@ class Reply(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.HISTORY)
     token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     asked_at: Mapped[datetime]
-    asked_for: Mapped[date]  # the date summoned to; a new date needs a new reply
+    # The day and hours that the person was asked about. The answer counts only while they are the meeting's.
+    asked_for: Mapped[date]
+    asked_starts_at: Mapped[time | None]
+    asked_ends_at: Mapped[time | None]
+    asked_ends_on: Mapped[date | None]
     answer: Mapped[ReplyAnswer | None]
     comment: Mapped[str] = mapped_column(
         default="", info=holds.typed("Kommentar i ett svar på en kallelse", personal=True)

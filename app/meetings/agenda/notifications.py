@@ -16,8 +16,10 @@ from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
+from app.meetings.agenda.domain.telling import Occasion, name_change
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
+from app.meetings.agenda.queries.told import get_present_occasion
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -31,7 +33,7 @@ class Mailing:
     association: str
     organiser: str  # the e-mail address that calendars know the meeting by
     link: str
-    earlier: Mapping[str, Any]  # the data of the previous summons
+    earlier: Mapping[str, Any]  # the data of the previous summons, with the time that people were last told
     context: Mapping[str, Any] = field(default_factory=dict)
     file: FileVersion | None = None  # the attachment
     closed: bool = False  # something in it may be secret: it is read after logging in
@@ -133,6 +135,42 @@ def queue_summons(
     )
 
 
+def queue_change(
+    session: Session,
+    *,
+    meeting: Meeting,
+    mailing: Mailing,
+    person: Convenee,
+    summons: Summons,
+    known: Occasion,
+    reply_link: str,
+) -> None:
+    """Queue one person's notice of a new time or place, with the calendar part and nothing of the agenda."""
+    present = get_present_occasion(meeting)
+    email = render_email(
+        "meetings/agenda/email/changed.txt",
+        body_genitive=format_genitive(meeting.body.name),
+        change=name_change(known, present),
+        known=known,
+        present=present,
+        is_new_time=(known.day, known.hours) != (present.day, present.hours),
+        mailing=mailing,
+        reply_link=reply_link,
+    )
+    method, event = _build_calendar(meeting, mailing, person, reply_link)
+    queue_mail(
+        session,
+        recipient=person.email,
+        heading=email.subject,
+        body=format_body(email, sender=mailing.association, name=person.name),
+        subject_type=Summons.__tablename__,
+        subject_id=summons.id,
+        calendar=event,
+        calendar_method=method,
+        is_neutral=True,
+    )
+
+
 def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str) -> Email:
     return render_email(
         "meetings/agenda/email/summons.txt",
@@ -141,7 +179,8 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
         summons=mailing.context,
         kind=SUMMONS_WORDS[mailing.kind],
         body_genitive=format_genitive(meeting.body.name),
-        when=_format_time(mailing.context),
+        when=_format_time(meeting),
+        is_new_time=_is_new_time(meeting, mailing),
         is_revised=mailing.kind is SummonsKind.REVISED,
         is_required=person.required,
         attached=_describe_attachments(with_packet=False),
@@ -174,10 +213,15 @@ def _format_announced_day(meeting: Meeting, mailing: Mailing) -> str:
     return meeting.day.text if announced_day in {"", format_day_with_weekday(meeting.held_on)} else announced_day
 
 
-def _format_time(summons: Mapping[str, Any]) -> str:
-    """Return the day and hours from a summons context."""
-    time = summons.get("tid", {})
-    return f"{time.get('dag', '')} {time.get('klockslag', '')}".strip()
+def _format_time(meeting: Meeting) -> str:
+    return f"{format_day_with_weekday(meeting.held_on)} {meeting.hours.text}"
+
+
+def _is_new_time(meeting: Meeting, mailing: Mailing) -> bool:
+    """Return whether a revised summons has another day or other hours than people were last told."""
+    time = mailing.earlier.get("tid")
+    is_revised = mailing.kind is SummonsKind.REVISED
+    return bool(is_revised and time and f"{time['dag']} {time['klockslag']}" != _format_time(meeting))
 
 
 def _describe_attachments(*, with_packet: bool) -> str:
@@ -206,7 +250,7 @@ def render_reminder(meeting: Meeting, summons: Summons) -> Email:
         "meetings/agenda/email/summons_reminder.txt",
         meeting=meeting,
         title=summons.data.get("rubrik", "Kallelse"),
-        when=_format_time(summons.data),
+        when=_format_time(meeting),
     )
 
 

@@ -30,6 +30,7 @@ from app.meetings.agenda.routes import (  # add pages
     planning,
     summons,
     tasks,
+    telling,
     withdrawing,
     workspace,
 )

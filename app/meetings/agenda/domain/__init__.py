@@ -184,6 +184,10 @@ SENTENCES = {
     "meeting.no_place": "Fyll i var sammanträdet hålls.",
     "meeting.link_unreadable": ("Länken går inte att öppna. Klistra in hela adressen, den börjar med https."),
     "meeting.no_reason": ("Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."),
+    "meeting.short_notice": (
+        "Det är mindre än {days} dagar till den nya dagen, som är kallelsetiden enligt arbetsordningen. Välj en "
+        "senare dag, eller kryssa för att beskedet ändå ska skickas. Att det är sent antecknas i händelserna."
+    ),
     "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
@@ -211,7 +215,7 @@ SENTENCES = {
     "waiting.no_reason": "Skriv varför ärendet stryks.",
     "waiting.must_notify": ("Beslutet ska anmälas för styrelsen och kan inte strykas. Ta upp det på dagordningen."),
     "reply.closed": "Det går inte längre att svara på kallelsen. Kontakta kansliet i stället.",
-    "reply.moved": ("Sammanträdet flyttas till en annan dag. Vänta på den nya kallelsen och svara på den."),
+    "reply.moved": ("Sammanträdet flyttas till en annan tid. Vänta på besked om den nya tiden och svara då."),
     "reply.not_called": ("Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."),
     "reply.unknown": (
         "Länken gäller inte. Öppna den i det senaste meddelandet om sammanträdet, eller logga in och svara där."

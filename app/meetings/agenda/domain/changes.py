@@ -54,7 +54,13 @@ def describe_changes(old: Context, new: Context, *, is_old_secret: bool = False)
 def only_convened_changed(old: Context, new: Context) -> bool:
     """Return whether the summonses differ only in who is convened."""
     same_convener = old.get("sammankallande") == new.get("sammankallande")
-    return same_convener and describe_changes(old, new) == list(_describe_convened_changes(old, new))
+    # The new one may also take back something that was told between the two.
+    sentences = {*describe_changes(old, new), *new.get("andringar", ())}
+    return same_convener and sentences == set(_describe_convened_changes(old, new))
+
+
+def has_removed_items(old: Context, new: Context) -> bool:
+    return bool(_map_items_by_id(old).keys() - _map_items_by_id(new).keys())
 
 
 def _map_items_by_id(context: Context) -> dict[int, Mapping[str, Any]]:

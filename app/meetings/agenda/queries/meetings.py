@@ -27,7 +27,7 @@ from app.meetings.agenda.domain.agenda import describe_election
 from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
-from app.meetings.agenda.models import FormerMeetingDay, Meeting
+from app.meetings.agenda.models import FormerMeetingDay, Meeting, ToldOccasion
 
 
 class MeetingRow(NamedTuple):
@@ -443,13 +443,15 @@ def list_meeting_years(session: Session) -> tuple[int, ...]:
     return db.list_years(session, Meeting.held_on)
 
 
-def list_meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
-    """Return the unsummoned meetings up to a day, and all summoned ones not yet opened."""
-    return db.fetch_all(session, MeetingRow, _select_meetings_to_summon(until=until))
+def list_meetings_to_summon(session: Session, until: date, today: date) -> list[MeetingRow]:
+    """Return the unsummoned meetings up to a day, all summoned ones, and coming ones that have been cancelled."""
+    return db.fetch_all(session, MeetingRow, _select_meetings_to_summon(until=until, today=today))
 
 
 @prepared
-def _select_meetings_to_summon(*, until: date) -> Statement:
+def _select_meetings_to_summon(*, until: date, today: date) -> Statement:
     unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
     summoned = Meeting.state == domain.MeetingState.SUMMONED
-    return _select_meeting_rows().where(or_(unsent, summoned))
+    was_told = Meeting.id.in_(select(ToldOccasion.meeting_id)) & (Meeting.held_on >= today)
+    called_off = Meeting.state.in_(sorted(domain.UNSENT | {MeetingState.CANCELLED})) & was_told
+    return _select_meeting_rows().where(or_(unsent, summoned, called_off))

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime, time
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ColumnExpressionArgument, exists, or_, select
-from sqlalchemy.orm import Session, aliased, joinedload
+from sqlalchemy import ColumnElement, ColumnExpressionArgument, Label, and_, case, exists, or_, select
+from sqlalchemy.orm import InstrumentedAttribute, Session, aliased, joinedload
 
 from app.association.accounts.models import Person
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
@@ -34,7 +34,25 @@ class ReplyRow(NamedTuple):
     answered_by: str
     serves_for_id: int | None
     serves_for: str | None  # the regular that this substitute is asked to serve for
-    asked_for: date
+    moved: bool  # to a time that the person has not been asked about; the row then has no answer
+
+
+_IS_CURRENT = and_(
+    Reply.asked_for == Meeting.held_on,
+    Reply.asked_starts_at.is_not_distinct_from(Meeting.starts_at),
+    Reply.asked_ends_at.is_not_distinct_from(Meeting.ends_at),
+    Reply.asked_ends_on.is_not_distinct_from(Meeting.ends_on),
+)
+"""Whether a reply is for the meeting's present day and hours. One that is not is kept: the move may be taken back."""
+
+
+def _if_current(column: InstrumentedAttribute[Any], otherwise: str | None = None) -> Label[Any]:
+    return case((_IS_CURRENT, column), else_=otherwise).label(column.key)
+
+
+def list_outdated_reply_ids(session: Session, meeting_id: int) -> set[int]:
+    """Return the ids of the replies that are for another day or other hours than the meeting has now."""
+    return set(session.scalars(select(Reply.id).join(Meeting).where(Meeting.id == meeting_id, ~_IS_CURRENT)))
 
 
 def _is_still_summoned(person_id: ColumnExpressionArgument[Any] = Reply.person_id) -> ColumnElement[bool]:
@@ -59,17 +77,17 @@ def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
             Reply.person_id,
             Person.name,
             Person.telephone,
-            Reply.answer,
-            Reply.comment,
-            Reply.answered_at,
-            Reply.answered_by,
-            Reply.serves_for_id,
+            _if_current(Reply.answer),
+            _if_current(Reply.comment, ""),
+            _if_current(Reply.answered_at),
+            _if_current(Reply.answered_by, ""),
+            _if_current(Reply.serves_for_id),
             regular.name.label("serves_for"),
-            Reply.asked_for,
+            (~_IS_CURRENT).label("moved"),
         )
         .join(Person, Person.id == Reply.person_id)
         .join(Meeting, Meeting.id == Reply.meeting_id)
-        .outerjoin(regular, regular.id == Reply.serves_for_id)
+        .outerjoin(regular, (regular.id == Reply.serves_for_id) & _IS_CURRENT)
         .where(Reply.meeting_id == meeting_id, _is_still_summoned())
         .order_by(Person.sort_key, Person.id)
     )
@@ -112,7 +130,7 @@ def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Se
     """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
     has_lost_seat = exists().where(
         Reply.meeting_id == Meeting.id,
-        Reply.asked_for == Meeting.held_on,
+        _IS_CURRENT,
         Reply.serves_for_id.is_not(None),
         or_(~_is_still_summoned(), ~_is_still_summoned(Reply.serves_for_id)),
     )
@@ -167,7 +185,7 @@ class AheadRow(NamedTuple):
     body_id: int
     person_id: int
     answer: ReplyAnswer | None
-    moved: bool  # to a day that nobody has been called to yet
+    moved: bool  # to a time that nobody has been told yet
     serves_for_id: int | None
     serves_for: str | None
     body_name: str
@@ -190,9 +208,9 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
             Meeting.day.label("held_on"),
             Meeting.body_id,
             Reply.person_id,
-            Reply.answer,
-            (Reply.asked_for != Meeting.held_on).label("moved"),
-            Reply.serves_for_id,
+            _if_current(Reply.answer),
+            (~_IS_CURRENT).label("moved"),
+            _if_current(Reply.serves_for_id),
             regular.name.label("serves_for"),
             Body.name.label("body_name"),
             Body.kind.label("body_kind"),
@@ -201,7 +219,7 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
         )
         .join(Reply, Reply.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)
-        .outerjoin(regular, regular.id == Reply.serves_for_id)
+        .outerjoin(regular, (regular.id == Reply.serves_for_id) & _IS_CURRENT)
         .where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today, _is_still_summoned())
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )

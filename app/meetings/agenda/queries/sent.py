@@ -22,6 +22,7 @@ from app.meetings.agenda.domain.changes import COLUMNS
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
 from app.meetings.agenda.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
+from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.queries.withdrawn import filter_readable, is_withdrawn
 
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches
@@ -61,7 +62,8 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
         return Papers(load_agenda(session, meeting.id, annex_rows), annex_rows, format_time_and_place(meeting))
     current_time = format_time_and_place(meeting)
     # Pages show the current day, so do not put another day's hours beside it.
-    shown_time = sent.time if sent.time.get("dag") == current_time["dag"] else current_time
+    told_time = get_announced_time(session, meeting, sent.time)
+    shown_time = told_time if told_time.get("dag") == current_time["dag"] else current_time
     items = _mark_settled(session, meeting, sent.items) if sent.kept_count < len(sent.items) else sent.items
     if meeting.state in AGENDA_OPEN:
         return Papers(items, sent.annexes, shown_time, sent)

@@ -17,6 +17,7 @@ from app.meetings.agenda.domain import MeetingState, PanelLack, agenda, journey
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
+from app.meetings.agenda.services.revising import plan_revision
 
 # Prefixes of the audit actions that make the sent summons out of date.
 AGENDA_CHANGE_ACTIONS = ("agenda.", "agenda_item.", "meeting.edited", "meeting.invitees", "meeting.put_back")
@@ -35,7 +36,9 @@ def _check_summons_outdated(whole: MeetingWhole) -> tuple[bool, list[str]]:
     newest = whole.summonses[0]
     recipient_ids = {recipient.person_id for recipient in newest.recipients}
     names_by_id = {convenee.person_id: convenee.name for convenee in whole.convened.everybody}
-    later_actions = (event.action for event in whole.story.events if event.at > newest.sent_at)
+    later_actions = {event.action for event in whole.story.events if event.at > newest.sent_at}
+    if "meeting.edited" in later_actions and plan_revision(db.session(), whole.meeting, clock.today()) is None:
+        later_actions.remove("meeting.edited")  # it has been taken back, or needs only a notice
     was_edited = any(action.startswith(AGENDA_CHANGE_ACTIONS) for action in later_actions)
     changed = bool(recipient_ids - names_by_id.keys() or was_edited or get_changes_since_summons(whole))
     return changed, [name for person_id, name in names_by_id.items() if person_id not in recipient_ids]

@@ -21,16 +21,27 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda import domain, queries, routes, services
-from app.meetings.agenda.domain import ItemKind, MeetingState, WaitingReason, agenda
+from app.meetings.agenda.domain import ItemKind, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.forms import CancelForm, CarryForm, DropForm, InviteesForm, MeetingForm, WishForm
+from app.meetings.agenda.domain.telling import Audience, list_names
+from app.meetings.agenda.forms import (
+    CancelForm,
+    CarryForm,
+    DropForm,
+    InviteesForm,
+    MeetingForm,
+    ReinstateForm,
+    WishForm,
+)
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.holders import map_holders
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
-from app.meetings.agenda.services import carrying, planning, restoring, summoning, waiting
+from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
+from app.meetings.agenda.services import carrying, planning, restoring, summoning, telling, waiting
 from app.meetings.legacy_minutes import routes as legacy_routes
 
 _MEETING_PATH = "/<day:day>"
@@ -88,8 +99,11 @@ def new() -> ViewResponse:
 
 
 def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeting | None = None) -> ViewResponse:
+    holders = map_holders(db.session(), meeting) if meeting else {}
     return form.render(
         "meetings/agenda/form.html",
+        names=list_names(holders, is_emailed=True),
+        by_hand=list_names(holders, is_emailed=False),
         page_heading=heading,
         held="hallet" in request.args,
         back=back_url,
@@ -104,13 +118,21 @@ def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, _list_conveners(meeting.convener_id))
-    if form.run_on_submit(planning.edit_meeting, meeting=meeting):
-        flash("Ändringen är sparad.", "success")
-        if meeting.state is MeetingState.SUMMONED:
-            flash("De kallade får veta det när du skickar en reviderad kallelse.", "warning")
-        return redirect_to("meetings.workspace", day=meeting.day)
+    if form.validate_on_submit() and (message := form.run_for_result(_save_and_tell, meeting, form)):
+        flash(message, "success")
+        return redirect_after_change(meeting)
     back_url = url_for("meetings.workspace", day=day)
     return _render_meeting_form(form, "Ändra tid och plats", back_url, meeting)
+
+
+def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str:
+    """Save the change, tell those who hold the old version if that is ticked, and return the receipt."""
+    actor = require_actor()
+    planning.edit_meeting(session, actor=actor, meeting=meeting, **form.service_kwargs)
+    is_told = form.tell.data and telling.tell_holders(
+        session, actor=actor, meeting=meeting, late_accepted=form.late_accepted.data
+    )
+    return f"Ändringen är sparad. {TOLD_MESSAGE}" if is_told else "Ändringen är sparad."
 
 
 @routes.pages.route(f"{_MEETING_PATH}/stall-in", methods=GET_POST)
@@ -120,9 +142,11 @@ def cancel(day: date) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = CancelForm()
     form.carry.offer(carrying.list_own_items(db.session(), meeting))
-    link = settings.absolute_url(url_for("meetings.workspace", day=day))
-    if form.run_on_submit(summoning.cancel_meeting, meeting=meeting, link=link):
-        return flash_and_redirect("Sammanträdet är inställt.", "meetings.workspace", day=day)
+    if form.validate_on_submit() and form.run_service(_cancel_and_tell, meeting, form):
+        flash("Sammanträdet är inställt.", "success")
+        return redirect_after_change(meeting)
+    holders = map_holders(db.session(), meeting)
+    applicants = [holder for holder in holders if holder.audience is Audience.APPLICANTS]
     newest = sending.find_last_summons(db.session(), meeting.id)
     from_klubba = sending.has_sent_from_klubba(db.session(), meeting.id)
     return form.render(
@@ -130,7 +154,19 @@ def cancel(day: date) -> ViewResponse:
         meeting=meeting,
         recipient_count=len(newest.recipients) if newest and from_klubba else 0,
         summoned_outside=newest is not None and not from_klubba,
+        names=list_names([holder for holder in holders if holder not in applicants], is_emailed=True),
+        applicants=list_names(applicants, is_emailed=True),
+        by_hand=list_names(holders, is_emailed=False),
     )
+
+
+def _cancel_and_tell(session: Session, meeting: Meeting, form: CancelForm) -> None:
+    link = settings.absolute_url(url_for("meetings.workspace", day=meeting.day))
+    summoning.cancel_meeting(
+        session, actor=require_actor(), meeting=meeting, link=link, **form.service_kwargs_except("tell")
+    )
+    if form.tell.data:
+        telling.tell_holders(session, actor=require_actor(), meeting=meeting)
 
 
 @routes.pages.post(f"{_MEETING_PATH}/for-over")
@@ -157,10 +193,14 @@ def reinstate(day: date) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         removed_headings = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
-    message = "Sammanträdet hålls."
+        is_told = ReinstateForm().tell.data and telling.tell_holders(
+            session, actor=require_actor(), meeting=meeting, late_accepted=True
+        )
+    message = f"Sammanträdet hålls. {TOLD_MESSAGE}" if is_told else "Sammanträdet hålls."
     if removed_headings:
         message += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(removed_headings)}."
-    return flash_and_redirect(message, "meetings.workspace", day=day)
+    flash(message, "success")
+    return redirect_after_change(meeting)
 
 
 @routes.pages.route(f"{_MEETING_PATH}/kallade", methods=GET_POST)

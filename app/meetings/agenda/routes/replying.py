@@ -31,7 +31,12 @@ from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.agenda.queries import ReplyRow, sending
 from app.meetings.agenda.queries.meetings import Convened, Convenee, MeetingWhole
-from app.meetings.agenda.queries.replies import build_summoned_from_convened, get_reply, is_still_summoned
+from app.meetings.agenda.queries.replies import (
+    build_summoned_from_convened,
+    get_reply,
+    is_still_summoned,
+    list_outdated_reply_ids,
+)
 from app.meetings.agenda.services import replying
 
 _Answers = Mapping[int, ReplyAnswer | None]  # by person
@@ -124,7 +129,7 @@ def build_replies_panel(whole: MeetingWhole, actor: Actor, *, office: bool) -> d
         "own": own_reply,
         "word": word,
         "kind": mark,
-        "moved": own_reply is not None and own_reply.asked_for != meeting.held_on,
+        "moved": own_reply is not None and own_reply.moved,
         "forecast": quorum,
         "forecast_mark": quorum and _choose_quorum_mark(meeting, quorum),
         "silent": sum(row.answer is None for row in rows),
@@ -162,7 +167,7 @@ def list_reply_links(meeting: Meeting, person_id: int) -> list[PanelLink]:
     """Return the person's own reply link as a list; empty when they cannot reply."""
     rows = queries.list_replies(db.session(), meeting.id)
     own_reply = next((row for row in rows if row.person_id == person_id), None)
-    if own_reply is None or own_reply.asked_for != meeting.held_on:
+    if own_reply is None or own_reply.moved:
         return []
     if not accepts_replies(meeting.state, meeting.held_on, clock.today()):
         return []
@@ -244,7 +249,7 @@ def _build_reply_context(meeting: Meeting, reply_row: Reply) -> dict[str, Any]:
         "reply": reply_row,
         "is_summoned": still_summoned,
         "open": still_summoned and accepts_replies(meeting.state, meeting.held_on, clock.today()),
-        "moved": reply_row.asked_for != meeting.held_on,
+        "moved": reply_row.id in list_outdated_reply_ids(db.session(), meeting.id),
         "word": ANSWER_WORDS[reply_row.answer] if reply_row.answer else "",
     }
 

@@ -14,13 +14,17 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
 from app.kernel.http import ui
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, replying
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import UNSENT, MeetingState, journey, last_summons_day, replying
+from app.meetings.agenda.domain.telling import name_change
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.holders import map_untold
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
+from app.meetings.agenda.queries.told import get_present_occasion
 from app.meetings.agenda.services.resending import list_unreached, map_stopped_emails
+from app.meetings.agenda.services.revising import plan_revision
 
 SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
 
@@ -35,7 +39,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
     summons_days = organisation_queries.get_charter(session).summons_days
     until = today + SUMMONS_TASK_LEAD + timedelta(days=summons_days)
     tasks = []
-    for row in list_meetings_to_summon(session, until):
+    for row in list_meetings_to_summon(session, until, today):
         day = ui.short_date(row.held_on)
         if journey.awaits_minutes(row.state, row.hours.last_day, today):
             href = url_for("minutes.record_held", day=row.held_on)
@@ -43,18 +47,33 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
             continue
         if row.state is MeetingState.SUMMONED and row.held_on < today:
             continue  # it goes on for several days
+        if row.calendar_sequence:
+            tasks += _list_telling_tasks(session, queries.get_meeting(session, row.id), today)
+        if row.state is MeetingState.CANCELLED or (row.state in UNSENT and row.held_on > until):
+            continue
         text, due = (f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, summons_days))
         rule = f"{summons_days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:
             meeting = queries.get_meeting(session, row.id)
             tasks += _list_resending_tasks(session, meeting)
-            if not services.build_draft_context(session, meeting)["andringar"]:
-                continue  # the summons still matches the agenda and the convened people
-            text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
-            rule = "Något har ändrats sedan kallelsen skickades"
+            revision = plan_revision(session, meeting, today)
+            if revision is None:
+                continue
+            text = f"Skicka en reviderad kallelse till sammanträdet {day}"
+            due, rule = revision
         href = url_for("meetings.summons", day=row.held_on)
         tasks.append(Task(text=text, href=href, due=due, rule=rule))
     return tasks
+
+
+def _list_telling_tasks(session: Session, meeting: Meeting, today: date) -> list[Task]:
+    untold = map_untold(session, meeting)
+    if not untold:
+        return []
+    change = name_change(next(iter(untold.values())), get_present_occasion(meeting))
+    text = f"Meddela att sammanträdet {ui.short_date(meeting.day)} {change}"
+    rule = f"{pluralize(len(untold), 'En mottagare', 'mottagare')} har de tidigare uppgifterna"
+    return [Task(text, url_for("meetings.tell", day=meeting.day), today, rule)]
 
 
 def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:

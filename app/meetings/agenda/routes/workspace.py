@@ -23,10 +23,12 @@ from app.kernel.text.stepper import Step
 from app.meetings.agenda import domain, policies, queries, services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.forms import CarryForm
+from app.meetings.agenda.domain.telling import list_names
+from app.meetings.agenda.forms import CarryForm, ReinstateForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, sending
+from app.meetings.agenda.queries.holders import list_told_cancelled, map_holders, map_untold
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
 from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
@@ -94,6 +96,7 @@ def workspace(day: date) -> ViewResponse:
         missing=_list_missing(whole, panels, summons_days, office=may_plan)
         + (replies_panel["lacks"] if replies_panel else []),
         answers=replies_panel,
+        reinstating=_build_reinstating(meeting) if may_plan and meeting.state is MeetingState.CANCELLED else None,
         carry_form=_build_carry_form(meeting) if may_plan and meeting.state is MeetingState.CANCELLED else None,
         panels=[panel for panel in panels if panel.links] if meeting.state in domain.NOT_OVER else (),
         papers=may_read_agenda
@@ -108,6 +111,15 @@ def workspace(day: date) -> ViewResponse:
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
         summoned_count=len(convened.everybody),
     )
+
+
+def _build_reinstating(meeting: Meeting) -> dict[str, Any]:
+    holders = list_told_cancelled(map_holders(db.session(), meeting)) if meeting.hours.ends > clock.now() else []
+    return {
+        "form": ReinstateForm(),
+        "names": list_names(holders, is_emailed=True),
+        "by_hand": list_names(holders, is_emailed=False),
+    }
 
 
 def _build_carry_form(meeting: Meeting) -> CarryForm:
@@ -196,7 +208,17 @@ def _list_missing(
     agenda_lacks = parts.add_fix_links(
         whole.meeting, journey.check_before_meeting(parts.build_agenda_facts(whole, summons_days))
     )
-    return [*_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
+    return [*_list_untold_warnings(whole.meeting), *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
+
+
+def _list_untold_warnings(meeting: Meeting) -> list[PanelLack]:
+    if not map_untold(db.session(), meeting):
+        return []
+    return [
+        PanelLack(
+            "Alla har inte fått besked om ändringen. Meddela dem", url_for("meetings.tell", day=meeting.day), "late"
+        )
+    ]
 
 
 def _list_undelivered_warnings(whole: MeetingWhole) -> list[PanelLack]:

@@ -21,7 +21,7 @@ from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, Meeting
 from app.meetings.agenda.models import FormerMeetingDay, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.queries.replies import list_reply_entities
-from app.meetings.agenda.services import inviting
+from app.meetings.agenda.services import inviting, told
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
@@ -149,6 +149,7 @@ def edit_meeting(
     changed = {name: new_value for name, new_value in columns.items() if new_value != getattr(meeting, name)}
     if not changed:
         return meeting
+    told.remember_known(session, meeting)
     audit_details: dict[str, object] = {"after": {name: editing.format_value(changed[name]) for name in changed}}
     if moved_by:
         is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
@@ -200,14 +201,14 @@ def set_invitees(
 def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
     """Reinstate a cancelled meeting, clear its replies and drop items taken up elsewhere.
 
-    Return the dropped items' headings. Nobody is notified until the revised summons is sent, which
-    asks everybody to reply again.
+    Return the dropped items' headings. The revised summons asks everybody to reply again.
 
     Raises:
         DomainError: when the meeting is not cancelled, or the body meets at that time now.
     """
     queries.lock_meeting(session, meeting.id)
     require_no_overlap(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
+    told.remember_known(session, meeting)
     moved_item_ids = {
         item.id
         for item in agenda.list_item_entities(session, meeting.id)

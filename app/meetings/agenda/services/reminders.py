@@ -1,5 +1,6 @@
 """The reminder to those who have not opened a summons: one for each time that the meeting is summoned to (rule SUM)."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta
 from functools import partial
@@ -22,6 +23,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import Convenee
 from app.meetings.agenda.queries.sent import format_time_and_place
+from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.summoning import MEETING_PATH
 
@@ -99,11 +101,14 @@ def _find_awaited(session: Session, meeting: Meeting) -> Awaited | None:
 def _list_summonses_to_present_time(session: Session, meeting: Meeting) -> list[Summons]:
     """List the summonses since the meeting got its day and hours, newest first; none until a change is sent."""
     present = format_time_and_place(meeting)
+    summonses = sending.list_summons_entities(session, meeting.id)
 
-    def states_present_time(summons: Summons) -> bool:
-        return all(summons.data.get("tid", {}).get(part) == present[part] for part in ("dag", "klockslag"))
+    def is_present(time: Mapping[str, str]) -> bool:
+        return all(time.get(part) == present[part] for part in ("dag", "klockslag"))
 
-    return list(takewhile(states_present_time, sending.list_summons_entities(session, meeting.id)))
+    if stating := list(takewhile(lambda summons: is_present(summons.data.get("tid", {})), summonses)):
+        return stating
+    return [row for row in summonses[:1] if is_present(get_announced_time(session, meeting, row.data.get("tid", {})))]
 
 
 def _list_people_to_remind(session: Session, meeting: Meeting, summonses: list[Summons]) -> list[Convenee]:

@@ -26,6 +26,7 @@ from app.meetings.agenda.queries.replies import (
     get_reply,
     is_still_summoned,
     list_meetings_with_lapsed_substitutions,
+    list_outdated_reply_ids,
     list_reply_entities,
 )
 from app.meetings.agenda.queries.returned_links import list_replies_with_returned_links
@@ -68,16 +69,20 @@ def request_replies(
 
     The links are keyed by person id. Rows of people no longer convened are deleted, and people who
     get the summons for information are not asked. Answers are kept when the summons is revised, but
-    reset when the meeting has moved to another day.
+    reset when the meeting has moved to another day or other hours.
     """
     people = (*convened.regulars, *convened.substitutes, *convened.others)
     rows = {row.person_id: row for row in list_reply_entities(session, meeting.id)}
     person_ids = {convenee.person_id for convenee in people}
     for person_id in rows.keys() - person_ids:
         session.delete(rows[person_id])
-    for person_id in person_ids:
-        _create_or_reset_reply(session, meeting, person_id, rows.get(person_id))
-    session.flush()
+    for person_id in person_ids - rows.keys():
+        reply = Reply(meeting_id=meeting.id, person_id=person_id)
+        _ask(meeting, reply)
+        session.add(reply)
+    for person_id in person_ids & rows.keys():  # the installation's secret may have changed
+        rows[person_id].token_hash = hash_token(build_reply_key(meeting.id, person_id, meeting.held_on))
+    ask_again(session, meeting)
     _update_substitutes(session, meeting, build_link=build_link)
     if build_link is None:
         return {}
@@ -85,16 +90,22 @@ def request_replies(
     return {person.person_id: build_link(tokens.seal(keys[person.person_id], person.email)) for person in people}
 
 
-def _create_or_reset_reply(session: Session, meeting: Meeting, person_id: int, reply: Reply | None) -> None:
-    """Create a reply row, or clear its answer if the meeting has moved; set its token."""
-    token = build_reply_key(meeting.id, person_id, meeting.held_on)
-    if reply is None:
-        reply = Reply(meeting_id=meeting.id, person_id=person_id)
-        session.add(reply)
-    elif reply.asked_for == meeting.held_on:
-        reply.token_hash = hash_token(token)  # changes if the installation's secret has changed
-        return
-    reply.token_hash, reply.asked_for, reply.asked_at = (hash_token(token), meeting.held_on, clock.now())
+def ask_again(session: Session, meeting: Meeting) -> None:
+    """Clear the answers that were given for another day or other hours. Call this when the new time is told."""
+    session.flush()
+    for reply_id in list_outdated_reply_ids(session, meeting.id):
+        _ask(meeting, session.get_one(Reply, reply_id))
+    session.flush()
+
+
+def _ask(meeting: Meeting, reply: Reply) -> None:
+    """Make the row an unanswered question about the meeting's present time."""
+    reply.token_hash = hash_token(build_reply_key(meeting.id, reply.person_id, meeting.held_on))
+    reply.asked_at = clock.now()
+    reply.asked_for = meeting.held_on
+    reply.asked_starts_at = meeting.starts_at
+    reply.asked_ends_at = meeting.ends_at
+    reply.asked_ends_on = meeting.ends_on
     reply.answer = reply.answered_at = reply.serves_for_id = None
     reply.comment = reply.answered_by = ""
 
@@ -116,7 +127,7 @@ def give_answer(
 
     Raises:
         DomainError: ``reply.closed`` once the meeting is open, over or cancelled; ``reply.moved``
-            while the moved meeting has not been summoned to; ``reply.not_called`` when the
+            while the moved meeting has not been told; ``reply.not_called`` when the
             person's seat has ended since.
         NotFound: the person has not been asked.
     """
@@ -125,7 +136,7 @@ def give_answer(
     reply = get_reply(session, meeting_id=meeting.id, person_id=person_id)
     if not replying.accepts_replies(meeting.state, meeting.held_on, clock.today()):
         raise DomainError("reply.closed")
-    if reply.asked_for != meeting.held_on:
+    if reply.id in list_outdated_reply_ids(session, meeting.id):
         raise DomainError("reply.moved")
     if not is_still_summoned(session, reply):
         raise DomainError("reply.not_called")

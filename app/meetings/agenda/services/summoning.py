@@ -35,12 +35,14 @@ from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
+from app.meetings.agenda.domain.telling import Audience
 from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.services import by_link, carrying
+from app.meetings.agenda.queries.told import get_announced_time
+from app.meetings.agenda.services import by_link, carrying, told
 from app.meetings.agenda.services.agenda import begin_agenda, syncing_previous_minutes, transition_meeting
 from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_replies
 
@@ -193,6 +195,7 @@ def send_summons(
     for person in audience.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.queue_summons(session, meeting=meeting, mailing=cancellation, person=person, summons=summons)
+    told.on_summoned(session, meeting)
     summons_sent(session, actor, meeting)
     return summons
 
@@ -359,7 +362,10 @@ def build_summons_email(
     convener = find_convener(session, meeting)
     convener_email = convener.email if convener else ""
     organiser = previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
-    return Mailing(kind, association.name, organiser, link, previous_summons.data if previous_summons else {})
+    earlier = previous_summons.data if previous_summons else {}
+    if "tid" in earlier:
+        earlier = {**earlier, "tid": get_announced_time(session, meeting, earlier["tid"])}
+    return Mailing(kind, association.name, organiser, link, earlier)
 
 
 def _send_to_recipients(
@@ -435,6 +441,7 @@ def cancel_meeting(
     if not reason.strip():
         raise DomainError("meeting.no_reason", field="reason")
     queries.lock_meeting(session, meeting.id)
+    told.remember_known(session, meeting)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         transition_meeting(
             session,
@@ -461,6 +468,7 @@ def cancel_meeting(
     _send_to_recipients(
         session, meeting, cancellation, build_summons_email(session, meeting, kind, link, previous_summons), people
     )
+    told.mark_told(session, meeting, [(Audience.SUMMONED, True), (Audience.NOTICE_BOARDS, True)])
     summons_sent(session, actor, meeting)
 
 

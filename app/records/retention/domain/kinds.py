@@ -94,6 +94,7 @@ KINDS = (
             "summons_recipient",
             "summons_opening",
             "reply",
+            "told_occasion",
         ),
         disposal=Disposal(
             Disposable.SUMMONSES,

@@ -157,6 +157,7 @@ PAGE_SECTIONS = {
     "meetings.shared_annexes": "sammantrade#återkalla-en-bilaga",
     "meetings.summons": "sammantrade#skicka-kallelsen",
     "meetings.summons_outside": "sammantrade#registrera-något-som-redan-har-skett",
+    "meetings.tell": "sammantrade#ändra-en-skickad-kallelse",
     "meetings.wish": "ledamot#föreslå-ett-ärende",
     "meetings.write_item": "sammantrade#låt-någon-annan-skriva-underlaget",
     "minutes": "protokoll#skriv-protokollet",

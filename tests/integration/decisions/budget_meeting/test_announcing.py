@@ -148,3 +148,17 @@ def test_a_new_summons_keeps_the_announcements_and_a_new_board_gets_one(desk, me
     assert [rows[board.id].posted_on for board in (*boards, added)] == [date(2017, 2, 15), None, None, None]
     recipients = [mail.recipient for mail in list_registrar_emails(outbox)]
     assert recipients == [board.registrar_email for board in (*boards, added)]
+
+
+def test_a_told_move_is_announced_anew(desk, meeting, boards, outbox, new_client):
+    summon(desk, meeting)
+    count = len(list_registrar_emails(outbox))
+    page = desk.client.get("/sammantraden/2017-02-24/andra")
+    assert all(board.name in page.words for board in boards)
+
+    desk.client.post("/sammantraden/2017-02-24/andra", data=page.form() | {"held_on": "2017-04-07"})
+
+    mails = list_registrar_emails(outbox)[count:]
+    assert [mail.recipient for mail in mails] == [board.registrar_email for board in boards]
+    assert "fredag den 7 april 2017" in mails[0].body
+    assert "fredag den 7 april 2017" in new_client().get("/anslagstavla/budget/2017-04-07").words.lower()

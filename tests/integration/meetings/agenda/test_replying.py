@@ -125,13 +125,13 @@ class TestAsking:
         with pytest.raises(DomainError, match=r"reply\.unknown"):
             replying.get_reply_by_token(db_session, token=old_token, address="")
 
-    def test_a_new_hour_keeps_the_answers(self, db_session, world, summoned, say):
+    def test_a_new_hour_asks_again(self, db_session, world, summoned, say):
         say(world.chair, REMOTE)
         edit_meeting(db_session, world, summoned, ends_at=time(16))
         make.send_summons(db_session, world, summoned, reply_link=build_link)
 
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
-        assert row.answer is REMOTE
+        assert row.answer is None
 
     def test_removed_guest_is_no_longer_asked(self, db_session, world, meeting):
         guest = make.create_guest(db_session)

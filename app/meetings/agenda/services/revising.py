@@ -1,0 +1,35 @@
+"""When a summons that no longer matches its meeting must be revised (rule SUM)."""
+
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation_queries
+from app.meetings.agenda import documents, queries
+from app.meetings.agenda.domain import changes, last_summons_day
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.sent import is_moved
+from app.meetings.agenda.queries.told import get_present_occasion
+
+
+class Revision(NamedTuple):
+    due: date
+    rule: str
+
+
+def plan_revision(session: Session, meeting: Meeting, today: date) -> Revision | None:
+    """Return when a revised summons is due, or None. New hours, a new place or a new link need only a notice."""
+    sent = queries.find_last_summons_with_document(session, meeting.id)
+    context = documents.build_summons_context(session, meeting, sent)
+    if sent is None or not context["andringar"]:
+        return None
+    if changes.has_removed_items(sent.data, context):
+        return Revision(today, "Ett ärende i kallelsen har utgått")
+    if is_moved(meeting, sent):
+        last_day = last_summons_day(meeting.held_on, organisation_queries.get_charter(session).summons_days)
+        return Revision(max(today, last_day), "Kallelsen och handlingarna anger den tidigare dagen")
+    noticed = {**sent.data, "tid": sent.data["tid"] | get_present_occasion(meeting).as_time()}
+    if changes.describe_changes(noticed, context):
+        return Revision(meeting.day, "Något har ändrats sedan kallelsen skickades")
+    return None
