@@ -19,6 +19,7 @@ def upgrade() -> None:
         batch_op.add_column(sa.Column("starts_on", sa.Date(), nullable=True))
         batch_op.add_column(sa.Column("resumes_on", sa.Date(), nullable=True))
         batch_op.add_column(sa.Column("planned_ends_on", sa.Date(), nullable=True))
+        batch_op.add_column(sa.Column("is_known", sa.Boolean(), nullable=True))
         batch_op.drop_constraint(batch_op.f("ck_adjournment_takes_some_time"), type_="check")
         batch_op.create_check_constraint(
             batch_op.f("ck_adjournment_both_days_or_none"), "(starts_on IS NULL) = (resumes_on IS NULL)"
@@ -27,6 +28,10 @@ def upgrade() -> None:
         batch_op.create_check_constraint(
             batch_op.f("ck_adjournment_takes_some_time"), "ends_at <> starts_at OR resumes_on IS NOT NULL"
         )
+
+    op.execute("UPDATE adjournment SET is_known = false")
+    with op.batch_alter_table("adjournment", schema=None) as batch_op:
+        batch_op.alter_column("is_known", existing_type=sa.Boolean(), nullable=False)
 
     with op.batch_alter_table("meeting", schema=None) as batch_op:
         batch_op.add_column(sa.Column("not_held_cause", sa.String(length=40), nullable=True))
@@ -59,6 +64,7 @@ def downgrade() -> None:
         batch_op.drop_constraint(batch_op.f("ck_adjournment_resumes_later"), type_="check")
         batch_op.drop_constraint(batch_op.f("ck_adjournment_both_days_or_none"), type_="check")
         batch_op.create_check_constraint(batch_op.f("ck_adjournment_takes_some_time"), "ends_at <> starts_at")
+        batch_op.drop_column("is_known")
         batch_op.drop_column("planned_ends_on")
         batch_op.drop_column("resumes_on")
         batch_op.drop_column("starts_on")

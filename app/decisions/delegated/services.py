@@ -299,19 +299,20 @@ def mark_notified(
     Rules F17/K16 and PC. ``get_id`` gives a matter's decision if it is of that kind, and ``find``
     returns None when there is no row to mark.
     """
-    paragraphs = minutes.load_minutes(session, attested.meeting_id).paragraphs
+    facts = minutes.load_minutes(session, attested.meeting_id)
     for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):
         decision_id = get_id(matter)
         if decision_id is None:
             continue
         decision = find(session, decision_id)
         item_id = matter.agenda_item_id
-        paragraph = next((candidate for candidate in paragraphs if candidate.agenda_item_id == item_id), None)
+        paragraph = next((candidate for candidate in facts.paragraphs if candidate.agenda_item_id == item_id), None)
         if paragraph is None or not is_dealt_with(paragraph):
             agenda_services.requeue_matters(session, [matter])
         elif decision:
-            decision.notified_in, decision.notified_on = paragraph.label, attested.meeting_on
-            sentence = f"registrerade att {decision.label} anmäldes i {paragraph.label} den {attested.meeting_on}"
+            decision.notified_in = paragraph.label
+            decision.notified_on = facts.day_of(paragraph.place) if facts.day_breaks else attested.meeting_on
+            sentence = f"registrerade att {decision.label} anmäldes i {paragraph.label} den {decision.notified_on}"
             note(session, actor, decision, "notified", sentence)
 
 

@@ -219,7 +219,10 @@ def _select_coming_meetings(*, today: date) -> Statement:
         .limit(1)
         .scalar_subquery()
     )
-    cancelled = and_(Meeting.state == MeetingState.CANCELLED, Meeting.calendar_sequence > 0)
+    # A meeting that could not be held is no longer ahead, and was not called off.
+    cancelled = and_(
+        Meeting.state == MeetingState.CANCELLED, Meeting.calendar_sequence > 0, Meeting.not_held_cause.is_(None)
+    )
     return (
         select(
             Meeting.id,

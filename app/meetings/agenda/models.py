@@ -24,7 +24,7 @@ from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.mentions import Wording
-from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.domain.not_held import NotHeldCause, describe_cause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
 from app.meetings.agenda.domain.telling import Audience, Occasion
@@ -94,6 +94,17 @@ class Meeting(Base):
     def hours(self) -> Hours:
         """The planned start and end."""
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+    @property
+    def cancellation_heading(self) -> str:
+        """What a page says of a meeting in the cancelled state."""
+        return "Sammanträdet kunde inte hållas" if self.not_held_cause else "Sammanträdet är inställt"
+
+    @property
+    def cancellation_text(self) -> str:
+        """Why it was cancelled, or could not be held."""
+        cause = self.not_held_cause
+        return describe_cause(cause, self.cancelled_because) if cause else self.cancelled_because
 
     @property
     def announced_details(self) -> str:

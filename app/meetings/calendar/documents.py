@@ -60,9 +60,10 @@ def _build_meeting_row(day: PlannedMeeting, charter: Charter) -> Context:
     days_by_kind = dict.fromkeys(DeadlineKind, "–") | {
         deadline.kind: format_short_day(deadline.day) for deadline in meeting_deadlines
     }
+    called_off = "kunde inte hållas" if day.meeting and day.meeting.not_held_cause else "inställt"
     return {
         "dag": format_short_day(meeting.held_on, weekday=True),
-        "tid": "inställt" if day.cancelled else meeting.hours.text.removeprefix("kl. "),
+        "tid": called_off if day.cancelled else meeting.hours.text.removeprefix("kl. "),
         "plats": meeting.place,
         "sok_senast": days_by_kind[DeadlineKind.APPLY],
         "grupp": days_by_kind[DeadlineKind.GROUP],

@@ -2,22 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
 from icalendar import Event
 
 from app.association.organisation.domain import Charter
 from app.kernel.core import clock, days
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain import MeetingState, describe_state
 from app.meetings.agenda.services import build_calendar_event
 from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import Adjournment
 
 
-def build_feed(meetings: Iterable[Meeting], *, name: str, charter: Charter | None, private: bool) -> bytes:
+_SHORTEST_SITTING = timedelta(hours=1)  # in a calendar, when the planned end is earlier in the day
+
+
+def build_feed(
+    meetings: Iterable[Meeting],
+    *,
+    name: str,
+    charter: Charter | None,
+    private: bool,
+    adjournments: Sequence[Adjournment] = (),
+) -> bytes:
     """Return a calendar to subscribe to (RFC 5545, METHOD:PUBLISH).
 
     With a ``charter`` the deadlines of each meeting are whole days in it. A ``private`` one has
@@ -27,7 +39,10 @@ def build_feed(meetings: Iterable[Meeting], *, name: str, charter: Charter | Non
     calendar = days.new_calendar("kalender", "PUBLISH")
     calendar.add("x-wr-calname", name)
     for meeting in meetings:
-        calendar.add_component(_build_meeting_event(meeting, private=private))
+        for event in _build_sitting_events(
+            meeting, [row for row in adjournments if row.meeting_id == meeting.id], private=private
+        ):
+            calendar.add_component(event)
         if charter is not None and meeting.state is not MeetingState.CANCELLED:
             for event in _build_deadline_events(meeting, charter):
                 calendar.add_component(event)
@@ -35,11 +50,30 @@ def build_feed(meetings: Iterable[Meeting], *, name: str, charter: Charter | Non
 
 
 def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
-    prefix = "Inställt: " if meeting.state is MeetingState.CANCELLED else ""
+    is_off = meeting.state is MeetingState.CANCELLED
+    prefix = f"{describe_state(meeting.state, meeting.not_held_cause)}: " if is_off else ""
     event = build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix))
     if private and meeting.digital_link:
         event.add("description", meeting.digital_link)
     return event
+
+
+def _build_sitting_events(meeting: Meeting, adjournments: Sequence[Adjournment], *, private: bool) -> list[Event]:
+    """Build the meeting's event, and one more for each day that it is adjourned to."""
+    events = [_build_meeting_event(meeting, private=private)]
+    for number, row in enumerate(adjournments, start=2):
+        events[-1].pop("dtend", None)
+        events[-1].add("dtend", datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM))
+        resumed = datetime.combine(row.resumes_on or meeting.held_on, row.ends_at, clock.STOCKHOLM)
+        event = _build_meeting_event(meeting, private=private)
+        for name in ("uid", "summary", "dtstart", "dtend"):
+            event.pop(name)
+        event.add("uid", f"day-{number}-{meeting.calendar_uid}")
+        event.add("summary", f"{meeting.body.name} återupptar sammanträdet")
+        event.add("dtstart", resumed)
+        event.add("dtend", max(meeting.hours.ends, resumed + _SHORTEST_SITTING))
+        events.append(event)
+    return events
 
 
 def _build_deadline_events(meeting: Meeting, charter: Charter) -> Iterable[Event]:

@@ -22,11 +22,12 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda.domain import STATE_WORDS
+from app.meetings.agenda.domain import describe_state
 from app.meetings.calendar import documents, domain, notifications, queries, services
 from app.meetings.calendar.domain import Duty, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
+from app.meetings.minutes.queries.writing import list_day_adjournments
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -111,7 +112,7 @@ def _build_day_row(day: PlannedMeeting, charter: Charter, today: date) -> dict[s
         "hours": day.hours.text,
         "place": meeting.place if meeting else day.place,
         "href": url_for("meetings.workspace", day=held_on) if meeting else "",
-        "state": STATE_WORDS[meeting.state] if meeting else "I planen",
+        "state": describe_state(meeting.state, meeting.not_held_cause) if meeting else "I planen",
         "mark": domain.choose_day_mark(held_on, today, cancelled=day.cancelled, has_meeting=meeting is not None),
         "deadlines": {str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)},
     }
@@ -335,7 +336,9 @@ def _load_feed_owner(session: Session, token: str) -> Actor:
 
 def _make_calendar_response(meetings: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
     name = organisation.get_association(db.session()).name
-    content = notifications.build_feed(meetings, name=name, charter=charter, private=private)
+    meetings = list(meetings)
+    adjournments = list_day_adjournments(db.session(), [meeting.id for meeting in meetings if meeting.ends_on])
+    content = notifications.build_feed(meetings, adjournments=adjournments, name=name, charter=charter, private=private)
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"
     return response

@@ -8,7 +8,7 @@ from app.association.organisation.domain import Letterhead, build_letterhead, fo
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences
+from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, sittings
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
 from app.meetings.minutes.models import MinutesVersion
@@ -21,14 +21,14 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
     lists = roster.build_roster(facts)
     signers = freezing.list_signers(facts)
     meeting_name = (
-        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
+        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde {sittings.format_dates_in_words(facts)}"
     )
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Protokoll",
         "organ": facts.body_name,
         "datum": facts.held_on.isoformat(),
-        "sammantradesdatum": facts.hours.dates,
+        "sammantradesdatum": sittings.format_dates(facts),
         "dnr": facts.case_number,
         "rubrik": f"Protokoll från {meeting_name}",
         **add_person_details({**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}),
@@ -49,7 +49,7 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signers],
         "anslag": {
             "organ": f"{facts.body_name} för {association.name}",
-            "sammantradesdatum": facts.hours.dates,
+            "sammantradesdatum": sittings.format_dates(facts),
             "paragrafspann": facts.span,
             "anslaget_satts_upp": "",
             "overklagande_sista_dag": "",
@@ -99,6 +99,7 @@ def build_extract_context(
     last_attested_on = max(attested)
     return {
         **{name: frozen[name] for name in ("forbund", "organ", "datum", "sammantradesdatum")},
+        **sittings.build_days_of_paragraphs(frozen, chosen_indexes),
         **_build_extract_participants(frozen, chosen_indexes, pattern, year),
         "dokumenttyp": "Protokollsutdrag",
         "dnr": case_numbers.pop() if len(case_numbers) == 1 else frozen["dnr"],
@@ -186,6 +187,8 @@ def _build_participation(facts: MinutesFacts) -> Context:
             rows = cast("list[Context]", lists[name])
             people += [row for row in rows if row not in people]
             participation[name] = [people.index(row) for row in rows]
+        if facts.day_breaks:
+            participation["dag"] = facts.day_of(paragraph.place).isoformat()
         participations.append(participation)
     return {"personer": people, "paragrafer": participations}
 
@@ -275,6 +278,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
 def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a §'s introductory sentences: order, closed doors, attendance, adjournments."""
     return [
+        *sittings.day_sentences(facts, place),
         *outcomes.course_sentences(facts, place),
         *sentences.presence_sentences(facts, place),
         *outcomes.break_sentences(facts, place),

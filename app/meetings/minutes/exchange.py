@@ -93,6 +93,10 @@ def _derive_meeting_day(importer: transfer.Importer, meeting: Json, _: object) -
     return agenda_queries.allocate_meeting_date(importer.session, body, date.fromisoformat(meeting["held_on"]))
 
 
+def _compute_version_of_content(document: Json) -> int:
+    return 5 if any(paragraph["outcome"] == Outcome.UNTREATED for paragraph in document["paragraphs"]) else 1
+
+
 MEETING = Format(
     name="klubba-meeting",
     noun="sammanträdet",
@@ -196,6 +200,7 @@ MEETING = Format(
         "from_paragraph_id": "from",
         "to_paragraph_id": "to",
     },
+    version_of_content=_compute_version_of_content,
     later={
         "minutes_version.paragraph_id": 2,
         "agenda_item.secrecy": 2,
@@ -226,7 +231,7 @@ MEETING = Format(
         "signer.replaced_name": 5,
         "signer.replaced_because": 5,
         "meeting.not_held_cause": 5,
-        **{f"adjournment.{name}": 5 for name in ("starts_on", "resumes_on", "planned_ends_on")},
+        **{f"adjournment.{name}": 5 for name in ("starts_on", "resumes_on", "planned_ends_on", "is_known")},
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

@@ -170,6 +170,7 @@ class Adjournment(Base):
     starts_on: Mapped[date | None]
     resumes_on: Mapped[date | None]
     planned_ends_on: Mapped[date | None]  # the meeting's ``ends_on`` before it was adjourned to another day
+    is_known: Mapped[bool] = mapped_column(default=False)  # those who are called have been told the new day
 
 
 class Room(Base):

@@ -24,6 +24,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     reading,
     room,
     stand_ins,
+    ways_out,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
 from app.meetings.minutes.services import access, attestation, freezing, writing

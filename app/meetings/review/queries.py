@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries.frozen import is_version_of, select_current_signers
 from app.meetings.review import models
 from app.meetings.review.domain import ReadingRow, WaitingSigner
@@ -188,6 +188,7 @@ def _select_unresolved() -> db.Statement:
         .select_from(models.ReviewComment)
         .join(Meeting, Meeting.id == models.ReviewComment.meeting_id)
         .where(models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False))
+        .where(exists().where(Minutes.meeting_id == Meeting.id))  # or the opening has been taken back
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)
     )

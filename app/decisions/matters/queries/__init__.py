@@ -14,6 +14,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
+from app.meetings.minutes.queries.writing import find_day_of_paragraph
 
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
@@ -29,7 +30,7 @@ def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
             DecisionRecorded(
                 case_id=case_id,
                 record_id=paragraph.record_id,
-                meeting_on=meeting.day,
+                meeting_on=find_day_of_paragraph(session, meeting, paragraph),
                 body_id=meeting.body_id,
                 body_name=meeting.body.name,
                 paragraph_label=format_label(pattern, paragraph.number or 0, year),

@@ -170,6 +170,7 @@ MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateM
 UNSENT = frozenset({_S.PLANNED, _S.DRAFTING})
 AGENDA_OPEN = UNSENT | {_S.SUMMONED}
 NOT_OVER = AGENDA_OPEN | {_S.IN_SESSION}
+OPENED = frozenset(_S) - AGENDA_OPEN - {_S.CANCELLED}
 FINISHED = frozenset({_S.POSTED, _S.FINAL, _S.CANCELLED})
 
 SENTENCES = {
@@ -181,6 +182,7 @@ SENTENCES = {
     "meeting.no_items": "Dagordningen är tom. Lägg till minst ett ärende.",
     "meeting.no_recipients": "Ingen är sammankallad. Lägg in ledamöter under Förbundet.",
     "meeting.agenda_closed": "Sammanträdet har börjat. Nya ärenden läggs till i protokollet.",
+    "meeting.was_not_held": "Sammanträdet kunde inte hållas. Välj Ångra registreringen på sammanträdets sida.",
     "meeting.no_place": "Fyll i var sammanträdet hålls.",
     "meeting.link_unreadable": ("Länken går inte att öppna. Klistra in hela adressen, den börjar med https."),
     "meeting.no_reason": ("Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."),
@@ -188,7 +190,7 @@ SENTENCES = {
         "Det är mindre än {days} dagar till den nya dagen, som är kallelsetiden enligt arbetsordningen. Välj en "
         "senare dag, eller kryssa för att beskedet ändå ska skickas. Att det är sent antecknas i händelserna."
     ),
-    "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
+    "meeting.started": "Sammanträdet har börjat. Rätta dagen eller ångra öppnandet på sammanträdets sida.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
         "så det här går inte att ändra. Ta bort punkten om ärendet inte ska avgöras."
@@ -430,6 +432,7 @@ class Panel:
     lacks: tuple[PanelLack, ...] = ()
     next_text: str = ""
     next_label: str = ""
+    notice: str = ""  # what has happened to the meeting, for every reader
     remaining_tasks: tuple[PanelLink, ...] = ()  # for a reader whose seat has ended
 
 

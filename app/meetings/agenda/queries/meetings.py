@@ -25,6 +25,7 @@ from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import describe_election
 from app.meetings.agenda.domain.mentions import Wording, may_mention
+from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
 from app.meetings.agenda.models import FormerMeetingDay, Meeting, ToldOccasion
@@ -43,6 +44,7 @@ class MeetingRow(NamedTuple):
     calendar_sequence: int
     ends_on: date | None = None
     body_id: int | None = None
+    not_held_cause: NotHeldCause | None = None
 
     @property
     def hours(self) -> domain.Hours:
@@ -412,6 +414,7 @@ def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
             Meeting.calendar_sequence,
             Meeting.ends_on,
             Meeting.body_id,
+            Meeting.not_held_cause,
         )
         .join(Body, Body.id == Meeting.body_id)
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)

@@ -146,7 +146,7 @@ class MeetingListEntry(NamedTuple):
 
 
 def to_list_entry(row: MeetingRow) -> MeetingListEntry:
-    return MeetingListEntry(row, domain.STATE_WORDS[row.state], STATE_MARKS[row.state])
+    return MeetingListEntry(row, domain.describe_state(row.state, row.not_held_cause), STATE_MARKS[row.state])
 
 
 def group_meetings(rows: Iterable[MeetingRow], today: date) -> tuple[tuple[str, tuple[MeetingListEntry, ...]], ...]:

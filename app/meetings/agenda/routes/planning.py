@@ -112,11 +112,20 @@ def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeti
     )
 
 
+def _redirect_opened(endpoint: str, day: date) -> ViewResponse:
+    """Lead to what can be done instead, once the meeting has been opened."""
+    if request.method == "POST":
+        flash("Inget är sparat, eftersom sammanträdet har öppnats. Här ser du vad som går att göra.", "warning")
+    return redirect_to(endpoint, day=day)
+
+
 @routes.pages.route(f"{_MEETING_PATH}/andra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.state in domain.OPENED:
+        return _redirect_opened("minutes.correct_day", day)
     form = MeetingForm.for_meeting(meeting, _list_conveners(meeting.convener_id))
     if form.validate_on_submit() and (message := form.run_for_result(_save_and_tell, meeting, form)):
         flash(message, "success")
@@ -140,6 +149,9 @@ def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str
 def cancel(day: date) -> ViewResponse:
     """Ask for a reason, cancel the meeting, and notify those whom Klubba has summoned."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.state in domain.OPENED:
+        is_due = meeting.held_on <= clock.today()
+        return _redirect_opened("minutes.record_not_held" if is_due else "minutes.take_back_opening", day)
     form = CancelForm()
     form.carry.offer(carrying.list_own_items(db.session(), meeting))
     if form.validate_on_submit() and form.run_service(_cancel_and_tell, meeting, form):
@@ -335,7 +347,7 @@ def removed(day: date) -> ViewResponse:
             "what": "Paragraf" if entry.action == item_queries.PARAGRAPH_REMOVED else "Ärende",
             "at": entry.at,
             "by": entry.actor_name,
-            "texts": [entry.details.get(key) for key in ("background", "notes", "dispatch_to")],
+            "texts": [entry.details.get(key) for key in ("background", "notes", "dispatch_to", "beside")],
             "clauses": entry.details.get("clauses", ()),
             "annexes": entry.details.get("annexes", ()),
         }

@@ -89,7 +89,8 @@ def workspace(day: date) -> ViewResponse:
         reads=may_read_agenda,
         open=meeting.state in domain.AGENDA_OPEN,
         has_begun=meeting.state in domain.AGENDA_OPEN and meeting.hours.begins <= clock.now(),
-        state_word=domain.STATE_WORDS[meeting.state],
+        state_word=domain.describe_state(meeting.state, meeting.not_held_cause),
+        notices=[panel.notice for panel in panels if panel.notice],
         state_mark=parts.STATE_MARKS[meeting.state],
         steps=_build_stepper(whole, summons_days),
         next=next_,
@@ -243,7 +244,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     link = PanelLink(
         f"{meeting.body.name} {ui.short_date(meeting.day)}",
         url_for("meetings.workspace", day=meeting.day),
-        state=domain.STATE_WORDS[meeting.state],
+        state=domain.describe_state(meeting.state, meeting.not_held_cause),
         kind=parts.STATE_MARKS[meeting.state],
     )
     return CasePanel("Sammanträde", (link,))

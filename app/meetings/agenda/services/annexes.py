@@ -96,7 +96,7 @@ def attach_stored_files(
 
 
 def set_ruling_annex(
-    session: Session, *, actor: Actor, meeting: Meeting, item_id: int, paper: tuple[str, int, str] | None
+    session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, paper: tuple[str, int, str] | None
 ) -> None:
     """Set or remove the annex that shows an item's ruling, while its minutes are written.
 

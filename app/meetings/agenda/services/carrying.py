@@ -57,6 +57,17 @@ def carry_over(session: Session, *, actor: Actor | None, meeting: Meeting, item_
     queries.lock_meeting(session, meeting.id)
     if meeting.state is not MeetingState.CANCELLED:
         raise DomainError("waiting.not_cancelled")
+    _enqueue_own_items(session, actor, meeting, item_ids)
+
+
+def return_untreated(session: Session, *, meeting: Meeting, item_ids: Collection[int]) -> None:
+    """Let the items that a held meeting did not get to wait again. The caller tells their cases."""
+    _enqueue_own_items(session, None, meeting, item_ids)
+    matters = queries.list_matters_on_agenda(session, meeting.id)
+    requeue_matters(session, [each for each in matters if each.agenda_item_id in item_ids and not each.is_carried])
+
+
+def _enqueue_own_items(session: Session, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]) -> None:
     for item in list_own_items(session, meeting) if item_ids else ():
         if item.id in item_ids:
             enqueue_matter(

@@ -171,6 +171,31 @@ def edit_meeting(
     return meeting
 
 
+def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meeting, hours: Hours) -> None:
+    """Give a meeting that has begun other days. The minutes say when that may be done.
+
+    Raises:
+        DomainError: ``meeting.same_day``.
+    """
+    require_no_overlap(session, body_id=meeting.body_id, hours=hours, own_id=meeting.id)
+    sentence = f"rättade sammanträdets dag från {meeting.hours.dates} till {hours.dates}"
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        if hours.held_on != meeting.held_on:
+            day = queries.allocate_meeting_date(session, meeting.body, hours.held_on, meeting.id)
+            session.add(
+                FormerMeetingDay(meeting_id=meeting.id, day=meeting.day, was_shared=meeting.calendar_sequence > 0)
+            )
+            _rename_case(session, actor, meeting, day)
+            meeting.day = day
+        meeting.held_on = hours.held_on
+        meeting.ends_on = hours.ends_on
+        if meeting.calendar_sequence:
+            meeting.calendar_sequence += 1
+    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
+        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    _record_audit(session, actor, meeting, "day_corrected", sentence)
+
+
 def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
     """Put the meeting's new day in its case's heading, unless somebody has renamed the case."""
     case, name = meeting.case, meeting.body.name
@@ -206,6 +231,20 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
     Raises:
         DomainError: when the meeting is not cancelled, or the body meets at that time now.
     """
+    if meeting.not_held_cause:
+        raise DomainError("meeting.was_not_held")
+    sentence = "ångrade att sammanträdet var inställt"
+    headings = revive_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
+    for reply in list_reply_entities(session, meeting.id):
+        reply.answer = reply.answered_at = reply.serves_for_id = None
+        reply.comment = reply.answered_by = ""
+    return headings
+
+
+def revive_meeting(
+    session: Session, *, actor: Actor | None, meeting: Meeting, event: MeetingEvent, sentence: str
+) -> list[str]:
+    """Take a meeting out of the cancelled state; return the headings of items taken up elsewhere meanwhile."""
     queries.lock_meeting(session, meeting.id)
     require_no_overlap(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
     told.remember_known(session, meeting)
@@ -215,12 +254,8 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
         if item.ruling and not can_restore_ruling_item(session, item.case_id)
     }
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
-        sentence = "ångrade att sammanträdet var inställt"
-        transition_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
+        transition_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
     meeting.cancelled_because = ""
-    for reply in list_reply_entities(session, meeting.id):
-        reply.answer = reply.answered_at = reply.serves_for_id = None
-        reply.comment = reply.answered_by = ""
     return _reclaim_items(session, actor, meeting, moved_item_ids)
 
 

@@ -4,6 +4,45 @@ This module holds their error messages, from attendance to attestation.
 """
 
 SENTENCES = {
+    "opening.not_open": "Sammanträdet är inte öppnat.",
+    "opening.frozen": "Protokollet är låst. Lås upp det först, så kan dagen och texten rättas.",
+    "opening.attested": (
+        "Protokollet är justerat, så sammanträdet kan inte flyttas, ställas in eller ångras. "
+        "Ett skrivfel rättas med en rättelse, och ett beslut ändras med ett nytt beslut."
+    ),
+    "opening.numbered": (
+        "Paragrafer har fått nummer, och ett nummer tas aldrig tillbaka. Protokollet behöver därför skrivas klart. "
+        "Dagen kan rättas, och ärenden som inte behandlades kan utgå eller lämnas obehandlade."
+    ),
+    "opening.has_files": (
+        "Paragrafen ”{heading}” har en bilaga som lades till i protokollet. "
+        "Hämta den om den ska sparas, och ta bort den från paragrafen först."
+    ),
+    "redating.immediate": (
+        "En paragraf är låst för omedelbar justering med den här dagen, så bara sista dagen kan ändras. "
+        "Lås upp paragrafen om den inte är justerad. Annars antecknas rätt dag i protokollet."
+    ),
+    "redating.ahead": "Dagen har inte kommit än. Ångra öppnandet om sammanträdet ska hållas senare.",
+    "redating.other_year": (
+        "Paragraferna har fått nummer i serien för {year}, så dagen kan bara ändras inom det året. "
+        "Anteckna annars rätt dag i protokollets första paragraf."
+    ),
+    "redating.after_attestation": "Justeringen är satt till {day}. Ändra justeringens dag först.",
+    "redating.after_resumption": "Sammanträdet återupptas {day}. Välj en tidigare dag eller ändra ajourneringen.",
+    "not_held.ahead": "Sammanträdet har inte börjat än. Ställ in det om det inte ska hållas.",
+    "not_held.opened_ahead": "Dagen har inte kommit än. Ångra öppnandet, så kan sammanträdet flyttas eller ställas in.",
+    "not_held.no_note": "Skriv varför sammanträdet inte kunde hållas.",
+    "not_held.somebody_came": "Någon är markerad som närvarande. Ta bort markeringen eller välj ett annat skäl.",
+    "not_held.nobody_ticked": "Markera vilka som kom, eller välj Ingen kom.",
+    "not_held.not_recorded": "Det är inte registrerat att sammanträdet inte kunde hållas.",
+    "untreated.has_quorum": "Tillräckligt många är närvarande vid paragrafen. Anteckna först vilka som har gått.",
+    "break.not_later_day": "Ange en dag efter den då sammanträdet ajourneras, högst ett år senare.",
+    "break.no_paragraph_before": "Minst en paragraf behöver höra till dagen före. Välj en senare paragraf.",
+    "break.out_of_order": "Ajourneringen måste börja efter öppnandet och efter en tidigare ajournering.",
+    "break.not_sitting": "Sammanträdet pågår inte den dagen. Ange senast {day}.",
+    "minutes.closed_before_resumed": (
+        "Sammanträdet återupptas {resumed}. Ange en senare tid, eller ta bort ajourneringen om det inte återupptogs."
+    ),
     "decision.earlier_stands": (
         "Förslaget föll, och då står det tidigare beslutet fast. Det ändras bara av ett ändringsyrkande som vann."
     ),

@@ -82,7 +82,7 @@ class Decision:
     @property
     def takes_note(self) -> bool:
         """Whether what was presented is received as it is."""
-        if self.postponements or self.ending.outcome is Outcome.WITHDRAWN:
+        if self.postponements or self.ending.outcome in endings.UNDECIDED:
             return False
         return not self.clauses or not self.sources.isdisjoint(_TAKES_NOTE.values())
 
@@ -138,7 +138,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     draft, standing = paragraph.draft, questions.find_standing(facts, paragraph)
     postponements = _list_postponements(draft, standing)
     parts = _Parts(draft)
-    withdrawn = draft.outcome is Outcome.WITHDRAWN
+    withdrawn = draft.outcome in endings.UNDECIDED
     if withdrawn:
         parts.replace((), [], None)
     for postponement in postponements:
@@ -155,6 +155,8 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
         parts.replace([RULING_KEY], [], None)
         added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
     trailing_clauses = [_to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts]
+    if draft.outcome is Outcome.UNTREATED:
+        trailing_clauses = []
     trailing_clauses.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
     immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
     clauses = (*parts.list_clauses(), *added, *trailing_clauses, *immediate)
@@ -250,7 +252,7 @@ def _find_ending(
 ) -> Ending:
     """Return the §'s outcome: withdrawn, else postponed, else as chosen or as voted."""
     chosen = paragraph.draft.outcome
-    if postponements and chosen is not Outcome.WITHDRAWN:
+    if postponements and chosen not in endings.UNDECIDED:
         return postponements[0].ending
     is_answered = bool(standing.answers) and not questions.list_pending(facts, paragraph)
     return Ending(Outcome.DECIDED if chosen is Outcome.NONE and is_answered else chosen)

@@ -10,6 +10,7 @@ from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.minutes.domain import motions, options, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
+from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import (
     ActFacts,
     BallotFacts,
@@ -257,7 +258,7 @@ def _outcome_conflicts(facts: MinutesFacts, paragraph: ParagraphFacts, decision:
     """Refuse a § that both postpones something and settles it."""
     draft, answers = paragraph.draft, decision.standing.answers
     stated = [postponement for postponement in draft.postponements if not postponement.text_only]
-    sets_aside = draft.outcome is Outcome.WITHDRAWN or (
+    sets_aside = draft.outcome in UNDECIDED or (
         draft.ruling is not None and draft.outcome in {Outcome.NOTED, Outcome.FILED}
     )
     if (sets_aside and answers) or any(

@@ -11,6 +11,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.meetings.minutes.domain.terms import Outcome
 
 RETURNS = frozenset({Outcome.TABLED, Outcome.REFERRED_BACK})
+UNDECIDED = frozenset({Outcome.WITHDRAWN, Outcome.UNTREATED})  # the § has no att-sats
 IMMEDIATE_CLAUSE = "förklara paragrafen omedelbart justerad"
 REJECTED_CLAUSE = "avslå förslaget"
 FILED_CLAUSE = "lägga redovisningen till handlingarna"

@@ -287,6 +287,18 @@ class Break:
         return self.ends_at < self.starts_at
 
 
+@dataclass(frozen=True, slots=True)
+class DayBreak:
+    """An adjournment to another day; ``place`` is that of the first § of the new day."""
+
+    id: int
+    place: int
+    starts_on: date
+    starts_at: time
+    resumes_on: date
+    ends_at: time
+
+
 @dataclass(frozen=True)  # no slots, so that cached_property works
 class MinutesFacts:
     """The whole minutes of one meeting."""
@@ -322,6 +334,7 @@ class MinutesFacts:
     is_link_unused: bool = False
     has_unexplained_duties: bool = False
     breaks: tuple[Break, ...] = ()
+    day_breaks: tuple[DayBreak, ...] = ()  # in the order of the §§
     attendees: tuple[Attendee, ...] = ()
     paragraphs: tuple[ParagraphFacts, ...] = ()
 
@@ -349,6 +362,15 @@ class MinutesFacts:
     def hours(self) -> Hours:
         """The actual hours of the meeting; the planned end until it has been closed."""
         return self.planned.with_actual_times(self.opened_at, self.closed_at, self.closed_on)
+
+    @property
+    def lacks_quorum(self) -> bool:
+        """Whether some § has no quorum (rule F13)."""
+        return not all(self.table.quorum(place).reached for place in self.table.every)
+
+    def day_of(self, place: int) -> date:
+        """Return the day on which the § at a place is decided."""
+        return next((each.resumes_on for each in reversed(self.day_breaks) if each.place <= place), self.held_on)
 
     def suggest_closing(self, now: datetime) -> dict[str, date | time | None]:
         """Return the values of a form that closes the meeting.

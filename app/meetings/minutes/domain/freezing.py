@@ -18,8 +18,9 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     format_question_suffix,
 )
-from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems
+from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems, untreated_problems
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, has_recusal
+from app.meetings.minutes.domain.sittings import check_sittings
 from app.meetings.minutes.domain.terms import (
     SIGNER_WORDS,
     Capacity,
@@ -70,6 +71,7 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
         *_check_attester_presence(facts),
         *_warn_of_items_left_out(left_out),
         *_check_unwritten_paragraphs(facts),
+        *check_sittings(facts),
         *_check_closing_and_attestation(facts),
     ]
 
@@ -106,7 +108,7 @@ def _not_held_warning(day: date) -> Problem:
         "freeze.earlier_not_held",
         None,
         f"Sammanträdet den {format_day(day)} har inte hållits. "
-        "Ställ in det om det inte blev av, så "
+        "Ställ in det, eller registrera att det inte kunde hållas, så "
         "att paragrafen om föregående protokoll nämner rätt sammanträde.",
         FixLocation.MEETING,
         Severity.WARNING,
@@ -274,13 +276,15 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
                 "no_quorum",
                 f"{facts.body_name.lower()} är inte "
                 f"beslutsför{format_question_suffix(question)} ({quorum.text}). "
-                f"Rätta närvaron om den är fel. Annars kan ärendet bara bordläggas eller antecknas.{assumed}",
+                "Rätta närvaron om den är fel. "
+                f"Annars kan ärendet bara bordläggas, antecknas eller lämnas obehandlat.{assumed}",
             )
     yield from check_paragraph_duties(facts, paragraph)
     if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):
         sentence = "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare en justerare."
         yield paragraph.problem("nobody_to_attest", sentence, FixLocation.DUTIES)
     yield from outcome_problems(paragraph)
+    yield from untreated_problems(facts, paragraph)
     yield from break_problems(facts, paragraph.place)
     yield from check_deliberation(facts, paragraph)
     yield from decision_problems(facts, paragraph)

@@ -19,6 +19,7 @@ from app.meetings.minutes.domain.freezing import (
 from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
+from app.meetings.minutes.domain.sittings import build_days_of_paragraphs, format_moment
 from app.meetings.minutes.domain.stand_ins import check_paragraph_stand_ins
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
 
@@ -169,6 +170,7 @@ def build_immediate_context(
     signers = list_paragraph_signers(facts, paragraph.place)
     return {
         **{name: minutes_context[name] for name in _COPIED_KEYS},
+        **build_days_of_paragraphs(minutes_context, [paragraph.place - 1]),
         **{name: [people[index] for index in participation[name]] for name in ROSTER_KEYS},
         "dokumenttyp": KIND_HEADING,
         "rubrik": minutes_context["rubrik"].replace(_MINUTES_FROM, f"Omedelbart justerad {paragraph.label} från", 1),
@@ -212,7 +214,9 @@ def _format_place_and_time(facts: MinutesFacts, minutes_context: Mapping[str, An
     """Return where and when; a meeting that still goes on has no end yet."""
     if facts.closed_at is not None:
         return str(minutes_context["plats_och_tid"])
-    return f"{facts.place}, öppnat kl. {format_time(facts.opened_at or facts.starts_at)}"
+    opened_at = facts.opened_at or facts.starts_at
+    opened = format_moment(facts.held_on, opened_at) if facts.day_breaks else f"kl. {format_time(opened_at)}"
+    return f"{facts.place}, öppnat {opened}"
 
 
 def _build_recused_rows(facts: MinutesFacts, place: int) -> list[dict[str, str]]:

@@ -5,10 +5,11 @@ from collections.abc import Iterator, Sequence
 from datetime import timedelta
 
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain import Hours, minutes_between
+from app.meetings.agenda.domain import Hours, StandingPart, minutes_between
 from app.meetings.minutes.domain.decision import list_returning
-from app.meetings.minutes.domain.endings import RETURNS, Ending, format_referral_purpose, format_until
+from app.meetings.minutes.domain.endings import RETURNS, UNDECIDED, Ending, format_referral_purpose, format_until
 from app.meetings.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.sittings import format_sittings
 from app.meetings.minutes.domain.terms import Outcome, Problem
 
 OUTCOME_WORDS = {
@@ -24,6 +25,7 @@ OUTCOME_WORDS = {
 _WITHOUT_QUORUM = frozenset({Outcome.NONE, Outcome.TABLED, Outcome.NOTED})
 
 WITHDRAWN_SENTENCE = "Ärendet utgår."
+UNTREATED_SENTENCE = "Ärendet behandlas inte, eftersom för få är närvarande för att beslut ska kunna fattas."
 OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by itself
 
 
@@ -34,7 +36,7 @@ def list_allowed_outcomes(*, has_quorum: bool) -> tuple[Outcome, ...]:
 
 def is_dealt_with(paragraph: ParagraphFacts) -> bool:
     """Return whether a § leaves nothing of its matter for a later meeting."""
-    return paragraph.outcome not in {*RETURNS, Outcome.WITHDRAWN}
+    return paragraph.outcome not in RETURNS | UNDECIDED
 
 
 def describe_outcome(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
@@ -51,6 +53,7 @@ def describe_ending(ending: Ending, *, partly: bool = False) -> str:
         Outcome.TABLED: f"{subject} bordläggs till {format_until(ending)}.",
         Outcome.REFERRED_BACK: (f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()) + ".",
         Outcome.WITHDRAWN: WITHDRAWN_SENTENCE,
+        Outcome.UNTREATED: UNTREATED_SENTENCE,
         Outcome.FILED: "Redovisningen läggs till handlingarna.",
         Outcome.NOTED: "Informationen antecknas till protokollet.",
         Outcome.DECIDED: "Ärendet avgörs.",
@@ -59,8 +62,27 @@ def describe_ending(ending: Ending, *, partly: bool = False) -> str:
 
 
 def closing_notes(paragraph: ParagraphFacts) -> list[str]:
-    """Return the minutes' note for a withdrawn matter; empty for other outcomes."""
-    return [WITHDRAWN_SENTENCE] if paragraph.outcome is Outcome.WITHDRAWN else []
+    """Return the minutes' note for a withdrawn or untreated matter; empty for other outcomes."""
+    return [describe_ending(Ending(paragraph.outcome))] if paragraph.outcome in UNDECIDED else []
+
+
+def list_untreatable(facts: MinutesFacts) -> list[ParagraphFacts]:
+    """List the §§ without a quorum that nothing else has become of (rule F13)."""
+    return [
+        paragraph
+        for paragraph in facts.paragraphs
+        if paragraph.standing not in {StandingPart.OPENING, StandingPart.CLOSING}
+        and paragraph.outcome in {Outcome.NONE, Outcome.DECIDED, Outcome.FILED}
+        and not paragraph.at_once
+        and not facts.table.quorum(paragraph.place).reached
+    ]
+
+
+def untreated_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Report a § that is left untreated for lack of a quorum which the attendance now shows."""
+    if paragraph.outcome is Outcome.UNTREATED and facts.table.quorum(paragraph.place).reached:
+        sentence = "ärendet lämnas obehandlat, men tillräckligt många är närvarande. Rätta närvaron eller utfallet."
+        yield paragraph.problem("outcome_against", sentence)
 
 
 def immediate_sentence(paragraph: ParagraphFacts) -> str:
@@ -112,6 +134,8 @@ def format_break(adjournment: Break) -> str:
 
 def format_sitting_hours(facts: MinutesFacts) -> str:
     """Format the meeting's hours, day by day if it was adjourned over every night."""
+    if facts.day_breaks:
+        return format_sittings(facts)
     hours = facts.hours
     nights = [adjournment for adjournment in facts.breaks if adjournment.over_night]
     if not hours.several_days or len(nights) != (hours.last_day - hours.held_on).days:

@@ -16,6 +16,7 @@ from app.meetings.minutes.domain.decision_checks import (
     decision_problems,
     has_fallen_without_ruling,
 )
+from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, is_recused_in_any_part
@@ -52,6 +53,7 @@ _OUTCOME_LABELS = {
     Outcome.TABLED: "Bordlagt",
     Outcome.REFERRED_BACK: "Återremitterat",
     Outcome.WITHDRAWN: "Utgår",
+    Outcome.UNTREATED: "Behandlas inte",
     Outcome.FILED: "Lagt till handlingarna",
     Outcome.NOTED: "Antecknat",
 }
@@ -201,9 +203,8 @@ def needs_quorum(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 
 
 def lacks_decision(paragraph: ParagraphFacts) -> bool:
-    """Return whether a § that needs a decision has none yet; a withdrawn matter needs none."""
-    withdrawn = paragraph.outcome is Outcome.WITHDRAWN
-    return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and not withdrawn
+    """Return whether a § that needs a decision has none yet; a withdrawn or untreated matter needs none."""
+    return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and paragraph.outcome not in UNDECIDED
 
 
 def list_undecided(facts: MinutesFacts) -> list[ParagraphFacts]:

@@ -1,7 +1,8 @@
 """The whole minutes of a meeting as frozen facts, in few statements."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from operator import attrgetter
 from typing import Any
 
 from sqlalchemy import exists, literal, or_, select, union, union_all
@@ -176,9 +177,10 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     charter, size = _load_charter_and_size(session, minutes.meeting)
     paragraphs = _load_paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
-    breaks = tuple(
-        db.from_row(facts.Break, row, place=places[row.paragraph_id]) for row in list_adjournments(session, meeting_id)
-    )
+    breaks = [
+        db.from_row(facts.DayBreak if row.resumes_on else facts.Break, row, place=places[row.paragraph_id])
+        for row in list_adjournments(session, meeting_id)
+    ]
     attendees = _load_attendees(session, meeting_id, places)
     return _build_minutes(minutes, charter, size, paragraphs, attendees, breaks)
 
@@ -243,7 +245,7 @@ def _build_minutes(
     size: BoardSize,
     paragraphs: tuple[facts.ParagraphFacts, ...],
     attendees: tuple[Attendee, ...] = (),
-    breaks: tuple[facts.Break, ...] = (),
+    breaks: Sequence[object] = (),
 ) -> facts.MinutesFacts:
     meeting = minutes.meeting
     seated = sum(person.seated for person in attendees)
@@ -270,7 +272,10 @@ def _build_minutes(
         kept_at=minutes.kept_at or charter.minutes_kept_at,
         is_remote=meeting.is_remote,
         has_link=bool(meeting.digital_link),
-        breaks=breaks,
+        breaks=tuple(each for each in breaks if isinstance(each, facts.Break)),
+        day_breaks=tuple(
+            sorted((each for each in breaks if isinstance(each, facts.DayBreak)), key=attrgetter("place"))
+        ),
         attendees=tuple(map(_move_out_of_room, attendees)) if meeting.is_remote else attendees,
         paragraphs=paragraphs,
     )
@@ -325,13 +330,15 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
             models.Paragraph,
             AgendaItem.added_late,
             # Klubba has not seen the summons to such a meeting, so cannot tell what was added.
-            select(StateChange.id)
+            select(StateChange.event == MeetingEvent.RECORD_HELD.value)
             .where(
                 StateChange.subject_type == Meeting.__tablename__,
                 StateChange.subject_id == meeting_id,
-                StateChange.event == MeetingEvent.RECORD_HELD.value,
+                or_(StateChange.event == MeetingEvent.RECORD_HELD.value, StateChange.event == MeetingEvent.OPEN.value),
             )
-            .exists()
+            .order_by(StateChange.id.desc())  # an earlier opening has been taken back
+            .limit(1)
+            .scalar_subquery()
             .label("recorded_afterwards"),
             AgendaItem.presenter,
             AgendaItem.ruling.label("proposed_ruling"),

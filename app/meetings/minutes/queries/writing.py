@@ -1,6 +1,6 @@
 """Queries used while minutes are written: single rows, the room, the § number series."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, time
 from typing import Any
@@ -125,6 +125,36 @@ def _select_adjournments(*, meeting_id: int) -> db.Statement:
         .where(models.Adjournment.meeting_id == meeting_id)
         .order_by(models.Adjournment.starts_at, models.Adjournment.id)
     )
+
+
+def list_day_adjournments(session: Session, meeting_ids: Collection[int]) -> Sequence[models.Adjournment]:
+    """List these meetings' adjournments to another day, the earliest first."""
+    row = models.Adjournment
+    statement = select(row).where(row.meeting_id.in_(meeting_ids), row.resumes_on.is_not(None))
+    return session.scalars(statement.order_by(row.resumes_on)).all() if meeting_ids else ()
+
+
+def list_untold_resumptions(session: Session, today: date) -> Sequence[tuple[date, int, date]]:
+    """List (meeting's day, adjournment's id, new day) where those who are called have not been told."""
+    row = models.Adjournment
+    statement = (
+        select(Meeting.day, row.id, func.coalesce(row.resumes_on, today))
+        .join(Meeting, Meeting.id == row.meeting_id)
+        .where(Meeting.state == MeetingState.IN_SESSION, row.resumes_on > today, ~row.is_known)
+    )
+    return [(day, row_id, resumes_on) for day, row_id, resumes_on in session.execute(statement.order_by(row.id))]
+
+
+def find_day_of_paragraph(session: Session, meeting: Meeting, paragraph: models.Paragraph) -> date:
+    """Return the day on which a § was decided, as ``MinutesFacts.day_of`` does."""
+    if meeting.ends_on is None:
+        return meeting.day
+    resumed = (
+        select(func.max(models.Adjournment.resumes_on))
+        .join(models.Paragraph, models.Paragraph.id == models.Adjournment.paragraph_id)
+        .where(models.Paragraph.meeting_id == meeting.id, models.Paragraph.position <= paragraph.position)
+    )
+    return session.scalar(resumed) or meeting.day
 
 
 def was_on_roster_during_seat(session: Session, seat: Seat) -> bool:

@@ -29,6 +29,7 @@ from app.meetings.minutes.domain.presence import (
 )
 from app.meetings.minutes.domain.roster import format_recusal_ground, list_recusals_at
 from app.meetings.minutes.domain.sentences import describe_change
+from app.meetings.minutes.domain.sittings import format_day_break
 from app.meetings.minutes.domain.terms import Ruling
 from app.meetings.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
@@ -51,6 +52,7 @@ def build_course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[s
             for adjournment in facts.breaks
             if adjournment.place == paragraph.place
         ],
+        "day_breaks": [(each.id, format_day_break(each)) for each in facts.day_breaks if each.place == paragraph.place],
         "quorum": facts.table.quorum(paragraph.place).reached,
         "election": is_election,
         "panels": services.paragraph_panels(db.session(), facts, paragraph, require_actor()),

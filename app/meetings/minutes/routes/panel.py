@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -17,9 +18,11 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
 from app.kernel.http import ui
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
+from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, describe_comers
 from app.meetings.agenda.policies import READ_AGENDA
 from app.meetings.minutes import policies, queries
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
+from app.meetings.minutes.domain.sittings import format_moment
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import (
@@ -43,7 +46,10 @@ _SIGN_LABEL = "Läs och justera"
 def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build the meeting page's panel with links to the minutes and missing signatures."""
     if meeting.state is MeetingState.IN_SESSION:
-        return _build_in_session_panel(meeting, may_write=actor.may(policies.WRITE_MINUTES, meeting))
+        panel = _build_in_session_panel(meeting, may_write=actor.may(policies.WRITE_MINUTES, meeting))
+        return replace(panel, notice=_describe_resumption(session, meeting))
+    if meeting.not_held_cause:
+        return Panel(notice=describe_comers([row.person.name for row in writing.list_attendances(session, meeting.id)]))
     frozen = meeting.state is MeetingState.FROZEN
     rows = list_signing_status(session, meeting.id) if frozen else []
     if meeting.state not in _WRITTEN or not actor.may(policies.READ_MINUTES, meeting):
@@ -60,6 +66,14 @@ def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
         next_text=_describe_signing_progress(rows, actor) if frozen else "",
         next_label="Läs och justera protokollet" if _awaits_own_signature(rows, actor) else "",
     )
+
+
+def _describe_resumption(session: Session, meeting: Meeting) -> str:
+    """Say when a meeting that is adjourned to another day goes on; empty once that day has passed."""
+    for row in writing.list_day_adjournments(session, [meeting.id] if meeting.ends_on else []):
+        if row.resumes_on and row.resumes_on >= clock.today():
+            return f"Sammanträdet är ajournerat och återupptas {format_moment(row.resumes_on, row.ends_at)}."
+    return ""
 
 
 def _build_in_session_panel(meeting: Meeting, *, may_write: bool) -> Panel:
@@ -133,6 +147,8 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     tasks = [
         _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
     ]
+    if is_office and any(ended_on > today for ended_on in unfinished_days.values()):
+        tasks += _list_resumption_tasks(session, today)
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
         subject = f"protokollet från den {ui.long_date(row.held_on)}"
@@ -149,6 +165,17 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
             verb = "har inte justerat" if today >= dates.remind_on else "ska justera"
             tasks.append(Task(f"{row.name} {verb} {subject}", *due, others=True))
     return tasks
+
+
+def _list_resumption_tasks(session: Session, today: date) -> list[Task]:
+    return [
+        Task(
+            f"Meddela de kallade att sammanträdet återupptas den {ui.long_date(resumes_on)}",
+            url_for("minutes.adjourn_to_day", day=day, andra=adjournment_id),
+            today,
+        )
+        for day, adjournment_id, resumes_on in writing.list_untold_resumptions(session, today)
+    ]
 
 
 def _build_writing_task(held_on: date, dates: AttestationDates) -> Task:
@@ -230,6 +257,8 @@ def _build_treatment_link(
     text = f"{meeting.body.name} {ui.short_date(meeting.day)}"
     href = url_for("meetings.workspace", day=meeting.day)
     state_label, kind = _CASE_PANEL_STATES.get(meeting.state, _ON_THE_AGENDA)
+    if meeting.not_held_cause:
+        state_label = NOT_HELD_WORD
     may_read = meeting.state in _NUMBERED and actor.may(policies.READ_MINUTES, meeting)
     by_itself = (meeting.id, number) in immediate
     if number and (may_read or by_itself):

@@ -404,7 +404,7 @@ def _build_wall_context(meeting: Meeting) -> dict[str, Any]:
 
 def _describe_ended_meeting(meeting: Meeting) -> str:
     if meeting.state is MeetingState.CANCELLED:
-        return "Sammanträdet är inställt"
+        return meeting.cancellation_heading
     minutes = whole.find_minutes(db.session(), meeting.id)
     closed_at = minutes.closed_at if minutes else None
     return f"Sammanträdet avslutades kl. {format_time(closed_at)}" if closed_at else "Sammanträdet är avslutat"

@@ -236,6 +236,7 @@ def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts
         # A § that was attested at once is already recorded (rule IMM).
         if clauses[paragraph.number] and paragraph.immediate_version is None:
             record_decision(session, actor, facts, paragraph, version)
+    returning.queue_untreated(session, facts)
     for case_id in sorted({other.case_id for other in facts.paragraphs if other.case_id}):
         agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
@@ -255,7 +256,7 @@ def record_decision(
             session,
             actor=None,
             case_id=paragraph.case_id,
-            meeting_on=facts.held_on,
+            meeting_on=facts.day_of(paragraph.place),
             body_name=facts.body_name,
             paragraph_label=paragraph.label,
             file_version_id=version.file_version_id,
@@ -264,7 +265,7 @@ def record_decision(
         event = DecisionRecorded(
             case_id=paragraph.case_id,
             record_id=record.id,
-            meeting_on=facts.held_on,
+            meeting_on=facts.day_of(paragraph.place),
             body_id=facts.body_id,
             body_name=facts.body_name,
             paragraph_label=paragraph.label,

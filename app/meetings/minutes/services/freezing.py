@@ -27,7 +27,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import attending, freezing
+from app.meetings.minutes.domain import attending, freezing, sittings
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, list_signers
 from app.meetings.minutes.domain.immediate import (
@@ -63,13 +63,36 @@ def list_freezing_problems(
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     references = warn_of_references(session, facts, facts.paragraphs)
-    return [*freezing.freezing_problems(facts, left_out), *check_stand_ins(facts), *effects, *immediate, *references]
+    unseated = _check_seats_after_adjournment(session, facts)
+    return [
+        *freezing.freezing_problems(facts, left_out),
+        *check_stand_ins(facts),
+        *unseated,
+        *effects,
+        *immediate,
+        *references,
+    ]
 
 
 def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
     references = warn_of_references(session, facts, [paragraph])
-    return [*immediate_problems(facts, paragraph), *_effect_problems(session, facts, [paragraph]), *references]
+    unseated = [each for each in _check_seats_after_adjournment(session, facts) if each.position == paragraph.place]
+    return [
+        *immediate_problems(facts, paragraph),
+        *unseated,
+        *_effect_problems(session, facts, [paragraph]),
+        *references,
+    ]
+
+
+def _check_seats_after_adjournment(session: Session, facts: MinutesFacts) -> list[Problem]:
+    seats_by_day = {
+        each.resumes_on: organisation.list_seats_on(session, body_id=facts.body_id, day=each.resumes_on)
+        for each in facts.day_breaks
+    }
+    seated = {day: {seat.person_id for seat in seats} for day, seats in seats_by_day.items()}
+    return list(sittings.check_seats(facts, seated))
 
 
 def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:

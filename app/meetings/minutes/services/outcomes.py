@@ -100,8 +100,9 @@ def _validate_outcome(facts: MinutesFacts, paragraph: ParagraphFacts, ending: En
         raise DomainError("outcome.numbered_immediately", field="outcome")
     if ending.outcome is Outcome.REFERRED_BACK and not ending.reason:
         raise DomainError("outcome.no_reason", field="reason")
-    if ending.until is not None and ending.until <= facts.held_on:
-        raise DomainError("outcome.day_passed", field="until", day=format_day(facts.held_on))
+    day = facts.day_of(paragraph.place)
+    if ending.until is not None and ending.until <= day:
+        raise DomainError("outcome.day_passed", field="until", day=format_day(day))
 
 
 def set_closed_doors(

@@ -7,6 +7,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.queries.agenda import list_item_entities
+from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -33,10 +35,41 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
             case_id=paragraph.case_id,
             presenter=paragraph.presenter,
             not_before=part.ending.until,
-            source_label=f"{paragraph.label}, {format_day(facts.held_on)}",
+            source_label=f"{paragraph.label}, {format_day(facts.day_of(paragraph.place))}",
             earlier_item_id=paragraph.agenda_item_id,
             origin=Origin(paragraph_id=paragraph.id, part=number),
         )
+
+
+def queue_untreated(session: Session, facts: MinutesFacts) -> None:
+    """Let what was left untreated wait again, as if the meeting had been cancelled for those items."""
+    untreated = [paragraph for paragraph in facts.paragraphs if paragraph.outcome is Outcome.UNTREATED]
+    if not untreated:
+        return
+    meeting = agenda_queries.get_meeting(session, facts.meeting_id)
+    outcomes = {paragraph.agenda_item_id: paragraph.outcome for paragraph in facts.paragraphs}
+    item_ids = set()
+    outcome = Outcome.NONE
+    for item in list_item_entities(session, meeting.id):  # an item under another may be part of that one's §
+        outcome = outcomes.get(item.id, outcome if item.subordinate else Outcome.NONE)
+        if outcome is Outcome.UNTREATED:
+            item_ids.add(item.id)
+    carrying.return_untreated(session, meeting=meeting, item_ids=item_ids)
+    for paragraph in untreated:
+        if paragraph.agenda_item_id is None:  # added at the meeting
+            agenda_services.enqueue_matter(
+                session,
+                actor=None,
+                body_id=facts.body_id,
+                reason=WaitingReason.WISHED,
+                kind=paragraph.kind,
+                heading=paragraph.heading,
+                background=paragraph.background,
+                clauses=[clause.text for clause in paragraph.draft.clauses],
+                case_id=paragraph.case_id,
+                source_label=f"Behandlades inte, {paragraph.label}, {format_day(facts.day_of(paragraph.place))}",
+                origin=Origin(paragraph_id=paragraph.id),
+            )
 
 
 def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:

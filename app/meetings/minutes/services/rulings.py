@@ -21,7 +21,7 @@ from app.meetings.minutes.domain import decision_checks, motions
 from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
 from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, PROPOSAL_FELL, VERDICT_FIELD, ConfirmationQuery
 from app.meetings.minutes.domain.drafts import Confirmation, Draft
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.endings import UNDECIDED, Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import filter_blocking
 from app.meetings.minutes.domain.terms import Outcome, Problem
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 FIELD_PREFIX = "ruling_"
 ANNEX_FIELD = f"{FIELD_PREFIX}annex"
-_LEAVES_UNDECIDED = frozenset({Outcome.WITHDRAWN, Outcome.NOTED, Outcome.FILED})
+_LEAVES_UNDECIDED = frozenset({*UNDECIDED, Outcome.NOTED, Outcome.FILED})
 
 
 def find_matter(session: Session, body_id: int, case_id: int | None) -> RuledMatter | None:
@@ -233,7 +233,7 @@ def _find_fault(
             )
             return "ruling_elsewhere", sentence, VERDICT_FIELD
     try:
-        check_ruling(matter, ruling, facts.held_on)
+        check_ruling(matter, ruling, facts.day_of(paragraph.place))
     except DomainError as error:
         sentence = f"beslutet om {matter.title} behöver rättas. {format_error(error)}"
         return "ruling_invalid", sentence, error.field or VERDICT_FIELD

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from datetime import date, time
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -13,17 +14,17 @@ from app.association.register.domain.rulings import MatterRuling, MatterStage, r
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import secrecy
+from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import outcomes, sentences
+from app.meetings.minutes.domain import outcomes, sentences, sittings
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.duties import changes_settled_duties
-from app.meetings.minutes.domain.facts import Break, MinutesFacts
-from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
+from app.meetings.minutes.domain.facts import NO_DELIBERATION, Break, MinutesFacts
+from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.services.access import (
@@ -73,13 +74,13 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
     """Create a meeting's Minutes row, its initial roster, and its §§ from the agenda."""
     minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
-    session.add_all(_build_initial_roster(session, meeting))
+    session.add_all(build_initial_roster(session, meeting))
     session.add_all(_build_initial_paragraphs(session, meeting))
     session.flush()
     return minutes
 
 
-def _build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
+def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Build the roster of members, office and guests, with replies and default duties."""
     rows_by_person: dict[int, Attendance] = {}
     seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
@@ -99,6 +100,45 @@ def _build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance
     prefill_from_replies(people, agenda_queries.list_replies(session, meeting.id))
     _assign_default_duties(people)
     return people
+
+
+def is_roster_untouched(session: Session, meeting: Meeting, facts: MinutesFacts) -> bool:
+    """Return whether the roster is what the opening made it, and nothing refers to it."""
+
+    def summarize(rows: Sequence[Attendance]) -> list[tuple[object, ...]]:
+        names = ("person_id", "capacity", "present", "title", "organisation", "chairs", "takes_minutes", "attests")
+        return [(*(getattr(row, name) or None for name in names), row.mode or Mode.IN_ROOM) for row in rows]
+
+    if any(each.changes for each in facts.attendees) or any(
+        p.deliberation != NO_DELIBERATION for p in facts.paragraphs
+    ):
+        return False
+    rows = writing.list_attendances(session, meeting.id)
+    is_plain = not any(row.replaces_id or row.mode_reason or row.signing_stand_in_id for row in rows)
+    return is_plain and summarize(rows) == summarize(build_initial_roster(session, meeting))
+
+
+def delete_roster(session: Session, meeting: Meeting) -> None:
+    """Delete the meeting's attendance, which no act may refer to."""
+    for change in writing.list_attendance_changes(session, meeting.id):
+        session.delete(change)
+    rows = writing.list_attendances(session, meeting.id)
+    for row in rows:
+        row.replaces_id = None
+        row.signing_stand_in_id = None
+        row.unsigned_because = None
+    session.flush()
+    for row in rows:
+        session.expire(row)
+        session.delete(row)
+    session.flush()
+
+
+def rebuild_roster(session: Session, meeting: Meeting) -> None:
+    """Replace an untouched roster with the one that the seats of the meeting's day give."""
+    delete_roster(session, meeting)
+    session.add_all(build_initial_roster(session, meeting))
+    session.flush()
 
 
 def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:
@@ -252,7 +292,7 @@ def close_meeting(
     minutes = require_writable(session, meeting)
     if opened_at:
         set_times(session, actor=actor, meeting=meeting, opened_at=opened_at, closed_at=None, place=minutes.place)
-    ended_on = resolve_closing_day(meeting, minutes.opened_at, closed_at, closed_on)
+    ended_on = resolve_closing_day(session, meeting, minutes.opened_at, closed_at, closed_on)
     agenda_services.transition_meeting(
         session,
         actor=actor,
@@ -261,18 +301,26 @@ def close_meeting(
         sentence=f"avslutade sammanträdet kl. {format_time(closed_at)}",
     )
     minutes.closed_at, minutes.closed_on = closed_at, ended_on
-    _write_closing(session, meeting, _format_closing_sentence(meeting, minutes))
+    _write_closing(session, meeting, format_closing_sentence(meeting, minutes))
     session.flush()
 
 
 def resolve_closing_day(
-    meeting: Meeting, opened_at: time | None, closed_at: time, closed_on: date | None
+    session: Session, meeting: Meeting, opened_at: time | None, closed_at: time, closed_on: date | None
 ) -> date | None:
     """Validate the closing time, and return its date if that is not the meeting's day.
 
     Raises:
-        DomainError: when it does not come after the opening.
+        DomainError: when it does not come after the opening, or after the last resumption.
     """
+    for row in writing.list_day_adjournments(session, [meeting.id] if meeting.ends_on else [])[-1:]:
+        resumes_on = db.require(row.resumes_on)
+        try:
+            return Hours.of(resumes_on, row.ends_at, closed_at, closed_on).last_day
+        except DomainError as error:
+            field = "closed_on" if error.field == "ends_on" else "closed_at"
+            resumed = sittings.format_moment(resumes_on, row.ends_at)
+            raise DomainError("minutes.closed_before_resumed", field=field, resumed=resumed) from None
     if opened_at is None:
         return closed_on
     try:
@@ -296,7 +344,7 @@ def refuse_future_closing(session: Session, *, meeting: Meeting) -> None:
         raise DomainError("minutes.closed_ahead", field="closed_at", now=now_text)
 
 
-def _format_closing_sentence(meeting: Meeting, minutes: Minutes) -> str:
+def format_closing_sentence(meeting: Meeting, minutes: Minutes | MinutesFacts) -> str:
     """Return the minutes' sentence on the closing; empty while the meeting goes on."""
     if minutes.closed_at is None:
         return ""
@@ -322,6 +370,16 @@ def _rewrite_closing(session: Session, meeting: Meeting, old_sentence: str, new_
             row.notes = row.notes.replace(old_sentence, new_sentence)
 
 
+@contextmanager
+def rewriting_closing(session: Session, meeting: Meeting) -> Iterator[Minutes]:
+    """Wrap a change of the meeting's days or times; then update the sentence on its closing."""
+    minutes = require_writable(session, meeting)
+    old_sentence = format_closing_sentence(meeting, minutes)
+    yield minutes
+    if old_sentence:
+        _rewrite_closing(session, meeting, old_sentence, format_closing_sentence(meeting, minutes))
+
+
 def set_times(
     session: Session,
     *,
@@ -345,14 +403,12 @@ def set_times(
     closing_time, closing_day = minutes.closed_at, minutes.closed_on
     if closing_time is not None:
         closing_time = closed_at or closing_time
-        closing_day = resolve_closing_day(meeting, opened_at or minutes.opened_at, closing_time, closed_on)
+        closing_day = resolve_closing_day(session, meeting, opened_at or minutes.opened_at, closing_time, closed_on)
     after = (opened_at or minutes.opened_at, closing_time, closing_day, place.strip())
     if before == after:
         return
-    old_sentence = _format_closing_sentence(meeting, minutes)
-    minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
-    if old_sentence:
-        _rewrite_closing(session, meeting, old_sentence, _format_closing_sentence(meeting, minutes))
+    with rewriting_closing(session, meeting):
+        minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
     sentence = "ändrade sammanträdets tid eller plats i protokollet"
     record_audit(session, actor, meeting, "set_times", sentence)
 
@@ -412,10 +468,25 @@ def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meetin
     if adjournment is None or adjournment.meeting_id != meeting.id:
         raise NotFound
     paragraph = get_editable_paragraph(session, meeting, adjournment.paragraph_id)
+    delete_adjournment(session, meeting, adjournment)
+    if adjournment.resumes_on:
+        sentence = f"tog bort ajourneringen till {sittings.format_moment(adjournment.resumes_on, adjournment.ends_at)}"
+        audit_roster_change(session, actor, meeting, "day_break_removed", sentence)
+    else:
+        sentence = f"tog bort ajourneringen {_format_adjournment(adjournment)}"
+        record_audit(session, actor, paragraph, "break_removed", sentence)
+
+
+def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:
+    """Delete an adjournment. If it was to another day, the meeting gets back the last day that it had."""
     session.delete(adjournment)
-    record_audit(
-        session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_format_adjournment(adjournment)}"
-    )
+    session.flush()
+    if adjournment.resumes_on:
+        others = writing.list_day_adjournments(session, [meeting.id])
+        meeting.ends_on = others[-1].resumes_on if others else adjournment.planned_ends_on
+        if meeting.calendar_sequence:
+            meeting.calendar_sequence += 1
+        session.flush()
 
 
 (_PROPOSED,) = agenda.default_proposal(StandingPart.ATTESTERS, "")

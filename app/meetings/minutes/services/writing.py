@@ -240,6 +240,19 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
     if _is_secret_and_quoted(session, paragraph):
         raise DomainError("minutes.secret_is_quoted")
     paragraph_leaving(session, paragraph.id)
+    log_removed_paragraph(session, actor, meeting, paragraph)
+    case_id = paragraph.case_id
+    session.delete(paragraph)
+    session.flush()
+    rows = queries.list_paragraphs(session, meeting.id)
+    _write_order(session, [row.id for row in rows])
+    agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+
+
+def log_removed_paragraph(
+    session: Session, actor: Actor | None, meeting: Meeting, paragraph: Paragraph, beside: Sequence[str] = ()
+) -> None:
+    """Keep a §'s text where it can be read and restored. ``beside`` are its motions and the like, only to be read."""
     audit_log.record(
         session,
         actor=actor,
@@ -257,14 +270,9 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
         notes_marked_up=paragraph.notes_marked_up,
         background_blocks=paragraph.background_blocks,
         notes_blocks=paragraph.notes_blocks,
+        beside="\n".join(beside),
         **{name: getattr(paragraph, name) for name in _LABELS},
     )
-    case_id = paragraph.case_id
-    session.delete(paragraph)
-    session.flush()
-    rows = queries.list_paragraphs(session, meeting.id)
-    _write_order(session, [row.id for row in rows])
-    agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 
 def _is_secret_and_quoted(session: Session, paragraph: Paragraph) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from sqlalchemy import update
+from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
@@ -139,6 +139,11 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
     sender = accounts.get_person(session, request.sent_by_id)
     notifications.queue_draft_read(session, actor, meeting, sender, count)
     _record_audit(session, actor, meeting, "draft_read", "läste klart utkastet till protokoll")
+
+
+def on_minutes_dropped(session: Session, meeting_id: int) -> None:
+    """Stop asking anybody to read a draft that is gone. Its comments stay for the next one."""
+    session.execute(delete(DraftRequest).filter_by(meeting_id=meeting_id))
 
 
 def on_paragraph_removed(session: Session, paragraph_id: int) -> None:

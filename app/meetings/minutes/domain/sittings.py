@@ -1,0 +1,105 @@
+"""A meeting that is adjourned to another day: its sittings, and what the minutes say of them. Pure."""
+
+from collections.abc import Container, Iterable, Iterator, Mapping
+from datetime import date, time
+from typing import Any
+
+from app.kernel.text.swedish import format_day, format_time, join_words
+from app.meetings.agenda.domain import Hours
+from app.meetings.minutes.domain.facts import DayBreak, MinutesFacts
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
+
+
+def format_moment(day: date, at: time) -> str:
+    """Return "den 17 december 2026 kl. 09.00"."""
+    return f"den {format_day(day)} kl. {format_time(at)}"
+
+
+def format_day_break(day_break: DayBreak) -> str:
+    """Return what follows "Sammanträdet ajourneras"."""
+    start = format_moment(day_break.starts_on, day_break.starts_at)
+    return f"{start} och återupptas {format_moment(day_break.resumes_on, day_break.ends_at)}"
+
+
+def list_sittings(facts: MinutesFacts) -> list[Hours]:
+    """Return the hours before, between and after the adjournments to another day."""
+    hours = facts.hours
+    starts = [(hours.held_on, hours.starts_at), *((each.resumes_on, each.ends_at) for each in facts.day_breaks)]
+    ends = [*((each.starts_on, each.starts_at) for each in facts.day_breaks), (hours.last_day, hours.ends_at)]
+    return [
+        Hours(first_day, starts_at, ends_at, last_day if last_day > first_day else None)
+        for (first_day, starts_at), (last_day, ends_at) in zip(starts, ends, strict=True)
+    ]
+
+
+def format_dates(facts: MinutesFacts) -> str:
+    """Return "2026-12-10", or "2026-12-10 och 2026-12-17"."""
+    return join_words([sitting.dates for sitting in list_sittings(facts)]) if facts.day_breaks else facts.hours.dates
+
+
+def format_dates_in_words(facts: MinutesFacts) -> str:
+    """Return "den 10 december 2026", or "den 10 december 2026 och den 17 december 2026"."""
+    sittings = list_sittings(facts) if facts.day_breaks else [facts.hours]
+    return join_words([f"den {sitting.dates_in_words}" for sitting in sittings])
+
+
+def format_sittings(facts: MinutesFacts) -> str:
+    """Return "den 10 december kl. 09.00–12.00 och den 17 december kl. 09.00–11.00"."""
+    return join_words([f"den {format_day(each.held_on, 'd MMMM')} {each.text}" for each in list_sittings(facts)])
+
+
+def day_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return the sentence that dates a § after an adjournment to another day."""
+    for day_break in facts.day_breaks:
+        if day_break.place == place:
+            return [f"Sammanträdet ajourneras {format_day_break(day_break)}."]
+    day = facts.day_of(place)
+    return [] if day == facts.held_on else [f"Paragrafen behandlas den {format_day(day)}."]
+
+
+def find_disorder(facts: MinutesFacts) -> DayBreak | None:
+    """Return the first adjournment that begins before the sitting that it ends, in time or in the §§."""
+    began, place = (facts.held_on, facts.hours.starts_at), 1
+    for day_break in facts.day_breaks:
+        if (day_break.starts_on, day_break.starts_at) <= began or day_break.place <= place:
+            return day_break
+        began, place = (day_break.resumes_on, day_break.ends_at), day_break.place
+    return None
+
+
+def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
+    """Yield what is wrong with the days of an adjourned meeting, and ask about an unchanged attendance."""
+    if not facts.day_breaks:
+        return
+    if day_break := find_disorder(facts):
+        sentence = "ajourneringen börjar före det som står tidigare i protokollet. Rätta ajourneringen eller tiden."
+        yield facts.at(day_break.place).problem("break_outside", sentence)
+    last = facts.day_breaks[-1]
+    if facts.closed_at is not None and (facts.hours.last_day, facts.closed_at) <= (last.resumes_on, last.ends_at):
+        resumed = format_moment(last.resumes_on, last.ends_at)
+        sentence = f"Sammanträdet återupptas {resumed} men avslutas tidigare. Rätta när det avslutades."
+        yield Problem("freeze.closed_before_resumed", None, sentence, field="closed_at")
+    for day_break in facts.day_breaks:
+        if facts.table.present(day_break.place) == facts.table.present(max(day_break.place - 1, 1)):
+            day = format_day(day_break.resumes_on)
+            sentence = f"Närvaron den {day} är densamma som före ajourneringen. Kontrollera att det stämmer."
+            yield Problem("freeze.same_attendance", None, sentence, FixLocation.ATTENDANCE, Severity.WARNING)
+
+
+def check_seats(facts: MinutesFacts, seated_by_day: Mapping[date, Container[int]]) -> Iterator[Problem]:
+    """Report each § where somebody serves whose seat ended during an adjournment (rule F11)."""
+    for paragraph in facts.paragraphs:
+        day = facts.day_of(paragraph.place)
+        servers = facts.table.servers(paragraph.place, "") if day in seated_by_day else []
+        if names := [person.name for person in servers if person.person_id not in seated_by_day[day]]:
+            sentence = (
+                f"{join_words(names)} har inget uppdrag den {format_day(day)} och kan inte tjänstgöra. Rätta närvaron."
+            )
+            yield paragraph.problem("unseated_later", sentence, FixLocation.ATTENDANCE)
+
+
+def build_days_of_paragraphs(minutes_context: Mapping[str, Any], indexes: Iterable[int]) -> dict[str, str]:
+    """Return the date fields of a document with only some §§ of an adjourned meeting; else nothing."""
+    rows = minutes_context["deltagande"]["paragrafer"]
+    days = sorted({rows[index]["dag"] for index in indexes if "dag" in rows[index]})
+    return {"datum": days[0], "sammantradesdatum": join_words(days)} if days else {}

@@ -1,0 +1,55 @@
+"""The forms for a meeting that did not go as planned."""
+
+from collections.abc import Iterable
+
+from wtforms import BooleanField, SelectField
+from wtforms.validators import InputRequired
+
+from app.kernel.http import forms
+from app.kernel.http.fields import coerce_id
+from app.meetings.agenda.domain.not_held import CAUSE_WORDS
+from app.meetings.agenda.forms import CarryField
+from app.meetings.minutes.domain.facts import ParagraphFacts
+
+
+def build_paragraph_choices(paragraphs: Iterable[ParagraphFacts]) -> dict[str, str]:
+    return {str(paragraph.id): f"{paragraph.label} {paragraph.heading}" for paragraph in paragraphs}
+
+
+class DayForm(forms.ConfirmForm):
+    """The right days of an opened meeting."""
+
+    held_on = forms.DateField("Datum", "Fyll i vilken dag sammanträdet hölls.")
+    ends_on = forms.DateField("Sista dag", description="Bara om sammanträdet pågår flera dagar i följd.")
+
+
+class NotHeldForm(forms.ConfirmForm):
+    """Why a meeting could not be held, and who came."""
+
+    cause = forms.EnumRadioField("Skäl", CAUSE_WORDS, "Välj varför sammanträdet inte kunde hållas.")
+    came_ids = forms.MultiCheckboxField("Närvarande", coerce=coerce_id)
+    note = forms.LongTextField("Anteckning", limit=2000, description="De kallade kan läsa anteckningen.")
+    carry = CarryField()
+
+
+class UntreatedForm(forms.Form):
+    """From which § nothing more was dealt with."""
+
+    from_paragraph_id = SelectField("Från och med", [InputRequired("Välj en paragraf.")], coerce=coerce_id)
+
+
+class DayAdjournmentForm(forms.Form):
+    """When the meeting stopped, and when and where in the agenda it goes on."""
+
+    starts_on = forms.DateField("Ajourneras den", "Fyll i vilken dag sammanträdet ajourneras.")
+    starts_at = forms.TimeField("Ajourneras kl.", "Skriv när sammanträdet ajourneras.")
+    resumes_on = forms.DateField("Återupptas den", "Fyll i vilken dag sammanträdet återupptas.")
+    resumes_at = forms.TimeField("Återupptas kl.", "Skriv när sammanträdet återupptas.")
+    first_paragraph_id = SelectField(
+        "Första paragraf den nya dagen",
+        [InputRequired("Välj en paragraf.")],
+        coerce=coerce_id,
+        description="Den och de följande beslutas den nya dagen.",
+    )
+    tell = forms.TellField()
+    is_known = BooleanField("De kallade har redan fått veta den nya dagen")

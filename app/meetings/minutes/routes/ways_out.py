@@ -1,0 +1,191 @@
+"""The pages for a meeting that was opened by mistake, has the wrong day, lacked a quorum or goes on another day."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+from zlib import crc32
+
+from flask import flash, request
+
+from app.association.accounts import queries as accounts_queries
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import requires
+from app.kernel.http.forms import ConfirmForm
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.routes import get_authorized_meeting
+from app.meetings.agenda.services import carrying
+from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain import outcomes, sittings
+from app.meetings.minutes.domain.facts import WRITING_STATES, ParagraphFacts
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.forms import ways_out as forms
+from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.services import adjourning, not_held, redating, taking_back, untreated
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_UNOPENED = AGENDA_OPEN | {MeetingState.CANCELLED}
+
+
+def _list_written(meeting: Meeting) -> tuple[list[ParagraphFacts], int]:
+    """Return the §§ whose text would be dropped, and a version that changes with that text."""
+    written = taking_back.list_written(db.session(), meeting) if meeting.state in WRITING_STATES else []
+    shown = [(paragraph.id, paragraph.version, beside) for paragraph, beside in written]
+    return [paragraph for paragraph, _ in written], crc32(repr(shown).encode()) % 10**9 + 1
+
+
+def _describe(obstacle: DomainError | None) -> str:
+    return format_error(obstacle) if obstacle else ""
+
+
+@routes.pages.route("/<day:day>/angra-oppnandet", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def take_back_opening(day: date) -> ViewResponse:
+    """Say what is dropped, and take back the opening; a second click changes nothing."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.state in _UNOPENED:
+        return redirect_to("meetings.workspace", day=day)
+    written, version = _list_written(meeting)
+    form = ConfirmForm(data={"version": version})
+    if form.run_on_submit(taking_back.take_back_opening, meeting=meeting):
+        kept = " Det som var skrivet finns under Borttaget." if written else ""
+        return flash_and_redirect(f"Öppnandet är ångrat.{kept}", "meetings.workspace", day=day)
+    obstacle = _describe(taking_back.find_obstacle(db.session(), meeting))
+    return form.render("meetings/minutes/take_back_opening.html", meeting=meeting, written=written, obstacle=obstacle)
+
+
+@routes.pages.route("/<day:day>/ratta-dag", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def correct_day(day: date) -> ViewResponse:
+    """Correct the first or the last day of an opened meeting."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.state in _UNOPENED:
+        return redirect_to("meetings.edit", day=day)
+    session = db.session()
+    is_adjourned = bool(queries.load_minutes(session, meeting.id).day_breaks)
+    stored = {"held_on": meeting.held_on, "ends_on": meeting.hours.other_day, "version": meeting.version_id}
+    form = forms.DayForm(data=stored)
+    # An emptied last day means that the meeting ends on its first.
+    ends_on = form.ends_on.data or form.held_on.data
+    if form.run_on_submit(redating.correct_day, meeting=meeting, ends_on=ends_on):
+        flash("Dagen är sparad.", "success")
+        if meeting.held_on != stored["held_on"]:
+            flash("Närvarolistan följer uppdragen den nya dagen. Kontrollera vilka som deltog.", "warning")
+        return redirect_to("minutes.edit", day=meeting.day)
+    return form.render(
+        "meetings/minutes/correct_day.html",
+        meeting=meeting,
+        is_adjourned=is_adjourned,
+        obstacle=_describe(redating.find_obstacle(session, meeting)),
+    )
+
+
+@routes.pages.route("/<day:day>/kunde-inte-hallas", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def record_not_held(day: date) -> ViewResponse:
+    """Record that the meeting could not be held; a second click changes nothing."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.state is MeetingState.CANCELLED:
+        return redirect_to("meetings.workspace", day=day)
+    session = db.session()
+    written, version = _list_written(meeting)
+    form = forms.NotHeldForm(data={"version": version, "came_ids": _list_ticked(meeting)})
+    names = {person.id: person.name for person in accounts_queries.list_people(session)}
+    expected = not_held.list_expected(session, meeting)
+    form.came_ids.choices = [(row.person_id, names.get(row.person_id) or row.person.name) for row in expected]
+    form.carry.offer(carrying.list_own_items(session, meeting))
+    if form.run_on_submit(not_held.record_not_held, meeting=meeting):
+        message = "Det är registrerat att sammanträdet inte kunde hållas. Ärendena väntar på ett annat sammanträde."
+        return flash_and_redirect(message, "meetings.workspace", day=day)
+    obstacle = _describe(not_held.find_obstacle(session, meeting))
+    return form.render("meetings/minutes/not_held.html", meeting=meeting, written=written, obstacle=obstacle)
+
+
+def _list_ticked(meeting: Meeting) -> list[int]:
+    """Return those ticked as present, if they are too few. A full roster may be only the opening's assumption."""
+    facts = queries.load_minutes(db.session(), meeting.id) if meeting.state in WRITING_STATES else None
+    if facts is None or not facts.paragraphs or facts.table.quorum(1).reached:
+        return []
+    return [person.person_id for person in facts.attendees if facts.table.ever_present(person)]
+
+
+@routes.pages.post("/<day:day>/kunde-inte-hallas/angra")
+@requires(PLAN_MEETINGS)
+def undo_not_held(day: date) -> ViewResponse:
+    """Undo that the meeting could not be held, and name the items that have been taken up since."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    if meeting.not_held_cause is None:
+        return redirect_to("meetings.workspace", day=day)
+    message = "Registreringen är ångrad."
+    if headings := routes.run_in_transaction(not_held.undo_not_held, meeting):
+        message += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(headings)}."
+    return flash_and_redirect(message, "meetings.workspace", day=day)
+
+
+@routes.pages.route("/<day:day>/protokoll/inte-beslutsfor", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def no_quorum(day: date) -> ViewResponse:
+    """Show the ways on without a quorum, and leave the remaining items untreated."""
+    meeting, facts = routes.load_writable_or_redirect(day)
+    form = forms.UntreatedForm()
+    form.from_paragraph_id.choices = list(forms.build_paragraph_choices(outcomes.list_untreatable(facts)).items())
+    if form.run_on_submit(untreated.leave_untreated, meeting=meeting):
+        message = "Ärendena lämnas obehandlade. De läggs bland Väntande ärenden när protokollet är justerat."
+        return flash_and_redirect(message, "minutes.edit", day=day)
+    return form.render(
+        "meetings/minutes/no_quorum.html",
+        meeting=meeting,
+        facts=facts,
+        untreated=facts.spans(each.place for each in facts.paragraphs if each.outcome is Outcome.UNTREATED),
+        never_quorate=not any(facts.table.quorum(place).reached for place in facts.table.every),
+    )
+
+
+@routes.pages.post("/<day:day>/protokoll/inte-beslutsfor/angra")
+@requires(WRITE_MINUTES)
+def resume_treatment(day: date) -> ViewResponse:
+    """Give the untreated §§ their decisions back."""
+    meeting, _ = routes.load_writable_or_redirect(day)
+    routes.run_in_transaction(untreated.resume_treatment, meeting)
+    return flash_and_redirect("Paragraferna har sina beslut igen. Läs igenom dem.", "minutes.edit", day=day)
+
+
+@routes.pages.route("/<day:day>/protokoll/ajournera", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def adjourn_to_day(day: date) -> ViewResponse:
+    """Adjourn the meeting to another day, or with ``andra`` correct such an adjournment."""
+    meeting, facts = routes.load_writable_or_redirect(day)
+    edited = next((each for each in facts.day_breaks if each.id == request.args.get("andra", type=int)), None)
+    stored: dict[str, object] = {
+        "starts_on": facts.day_of(len(facts.paragraphs)),
+        "first_paragraph_id": request.args.get("paragraf", type=int),
+    }
+    if edited:
+        stored = {name: getattr(edited, name) for name in ("starts_on", "starts_at", "resumes_on")}
+        stored |= {"resumes_at": edited.ends_at, "first_paragraph_id": facts.at(edited.place).id}
+    form = forms.DayAdjournmentForm(data=stored)
+    form.first_paragraph_id.choices = [
+        ("", "Välj paragraf"),
+        *forms.build_paragraph_choices(facts.paragraphs[1:]).items(),
+    ]
+    if form.run_on_submit(adjourning.adjourn_to_day, meeting=meeting, replaces_id=edited.id if edited else None):
+        resumed = sittings.format_moment(form.resumes_on.data, form.resumes_at.data)
+        flash(f"Sammanträdet är ajournerat till {resumed}.", "success")
+        flash(f"Anteckna under Närvaro vilka som deltar den {ui.long_date(form.resumes_on.data)}.", "info")
+        return redirect_to("minutes.edit", day=day)
+    is_ahead = meeting.state is MeetingState.IN_SESSION or meeting.hours.last_day >= clock.today()
+    called = sending.load_convened(db.session(), meeting).everybody if is_ahead else ()
+    return form.render(
+        "meetings/minutes/adjourn_to_day.html",
+        meeting=meeting,
+        names=[person.name for person in called if person.email],
+        by_hand=[person.name for person in called if not person.email],
+    )

@@ -1,0 +1,114 @@
+"""Recording that a meeting could not be held, and undoing that."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import AGENDA_OPEN, MeetingEvent
+from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.services import carrying, planning
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.minutes import queries
+from app.meetings.minutes.models import Attendance
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.services import access, taking_back
+from app.meetings.minutes.services.session import build_initial_roster, delete_roster
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
+    """Return why it cannot be recorded that the meeting could not be held, or None."""
+    if meeting.held_on > clock.today() or (meeting.state in AGENDA_OPEN and meeting.hours.begins > clock.now()):
+        return DomainError("not_held.ahead" if meeting.state in AGENDA_OPEN else "not_held.opened_ahead")
+    return None if meeting.state in AGENDA_OPEN else taking_back.find_obstacle(session, meeting)
+
+
+def list_expected(session: Session, meeting: Meeting) -> list[Attendance]:
+    """List those who may have come: the meeting's roster, or the one that an opening would give it."""
+    return list(writing.list_attendances(session, meeting.id)) or build_initial_roster(session, meeting)
+
+
+def record_not_held(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    cause: NotHeldCause,
+    came_ids: Iterable[int] = (),
+    note: str = "",
+    carry: Collection[int] | None = None,
+) -> None:
+    """Record why the meeting could not be held and who came, and return its matters. Nothing is sent.
+
+    ``came_ids`` are people's ids. ``carry`` are the meeting's own items that are to wait; None is all.
+
+    Raises:
+        DomainError: from :func:`find_obstacle`; on ``note`` or ``came_ids``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    if obstacle := find_obstacle(session, meeting):
+        raise obstacle
+    person_ids = set(came_ids)
+    comers = [_copy_as_present(row) for row in list_expected(session, meeting) if row.person_id in person_ids]
+    if cause is NotHeldCause.OTHER and not note.strip():
+        raise DomainError("not_held.no_note", field="note")
+    if cause is NotHeldCause.NOBODY_CAME and comers:
+        raise DomainError("not_held.somebody_came", field="came_ids")
+    if cause is NotHeldCause.NO_QUORUM and not comers:
+        raise DomainError("not_held.nobody_ticked", field="came_ids")
+    case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        if meeting.state not in AGENDA_OPEN:
+            taking_back.drop_minutes(session, actor, meeting)
+        agenda_services.transition_meeting(
+            session,
+            actor=actor,
+            meeting=meeting,
+            event=MeetingEvent.RECORD_NOT_HELD,
+            sentence="registrerade att sammanträdet inte kunde hållas",
+            note_text=note.strip(),
+            cause=cause,
+            came=sorted(row.person_id for row in comers),
+        )
+    meeting.not_held_cause = cause
+    meeting.cancelled_because = note.strip()
+    if meeting.calendar_sequence:
+        meeting.calendar_sequence += 1
+    session.add_all(comers)
+    item_ids = [item.id for item in carrying.list_own_items(session, meeting)] if carry is None else carry
+    carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=item_ids)
+    for case_id in sorted(case_ids):
+        agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+
+
+def _copy_as_present(row: Attendance) -> Attendance:
+    names = ("meeting_id", "person_id", "position", "capacity", "title", "organisation", "member_organisation_id")
+    return Attendance(present=True, **{name: value for name in names if (value := getattr(row, name)) is not None})
+
+
+def undo_not_held(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
+    """Return the meeting to before its opening; return the headings of items taken up elsewhere since.
+
+    Raises:
+        DomainError: ``not_held.not_recorded``; as ``reinstate_meeting``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    if meeting.not_held_cause is None:
+        raise DomainError("not_held.not_recorded")
+    delete_roster(session, meeting)
+    is_summoned = taking_back.has_standing_summons(session, meeting)
+    event = MeetingEvent.UNDO_NOT_HELD if is_summoned else MeetingEvent.REINSTATE
+    meeting.not_held_cause = None
+    if meeting.calendar_sequence:
+        meeting.calendar_sequence += 1
+    sentence = "ångrade registreringen av att sammanträdet inte kunde hållas"
+    return planning.revive_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)

@@ -1,0 +1,97 @@
+"""Correcting the day of a meeting that has been opened."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation_queries
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain import Hours
+from app.meetings.agenda.services import planning
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.services import access, taking_back
+from app.meetings.minutes.services import session as sitting
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
+    """Return why the meeting's day cannot be corrected, or None."""
+    if obstacle := taking_back.find_state_obstacle(meeting):
+        return obstacle
+    return DomainError("redating.immediate") if queries.list_immediate_versions(session, meeting.id) else None
+
+
+def correct_day(
+    session: Session, *, actor: Actor | None, meeting: Meeting, held_on: date, ends_on: date | None = None
+) -> None:
+    """Give an opened meeting its right day. Without a new ``ends_on`` it keeps its length.
+
+    Numbered §§ keep their numbers, so they tie the meeting to its year (rule NUM). The days that it
+    was adjourned to stay.
+
+    Raises:
+        DomainError: from :func:`find_obstacle`; on ``held_on`` or ``ends_on``; ``attendance.still_serves``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    is_moved = held_on != meeting.held_on
+    obstacle = find_obstacle(session, meeting) if is_moved else taking_back.find_state_obstacle(meeting)
+    if obstacle:
+        raise obstacle
+    facts = queries.load_minutes(session, meeting.id)
+    hours = _compute_hours(facts, meeting, held_on, ends_on)
+    if hours == meeting.hours:
+        return
+    if not is_moved:
+        planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
+        return
+    _validate_day(session, facts, held_on)
+    is_untouched = sitting.is_roster_untouched(session, meeting, facts)
+    with sitting.rewriting_closing(session, meeting) as minutes:
+        shift = held_on - meeting.held_on
+        if minutes.closed_on and not facts.day_breaks:
+            minutes.closed_on += shift
+        for row in writing.list_adjournments(session, meeting.id):
+            if row.planned_ends_on:
+                row.planned_ends_on += shift
+            if row.starts_on and facts.day_breaks[0].id == row.id:
+                row.starts_on += shift
+        planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
+    if is_untouched:
+        sitting.rebuild_roster(session, meeting)
+    elif sitting.seats_differ(_list_seats(session, facts, held_on), facts):
+        sitting.sync_roster_with_seats(session, actor=actor, meeting=meeting)
+
+
+def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on: date | None) -> Hours:
+    if facts.day_breaks:
+        first = facts.day_breaks[0]
+        if first.starts_on + (held_on - meeting.held_on) >= first.resumes_on:
+            raise DomainError("redating.after_resumption", field="held_on", day=first.resumes_on.isoformat())
+        return Hours(held_on, meeting.starts_at, meeting.ends_at, meeting.ends_on)
+    if meeting.ends_on and ends_on in {None, meeting.ends_on}:
+        ends_on = meeting.ends_on + (held_on - meeting.held_on)
+    return Hours.of(held_on, meeting.starts_at, meeting.ends_at, ends_on)
+
+
+def _list_seats(session: Session, facts: MinutesFacts, day: date) -> list[organisation_queries.SeatRow]:
+    return list(organisation_queries.list_seats_on(session, body_id=facts.body_id, day=day))
+
+
+def _validate_day(session: Session, facts: MinutesFacts, held_on: date) -> None:
+    if held_on > clock.today():
+        raise DomainError("redating.ahead", field="held_on")
+    if held_on.year != facts.held_on.year and any(paragraph.numbered for paragraph in facts.paragraphs):
+        raise DomainError("redating.other_year", field="held_on", year=facts.held_on.year)
+    if facts.attestation_on and facts.attestation_on < held_on:
+        raise DomainError("redating.after_attestation", field="held_on", day=facts.attestation_on.isoformat())
+    if not _list_seats(session, facts, held_on):
+        raise DomainError("meeting.no_members_that_day", field="held_on", day=held_on.isoformat())

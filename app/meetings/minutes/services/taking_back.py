@@ -1,0 +1,170 @@
+"""Taking back the opening of a meeting. What was written in its §§ is kept among the removed texts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import delete, select, update
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import MeetingEvent, MeetingState, SummonsKind
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.minutes import models, queries
+from app.meetings.minutes.domain import acts, roster
+from app.meetings.minutes.domain.ballots import compute_result
+from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.motions import motion_sentences
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.queries import writing
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.session import delete_adjournment, delete_roster, format_closing_sentence
+from app.meetings.minutes.services.writing import log_removed_paragraph
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+minutes_dropped: Hook[[Session, int], None] = Hook()
+"""Called with a meeting's id when its draft minutes are deleted."""
+
+# Each table comes before those that it refers to.
+_ACTS: tuple[type[Any], ...] = (
+    models.Dissent,
+    models.Statement,
+    models.NonParticipation,
+    models.Ballot,
+    models.Proposition,
+)
+
+
+def find_state_obstacle(meeting: Meeting) -> DomainError | None:
+    """Return why the meeting's state allows no change to its opening, with the way forward; else None."""
+    if meeting.state in ATTESTED:
+        return DomainError("opening.attested")
+    if meeting.state is MeetingState.FROZEN:
+        return DomainError("opening.frozen")
+    return None if meeting.state in WRITING_STATES else DomainError("opening.not_open")
+
+
+def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
+    """Return why the meeting's minutes cannot be dropped, or None."""
+    if obstacle := find_state_obstacle(meeting):
+        return obstacle
+    rows = queries.list_paragraphs(session, meeting.id)
+    if any(row.number is not None for row in rows):  # rule NUM; nothing is signed or sent without a number
+        return DomainError("opening.numbered")
+    annexes = item_queries.list_annex_entities(session, meeting.id)
+    with_files = {annex.paragraph_id for annex in annexes}
+    if row := next((row for row in rows if row.id in with_files), None):
+        return DomainError("opening.has_files", heading=row.heading)
+    return None
+
+
+def list_written(session: Session, meeting: Meeting) -> list[tuple[ParagraphFacts, list[str]]]:
+    """List the §§ that hold more than the agenda gave them, each with what stands beside its own text."""
+    facts = queries.load_minutes(session, meeting.id)
+    unsaved = queries.list_unsaved_texts(session, meeting.id)
+    closing = format_closing_sentence(meeting, facts)
+    written = []
+    for paragraph in facts.paragraphs:
+        beside = _list_texts_beside(facts, paragraph)
+        beside += [each.text for each in unsaved if each.paragraph_id == paragraph.id]
+        if beside or _is_edited(paragraph, closing):
+            written.append((paragraph, beside))
+    return written
+
+
+def _is_edited(paragraph: ParagraphFacts, closing: str) -> bool:
+    saves = paragraph.version - 1
+    if closing and closing in f"{paragraph.background}\n{paragraph.notes}":
+        saves -= 1  # Klubba wrote that sentence
+    return saves > 0 or paragraph.agenda_item_id is None or paragraph.deliberation != NO_DELIBERATION
+
+
+def _list_texts_beside(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[str]:
+    place = paragraph.place
+    deliberation = paragraph.deliberation
+    texts = [
+        *roster.recusal_sentences(facts, place),
+        *motion_sentences(facts, place),
+        *(motion.text for motion in deliberation.motions if motion.withdrawn),
+        *(text for each in deliberation.propositions for text in (each.asked, each.found)),
+        *(text for each in deliberation.ballots for text in (each.yes_means, each.no_means)),
+        *(compute_result(facts, place, ballot).sentence for ballot in deliberation.ballots),
+        *acts.reservation_sentences(facts, place),
+        *acts.statement_sentences(facts, place),
+    ]
+    return [str(text) for text in texts if text]
+
+
+def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Delete the draft minutes of a locked meeting, whose state the caller then changes.
+
+    Raises:
+        DomainError: from :func:`find_obstacle`, or what somebody who needs a § refuses with.
+    """
+    if obstacle := find_obstacle(session, meeting):
+        raise obstacle
+    minutes = access.require_writable(session, meeting)
+    rows = queries.list_paragraphs(session, meeting.id)
+    for paragraph, beside in list_written(session, meeting):
+        log_removed_paragraph(session, actor, meeting, session.get_one(models.Paragraph, paragraph.id), beside)
+    for row in rows:
+        access.paragraph_leaving(session, row.id)
+    minutes_dropped(session, meeting.id)
+    for annex in item_queries.list_annex_entities(session, meeting.id):
+        if annex.ruling_digest and annex.agenda_item_id:
+            item_id = annex.agenda_item_id
+            agenda_services.set_ruling_annex(session, actor=actor, meeting=meeting, item_id=item_id, paper=None)
+    for adjournment in writing.list_adjournments(session, meeting.id):
+        delete_adjournment(session, meeting, adjournment)
+    _delete_acts(session, [row.id for row in rows])
+    delete_roster(session, meeting)
+    for row in rows:
+        session.delete(row)
+    session.delete(minutes)
+    session.flush()
+
+
+def _delete_acts(session: Session, paragraph_ids: Sequence[int]) -> None:
+    for table in _ACTS:
+        for act in session.scalars(select(table).where(table.paragraph_id.in_(paragraph_ids))).all():
+            session.delete(act)
+        session.flush()
+    is_here = models.Motion.paragraph_id.in_(paragraph_ids)
+    session.execute(update(models.Motion).where(is_here).values(target_id=None))
+    session.execute(delete(models.Motion).where(is_here))
+
+
+def has_standing_summons(session: Session, meeting: Meeting) -> bool:
+    """Return whether a summons with an agenda has been sent, and not been cancelled since."""
+    newest = sending.find_last_summons(session, meeting.id)
+    return newest is not None and newest.kind is not SummonsKind.CANCELLATION and newest.file_version_id is not None
+
+
+def take_back_opening(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Drop the draft minutes, and return the meeting to where it was before it was opened.
+
+    Raises:
+        DomainError: as :func:`drop_minutes`.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
+    is_summoned = has_standing_summons(session, meeting)
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        drop_minutes(session, actor, meeting)
+        agenda_services.transition_meeting(
+            session,
+            actor=actor,
+            meeting=meeting,
+            event=MeetingEvent.TAKE_BACK_OPENING if is_summoned else MeetingEvent.TAKE_BACK_RECORD,
+            sentence="ångrade att sammanträdet öppnades",
+        )
+    for case_id in sorted(case_ids.union(item_queries.list_case_ids_on_agenda(session, meeting.id))):
+        agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)

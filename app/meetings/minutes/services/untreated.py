@@ -1,0 +1,61 @@
+"""Leaving the rest of the agenda untreated when the quorum is lost (rule F13)."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.outcomes import list_untreatable
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, from_paragraph_id: int) -> None:
+    """Leave a §, and the later ones that lack a quorum, without a decision.
+
+    Their matters return when the minutes are signed. Each keeps its draft, so that this can be undone.
+
+    Raises:
+        DomainError: ``untreated.has_quorum`` on ``from_paragraph_id``; ``minutes.not_open``.
+    """
+    access.require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
+    first = facts.paragraph(from_paragraph_id)
+    paragraphs = [each for each in list_untreatable(facts) if first and each.place >= first.place]
+    if first is None or not paragraphs or facts.table.quorum(first.place).reached:
+        raise DomainError("untreated.has_quorum", field="from_paragraph_id")
+    for paragraph in paragraphs:
+        _set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
+    spans = facts.spans(paragraph.place for paragraph in paragraphs)
+    sentence = f"antecknade att {spans} inte behandlades, eftersom för få var närvarande"
+    access.record_audit(session, actor, meeting, "left_untreated", sentence)
+
+
+def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Give every untreated § its decision back, to be read again.
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    access.require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
+    paragraphs = [each for each in facts.paragraphs if each.outcome is Outcome.UNTREATED]
+    for paragraph in paragraphs:
+        _set_outcome(session, meeting, paragraph.id, Outcome.NONE)
+    if paragraphs:
+        sentence = f"ångrade anteckningen om att {facts.spans(each.place for each in paragraphs)} inte behandlades"
+        access.record_audit(session, actor, meeting, "treatment_resumed", sentence)
+
+
+def _set_outcome(session: Session, meeting: Meeting, paragraph_id: int, outcome: Outcome) -> None:
+    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    store_decision(session, row, paragraph.draft.with_outcome(outcome))
+    row.from_proposal = outcome is Outcome.NONE and row.texts == paragraph.proposal

@@ -1,0 +1,58 @@
+"""When the quorum is lost, the rest of the agenda is left untreated and returns."""
+
+from __future__ import annotations
+
+import json
+
+from app.meetings.minutes import exchange
+from app.meetings.minutes.domain.outcomes import UNTREATED_SENTENCE
+from app.meetings.minutes.domain.terms import ChangeKind, Outcome
+from app.meetings.minutes.services import changes, untreated
+from tests.factories import cycle
+from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, refusal
+
+
+def lose_quorum(held_meeting) -> int:
+    """Let all but the chair and the attester go before the first matter; return its id."""
+    first = held_meeting.about("Förlängning").id
+    for person in held_meeting.facts.attendees:
+        if person.seated and not (person.chairs or person.attests):
+            span = {"from_paragraph_id": first, "to_paragraph_id": None}
+            act(held_meeting, changes.add_change, attendance_id=person.id, kind=ChangeKind.ABSENT, **span)
+    return first
+
+
+def test_rule_f13_untreated_items_print_no_decision_and_wait_again(held_meeting, db_session, world) -> None:
+    first = held_meeting.about("Förlängning")
+    assert refusal(held_meeting, untreated.leave_untreated, from_paragraph_id=first.id) == "untreated.has_quorum"
+    act(held_meeting, untreated.leave_untreated, from_paragraph_id=lose_quorum(held_meeting))
+
+    rows = cycle.freeze_and_sign(db_session, world, held_meeting.meeting).data["paragrafer"]
+
+    assert rows[first.place - 2]["beslut"]
+    assert [row["beslut"] for row in rows[first.place - 1 :] if row["beslut"] or row["beslut_inledning"]] == []
+    assert rows[first.place - 1]["anteckningar"] == [UNTREATED_SENTENCE]
+    assert held_meeting.row().record_id is None
+    assert list_waiting(held_meeting) == [first.heading, held_meeting.facts.at(first.place + 1).heading]
+    assert json.loads(exchange.export_meeting(db_session, cycle.HELD))["version"] == 5
+
+
+def test_lock_leads_to_leaving_untreated_which_can_be_undone(held_meeting, db_session, world, client, sign_in) -> None:
+    decided = held_meeting.about("Förlängning").clauses
+    lose_quorum(held_meeting)
+    db_session.commit()
+    sign_in(client, world.director)
+    url = f"{DAY}/protokoll/inte-beslutsfor"
+    assert url in client.get(f"{DAY}/las").text
+
+    assert client.post(url, data=client.get(url).form()).location == f"{DAY}/protokoll/skriv"
+    db_session.expire_all()
+    assert (held_meeting.row().outcome, held_meeting.row().texts) == (Outcome.UNTREATED, ())
+    place = held_meeting.about("Förlängning").place
+    for address in (f"protokoll/skriv?oppen={place}", f"protokoll/skriv/{place}/utfall", "motet", "protokoll"):
+        assert client.get(f"{DAY}/{address}").status_code == 200
+    db_session.commit()
+
+    client.post(f"{url}/angra")
+    db_session.expire_all()
+    assert (held_meeting.row().outcome, held_meeting.row().texts) == (Outcome.NONE, decided)
