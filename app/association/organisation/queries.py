@@ -556,3 +556,12 @@ def list_departures(session: Session, person_id: int) -> Sequence[models.Departu
     """Return a person's departures, the latest first."""
     statement = select(models.Departure).filter_by(person_id=person_id)
     return session.scalars(statement.order_by(models.Departure.last_day.desc())).all()
+
+
+def select_names_with_last_day(person_ids: sa.CompoundSelect[Any]) -> Statement:
+    last_day = select(func.max(models.Departure.last_day)).where(models.Departure.person_id == Person.id)
+    return (
+        select(Person.id.label("person_id"), Person.name.label("name"), last_day.scalar_subquery().label("last_day"))
+        .where(Person.id.in_(person_ids))
+        .order_by(Person.sort_key, Person.id)
+    )

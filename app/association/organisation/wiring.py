@@ -6,13 +6,16 @@ from flask import Flask
 from app.association.organisation import queries, routes, services
 from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
-from app.association.organisation.routes import board_size, features, numbers, papers, parts, terms
+from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
+from app.association.organisation.routes import board_size, features, leaving, numbers, papers, parts, terms
+from app.association.organisation.services.leaving import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http import menu, ui
+from app.kernel.jobs import worker
 from app.kernel.ops import startup
 
 _PEOPLE = ("people", "person", "new_person", "edit_person", "invite", "invite_all", "close_user", "remove_person")
@@ -23,6 +26,9 @@ def init_app(app: Flask) -> None:
     errors.register_messages(FEATURE_SENTENCES)
     ui.association_of_page.subscribe(routes.find_association_for_header)
     tasks.subscribe(routes.list_association_tasks)
+    errors.register_messages(LEAVING_SENTENCES)
+    tasks.subscribe(leaving.list_handover_tasks)
+    worker.periodic_tasks.subscribe(carry_out_departures)
     certificate_name.subscribe(services.get_association_name)
     app.before_request(routes.redirect_to_set_up)
     app.register_blueprint(routes.pages)

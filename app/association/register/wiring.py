@@ -3,8 +3,10 @@
 from flask import Flask
 
 from app.association.organisation.services import number_series
+from app.association.organisation.services.duties import duties
 from app.association.register import domain, exchange, routes, services
 from app.association.register.routes import moving
+from app.association.register.services import handover
 from app.kernel.core import errors
 from app.kernel.http import menu
 
@@ -18,6 +20,7 @@ _TABS = (
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(handover.list_duties)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(exchange.SENTENCES)
     number_series.subscribe(services.list_case_series)

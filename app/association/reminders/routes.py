@@ -24,7 +24,7 @@ def index() -> ViewResponse:
     """Show the awaited items and the latest reminders."""
     session, today = db.session(), clock.today()
     states = services.list_awaited_states(session)
-    obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle())}
+    obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle(session))}
     late = [state for state in states if state.awaited.due_on < today and not state.stopped]
     return render_template(
         "association/reminders/index.html",

@@ -4,16 +4,18 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, exists, func, select
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, Date, Select, bindparam, case, exists, func, or_, select
+from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
-from app.association.organisation.models import Body
+from app.association.organisation.models import Body, Seat
 from app.association.register.models import Case
 from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
 from app.decisions.assignments.models import Commission
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.minutes.domain.terms import ATTESTED, format_label
@@ -21,6 +23,41 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import is_attested_immediately
 
 _IS_ATTESTED: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested_immediately()
+
+
+def _select_holder_id() -> ColumnElement[int | None]:
+    """Select who has a commission: the chosen person or, if it is open and went to her office, its holder today."""
+    today = bindparam("commission_today", callable_=clock.today, type_=Date)
+    words = func.lower(Commission.to_words)
+    office = case(
+        (words.like("%förbundschef%"), Role.DIRECTOR.value),
+        (words.like("%vice ordförande%"), Role.VICE_CHAIR.value),
+        (words.like("%ordförande%"), Role.CHAIR.value),
+    )
+    seat = aliased(Seat)
+    is_office = (seat.role == office) & (func.coalesce(seat.body_id, Meeting.body_id) == Meeting.body_id)
+    own_seats = exists().where(seat.person_id == Commission.person_id, is_office).correlate_except(seat)
+    has_not_ended = or_(seat.valid_to.is_(None), seat.valid_to >= today)
+    holder = select(seat.person_id).where(is_office, seat.valid_from <= today, has_not_ended)
+    holder = holder.order_by(seat.valid_from.desc(), seat.id).limit(1).correlate_except(seat)
+    has_left_office = own_seats.where(seat.valid_to >= Meeting.held_on) & ~own_seats.where(has_not_ended)
+    is_passed_on = Commission.reported_on.is_(None) & has_left_office
+    return case((is_passed_on, holder.scalar_subquery()), else_=Commission.person_id)
+
+
+_HOLDER_ID = _select_holder_id()
+
+
+def select_open_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    """Select the unreported commissions by their chosen person, unless the next holder of her office has them."""
+    return (
+        select(Commission.person_id, Commission.id.label("row_id"), Commission.what)
+        .join(Paragraph, Paragraph.id == Commission.paragraph_id)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .where(
+            Commission.reported_on.is_(None), func.coalesce(_HOLDER_ID, Commission.person_id) == Commission.person_id
+        )
+    )
 
 
 def list_commissions(session: Session, *conditions: ColumnElement[bool]) -> list[CommissionRow]:
@@ -42,7 +79,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
             Commission.clause_key,
             Commission.what,
             Commission.to_words,
-            Commission.person_id,
+            Person.id.label("person_id"),
             func.coalesce(Person.name, "").label("person"),
             Commission.due_on,
             Commission.reported_on,
@@ -61,7 +98,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Body, Body.id == Meeting.body_id)
         .outerjoin(Case, Case.id == Paragraph.case_id)
-        .outerjoin(Person, Person.id == Commission.person_id)
+        .outerjoin(Person, Person.id == _HOLDER_ID)
         .order_by(
             Commission.reported_on.is_not(None),
             Commission.reported_on.desc(),

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.organisation.services.duties import Duty, SoleHolder
 from app.association.register import services as register_services
 from app.decisions.assignments import domain, queries
 from app.decisions.assignments.domain import CommissionRow
@@ -16,6 +17,7 @@ from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import PanelLink
 from app.kernel.database import audit_log
 from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -166,6 +168,7 @@ def report_commission(
     _require_valid_report(row, text, reported_on, register=register)
     commission.reported_on, commission.report = reported_on, text.strip()
     commission.reported_by = actor.name
+    commission.person_id = row.person_id  # she may have it by her office
     if register and row.case_id is not None:
         content = f"Redovisning av uppdraget i {row.given_at}: {row.what}"
         commission.record_id = register_services.register_record(
@@ -227,6 +230,7 @@ def mark_reported_at_meeting(session: Session, _actor: Actor | None, attested: A
         for commission_id in _iter_commission_ids(session, paragraph.agenda_item_id):
             commission = queries.lock_commission(session, commission_id)
             if commission.reported_on is None:
+                commission.person_id = queries.get_commission(session, commission_id).person_id
                 day = format_day(attested.meeting_on)
                 commission.reported_on, commission.reported_by = (attested.meeting_on, capfirst(commission.to_words))
                 commission.report = f"Redovisat på sammanträdet den {day}, {paragraph.label}."
@@ -273,3 +277,18 @@ def _queue_for_meeting(
         source_label=row.given_at,
         origin=origin,
     )
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "commissions",
+            "Uppdrag från styrelsen",
+            queries.select_open_by_person,
+            lambda row: PanelLink(capfirst(row.what), f"/uppdrag/{row.row_id}"),
+            Commission.person_id,
+            slot=SoleHolder(Commission.person_id),
+            subject=Commission,
+            is_still_open=lambda session, row_id: session.get_one(Commission, row_id).reported_on is None,
+        )
+    ]

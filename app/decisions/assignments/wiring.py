@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.organisation.services.duties import duties
 from app.decisions.assignments import domain, routes, services
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
@@ -16,6 +17,7 @@ from app.meetings.minutes.services import (
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(services.list_duties)
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     paragraph_panels.subscribe(routes.build_paragraph_panel)

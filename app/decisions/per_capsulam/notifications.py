@@ -6,6 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.queries import may_email
 from app.association.organisation.services import get_association_name
 from app.association.reminders.services import ReminderEmail
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
@@ -37,8 +38,8 @@ def queue_replaced(session: Session, decision: PerCapsulamDecision, voter: PerCa
 
 
 def queue_email(session: Session, decision: PerCapsulamDecision, email: Email, *, address: str, name: str) -> None:
-    """Queue an e-mail about a question; do nothing if the address is empty."""
-    if address:
+    """Queue an e-mail about a question; do nothing without an address, or for a leaver."""
+    if may_email(session, address):
         queue_rendered(
             session,
             email,

@@ -2,9 +2,11 @@
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
+from datetime import date
+from typing import Any
 
-from sqlalchemy import and_, or_, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy import Select, and_, exists, or_, select
+from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 from sqlalchemy.orm.interfaces import ORMOption
 
 from app.association.accounts import queries as accounts
@@ -234,3 +236,16 @@ def list_sent_with(session: Session, ids: Collection[int], file_ids: Collection[
     is_meant = PerCapsulamDecision.id.in_(ids) | PerCapsulamDecision.id.in_(holders)
     statement = select(PerCapsulamDecision).where(is_meant, PerCapsulamDecision.sent_at.is_not(None))
     return session.scalars(statement.order_by(PerCapsulamDecision.id)).all()
+
+
+def select_unanswered_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    successor = aliased(PerCapsulamVoter)
+    return (
+        select(PerCapsulamVoter.person_id, PerCapsulamDecision.id.label("row_id"), PerCapsulamDecision.heading)
+        .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamVoter.decision_id)
+        .where(
+            PerCapsulamDecision.state == PcState.ASKED,
+            ~exists().where(PerCapsulamAnswer.voter_id == PerCapsulamVoter.id),
+            ~exists().where(successor.replaces_id == PerCapsulamVoter.id),
+        )
+    )

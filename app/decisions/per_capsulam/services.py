@@ -11,6 +11,7 @@ from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.services.duties import Duty
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
@@ -28,6 +29,7 @@ from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.hooks import PanelLink
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.mail.templating import Email, render_email
@@ -599,3 +601,16 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     questions = queries.list_sent_with(session, rows.get("per_capsulam_decision", ()), rows.get("file_version", ()))
     readers = "Styrelsen och revisorerna läser frågan och dess handlingar efter inloggning."
     return [Exposure(f"Beslut per capsulam: {question.heading}", readers) for question in questions]
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "per_capsulam",
+            "Frågor per capsulam",
+            queries.select_unanswered_by_person,
+            lambda row: PanelLink(row.heading, f"/per-capsulam/{row.row_id}"),
+            models.PerCapsulamVoter.person_id,
+            "Den som får uppdraget tillfrågas automatiskt. På frågans sida kan du kalla in en ersättare.",
+        )
+    ]

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services import number_series
+from app.association.organisation.services.duties import duties
 from app.association.register.services import case_panels
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
@@ -17,6 +18,7 @@ from app.meetings.minutes.services import attested
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(services.list_duties)
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.on_minutes_attested)

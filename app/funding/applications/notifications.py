@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import LoginState, get_sender_name, list_people
+from app.association.organisation.queries import may_email
 from app.documents.screening import queries as screening
 from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
@@ -137,7 +138,7 @@ def queue_emails(
         without_access = email.with_paragraphs(note)
     queued_addresses: set[str] = set()
     for recipient in list_recipients(session, application) if to is None else to:
-        if not recipient.email or recipient.email.lower() in queued_addresses:
+        if not may_email(session, recipient.email) or recipient.email.lower() in queued_addresses:
             continue
         queued_addresses.add(recipient.email.lower())
         queue_rendered(

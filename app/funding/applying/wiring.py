@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services.readers import exposures
@@ -19,7 +20,7 @@ from app.funding.applying.routes import (
     start,
     submissions,
 )
-from app.funding.applying.services import attachments, board_day, declines, detaching
+from app.funding.applying.services import attachments, board_day, declines, detaching, handover
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
@@ -28,6 +29,7 @@ from app.meetings.agenda.services.telling import others_told
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(handover.list_duties)
     link_kinds.subscribe(list_link_kinds)
     errors.register_messages(checks.SENTENCES)
     errors.register_messages(completion_rules.SENTENCES)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Row, and_, exists, func, or_, select
+from sqlalchemy import Row, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.domain import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
@@ -195,4 +195,13 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         possible_users=frozenset(row.handler_id for row in handling),
         first_entry_ids={row.handler_id: row.id for row in sorted(handling, key=lambda entry: -entry.id)},
         handled_on=max((clock.local_date(row.at) for row in handling), default=None),
+    )
+
+
+def select_confirmed_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    person_id = ApproverConfirmation.person_id
+    return (
+        select(person_id, person_id.label("row_id"))
+        .join(User, User.person_id == person_id)
+        .where(User.closed_at.is_(None))
     )

@@ -9,6 +9,7 @@ from app.association.accounts.domain import INTERVENTION_ACTIONS
 from app.association.accounts.queries import get_person_entity
 from app.association.accounts.services import expire_invitations
 from app.association.organisation import queries as organisation
+from app.association.organisation.services.duties import Duty
 from app.association.reminders.services import Awaited
 from app.funding.approvers import notifications, queries
 from app.funding.approvers.domain import Approver
@@ -17,6 +18,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
+from app.kernel.core.hooks import PanelLink
 from app.kernel.database import audit_log, db
 
 _record_audit = audit_log.Recorder("approvers")
@@ -139,3 +141,16 @@ def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: o
 def _is_paying(session: Session) -> bool:
     """Say whether approvers matter yet. Until then an unconfirmed login has nothing that it could approve."""
     return Feature.APPLICATIONS not in organisation.get_hidden_features(session) and queries.has_payments(session)
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "approver",
+            "Attest",
+            queries.select_confirmed_by_person,
+            lambda _row: PanelLink("Attestanter", notifications.PATH),
+            advice="Bekräftelsen är personlig. Efterträdaren måste bekräftas av en annan attestant.",
+            is_task=False,
+        )
+    ]

@@ -18,7 +18,7 @@ from app.funding.agreements.domain import GrantedLine, PlannedPayment
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import models
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Line, Topic, sum_by_year
 from app.funding.applications.queries import TOPIC
@@ -552,3 +552,19 @@ def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
             for extension in initiative.extensions
         ),
     ]
+
+
+def select_live_collaborations(_after: date) -> Select[*tuple[Any, ...]]:
+    """Select who works with an application that is under way, or with an initiative that is not finished."""
+    application, collaborator = models.Application, models.Collaborator
+    sides = _select_owner_side_applications()
+    running = select(sides.c.application_id).join(Initiative, Initiative.id == sides.c.initiative_id)
+    running = running.where(Initiative.state.not_in(sorted(FINISHED_STATES)))
+    over = (ApplicationState.CLOSED, ApplicationState.WITHDRAWN, ApplicationState.DISMISSED)
+    is_granted = application.id.in_(select(select_signed_applications().c.application_id))
+    return (
+        select(collaborator.person_id, application.id.label("row_id"), application.name)
+        .join(application, application.id == collaborator.application_id)
+        .where(collaborator.part != WriterPart.FORMER)
+        .where((application.state.not_in(over) & ~is_granted) | application.id.in_(running))
+    )

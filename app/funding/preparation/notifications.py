@@ -3,6 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
+from app.association.organisation.queries import may_email
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.notifications import Recipient
@@ -12,6 +13,8 @@ from app.kernel.text.stored_text import spell_out_links
 
 
 def queue_to_member(session: Session, round_: Preparation, email: Email, to: Recipient) -> None:
+    if not may_email(session, to.email):
+        return
     queue_rendered(
         session,
         email,

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from typing import Any
 
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
@@ -487,3 +488,28 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
 def select_attached_file_ids() -> Select[int]:
     """Select the applications' attachments, which the link for an opinion may open."""
     return select(ApplicationFile.file_version_id)
+
+
+def select_open_opinions_by_person(after: date) -> Select[*tuple[Any, ...]]:
+    """Select the open opinions by the seat that is asked, unless the member has somebody else who can give them."""
+    other = aliased(Seat)
+
+    def is_asked(seat: type[Seat]) -> ColumnElement[bool]:
+        return (seat.body_id == Preparation.body_id) & (seat.member_organisation_id == Opinion.member_organisation_id)
+
+    has_colleague = exists().where(
+        is_asked(other),
+        other.person_id != Seat.person_id,
+        or_(other.valid_to.is_(None), other.valid_to > after),
+        ~organisation.has_left(other.person_id, after),
+    )
+    was_seated = or_(Seat.valid_to.is_(None), Seat.valid_to >= func.date(Preparation.assigned_at))
+    return (
+        select(Seat.person_id, Application.id.label("row_id"), Application.name)
+        .select_from(Opinion)
+        .join(Preparation, Preparation.id == Opinion.preparation_id)
+        .join(Application, Application.id == Preparation.application_id)
+        .join(Seat, is_asked(Seat))
+        .where(_IS_OPEN_ROUND, Opinion.state == OpinionState.OPEN, Opinion.replaced_at.is_(None))
+        .where(was_seated, ~has_colleague.correlate_except(other))
+    )

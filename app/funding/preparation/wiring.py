@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.documents.screening.queries import outgoing_files
@@ -10,6 +11,7 @@ from app.funding.preparation import domain, queries
 from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.routes import agenda, assigning, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
+from app.funding.preparation.services import leavers
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import renew_briefs
 from app.funding.preparation.services.handover import attach_report
@@ -21,6 +23,7 @@ from app.meetings.agenda.services import annex_offers, matter_taken_up, summons_
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(leavers.list_duties)
     link_kinds.subscribe(list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(

@@ -77,7 +77,12 @@ class MeetingForm(forms.EditForm):
     is_remote = BooleanField(
         "Alla deltar på distans", description="Styrelsen ska ha beslutat att tillåta det. Beslutet anges i protokollet."
     )
-    convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.coerce_id)
+    convener_id = SelectField(
+        "Sammankallande",
+        [Optional()],
+        coerce=forms.coerce_id,
+        description="Har personen lämnat sitt uppdrag står efterträdaren i kallelsen.",
+    )
     tell = forms.TellField()
     late_accepted = BooleanField(_LATE_NOTICE)
 
@@ -359,6 +364,7 @@ class SendForm(forms.ConfirmForm):
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
     after_version = forms.VersionField()
     late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
+    leaves_out_removed = BooleanField("Skicka inget till dem som inte längre är kallade")
     with_packet = BooleanField(
         "Bifoga hela handlingspaketet som PDF",
         description=(

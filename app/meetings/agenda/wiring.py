@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.bounces.services import addressed_at
 from app.association.organisation.services import seat_used
+from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services.readers import exposures
@@ -35,11 +36,12 @@ from app.meetings.agenda.routes import (  # add pages
     workspace,
 )
 from app.meetings.agenda.routes.summons import find_stopped_summons_url
-from app.meetings.agenda.services import attachments, reminders, replying, returned_links, summoning
+from app.meetings.agenda.services import attachments, handover, reminders, replying, returned_links, summoning
 from app.meetings.agenda.services.withdrawing import list_exposures
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(handover.list_duties)
     link_kinds.subscribe(returned_links.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(OUTSIDE_SENTENCES)

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import entry_links
-from app.association.organisation.queries import SeatRow
+from app.association.organisation.queries import SeatRow, may_email
 from app.association.organisation.services import get_association_name
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import Email, queue_rendered, render_email
@@ -41,7 +41,7 @@ def queue_called_off(
 
 def _queue(session: Session, proposal: CorrectionProposal, people: Iterable[SeatRow | PersonRow], email: Email) -> None:
     for person in people:
-        if person.email:
+        if may_email(session, person.email):
             queue_rendered(
                 session,
                 email,

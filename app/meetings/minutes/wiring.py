@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.organisation.services import number_series, numbers_given, seat_used
+from app.association.organisation.services.duties import duties
 from app.association.register.services import case_panels, decisions_read
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors
@@ -27,10 +28,11 @@ from app.meetings.minutes.routes import (  # they bring the others along
     ways_out,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
-from app.meetings.minutes.services import access, attestation, freezing, writing
+from app.meetings.minutes.services import access, attestation, freezing, handover, writing
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(handover.list_duties)
     errors.register_messages(SENTENCES)
     errors.register_messages(STAND_IN_SENTENCES)
     app.register_blueprint(routes.pages)

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services import entry_links
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import may_email
 from app.association.reminders.services import ReminderEmail
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
@@ -125,8 +126,8 @@ def queue_draft_read(session: Session, chair: Actor, meeting: Meeting, sender: P
 
 
 def _queue(session: Session, email: Email, about: MinutesVersion | Meeting, name: str, address: str) -> None:
-    """Queue an e-mail about a version or meeting; does nothing without an address."""
-    if address:
+    """Queue an e-mail about a version or meeting; does nothing without an address, or for a leaver."""
+    if may_email(session, address):
         queue_rendered(
             session,
             email,

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.organisation.services.duties import duties
 from app.association.register import services as register
 from app.association.reminders.services import awaited
 from app.documents.sealing.services import may_read_pdf
@@ -17,10 +18,11 @@ from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
 from app.reporting.annual_report.routes import audits, contents, deciding, writing  # their views join the blueprint
-from app.reporting.annual_report.services import adopting, matter, sending, signing
+from app.reporting.annual_report.services import adopting, handover, matter, sending, signing
 
 
 def init_app(app: Flask) -> None:
+    duties.subscribe(handover.list_duties)
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     register.matter_of_case.subscribe(matter.find_document_matter)

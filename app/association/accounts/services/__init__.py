@@ -301,7 +301,11 @@ def set_first_password(session: Session, person: Person, password: str) -> User:
     return user
 
 
-def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
+def expire_entry_links(session: Session, person_id: int) -> None:
+    session.execute(update(EntryLink).filter_by(person_id=person_id).values(expires_at=clock.now()))
+
+
+def close_user(session: Session, *, actor: Actor | None, person_id: int) -> None:
     """Close a person's login, ending its sessions, entry links and outside identities.
 
     The person stays in the register.
@@ -313,11 +317,11 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
     user = person.user
     if user is None or user.closed_at is not None:
         raise DomainError("accounts.no_login")
-    if user.id == actor.user_id:
+    if actor is not None and user.id == actor.user_id:
         raise DomainError("accounts.cannot_close_own")
     user.closed_at = clock.now()
     # A login that is opened again has no password, and old e-mails must not get to choose one.
-    session.execute(update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at))
+    expire_entry_links(session, person.id)
     revoke_all_sessions(session, user.id)
     identities.unbind_all(session, actor, user)
     record_audit(session, actor, person, "close_user", f"stängde kontot för {person.name}")

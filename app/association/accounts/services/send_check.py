@@ -22,6 +22,7 @@ class SendCheck:
     has_public_address: bool
     without_address: tuple[str, ...]
     locked_out: tuple[str, ...]  # get the e-mail, but have neither a login nor a link of their own
+    closed: tuple[str, ...] = ()  # those of ``locked_out`` whose account is closed, and who are not to be invited
 
 
 def check_before_send(
@@ -64,4 +65,5 @@ def check_before_send(
             and not gets_entry_link(person)
         )
         + names_without_login,
+        closed=tuple(person.name for person in recipients if person.email and person.login is LoginState.CLOSED),
     )

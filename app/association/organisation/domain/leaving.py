@@ -11,6 +11,9 @@ SENTENCES = {
     "leaving.seats_remain": "{name} har uppdrag kvar efter den dagen. Avsluta dem också, eller låt kontot vara öppet.",
     "leaving.successor_gone": "{name} har slutat eller har ett stängt konto. Välj någon annan.",
     "leaving.successor_without_login": "{name} saknar konto. Välj Ingen ännu, och bjud in personen först.",
+    "leaving.has_served": (
+        "{name} har redan kallats som ledamot till ett sammanträde som har ägt rum. Ändra uppdragen ett i taget."
+    ),
     "leaving.seat_kept": "Ersättaren kan bara träda in om uppdraget som ledamot avslutas.",
 }
 _ONE_HOLDER = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})  # whichever member has appointed her

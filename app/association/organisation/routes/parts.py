@@ -1,7 +1,7 @@
 """Pages of member organisations, bodies with their seats and § numbers, and notice boards."""
 
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from typing import Any
 
 from flask import Response, render_template, request, url_for
@@ -12,10 +12,12 @@ from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import find_next_vacancy
+from app.association.organisation.forms.leaving import create_stepping_in_field
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
-from app.association.organisation.services import terms
+from app.association.organisation.services import duties, leaving
+from app.association.organisation.services.stepping_in import propose_substitute
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
@@ -295,20 +297,51 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     committee_seats = []
     if stored is not None and place.of_board:
         committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
-    form = (CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **defaults)
+    substitute = _find_substitute(stored) if stored else None
+    fields = {}
+    if stored is not None and substitute is not None:
+        # Ticked only if the seat does not end early as it is, so that saving another change seats nobody.
+        is_vacated = stored.valid_to and propose_substitute(session, seat_id=stored.id, last_day=stored.valid_to)
+        fields["steps_in"] = create_stepping_in_field(substitute, is_ticked=not is_vacated)
+    form = (CommitteeMemberSeatForm if committee_seats else place.form).with_fields(fields, obj=stored, **defaults)
     form.set_choices(accounts.list_people(session), queries.list_members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
-        ends_others = committee_seats and form["ends_committee_seats"].data
-        edit = terms.edit_seat_with_committees if ends_others else services.edit_seat
         if stored is None:
             if form.run_service(services.add_seat, actor=require_actor(), values=values):
                 return place.redirect_back("Uppdraget är tillagt.")
-        elif form.run_service(edit, actor=require_actor(), seat_id=stored.id, values=values):
-            return place.redirect_back("Uppdraget är sparat.")
+        elif response := _save_seat(form, place, stored, values):
+            return response
     return form.render(
         "association/organisation/seat.html", place=place, stored=stored, committee_seats=committee_seats
     )
+
+
+def _find_substitute(seat: Seat) -> queries.SeatRow | None:
+    """Return who would step in if the seat ended early."""
+    day = min(clock.today(), (seat.valid_to or date.max) - timedelta(days=1))
+    at_end = seat.valid_to and propose_substitute(db.session(), seat_id=seat.id, last_day=seat.valid_to)
+    return at_end or propose_substitute(db.session(), seat_id=seat.id, last_day=max(day, seat.valid_from))
+
+
+def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatValues) -> Response | None:
+    """Save a seat. If it now ends earlier, go on to what still points at its holder."""
+    ends_earlier = values.person_id == stored.person_id and (values.valid_to or date.max) < (
+        stored.valid_to or date.max
+    )
+    if not form.run_service(
+        leaving.save_seat,
+        actor=require_actor(),
+        seat_id=stored.id,
+        values=values,
+        ends_committee_seats="ends_committee_seats" in form and form["ends_committee_seats"].data,
+        steps_in="steps_in" in form and form["steps_in"].data,
+    ):
+        return None
+    if ends_earlier and values.valid_to and duties.list_open_duties(db.session(), values.person_id, values.valid_to):
+        message = "Uppdraget är sparat. Här är det som personen fortfarande står för."
+        return flash_and_redirect(message, "association.hand_over", person_id=values.person_id, dag=values.valid_to)
+    return place.redirect_back("Uppdraget är sparat.")
 
 
 def _suggest_last_day(place: _Place) -> date | None:

@@ -18,7 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 
 
-def _end_seat(session: Session, actor: Actor, seat_id: int, last_day: date) -> None:
+def end_seat(session: Session, actor: Actor, seat_id: int, last_day: date) -> None:
     values = db.from_row(SeatValues, queries.get_row(session, models.Seat, seat_id), valid_to=last_day)
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
@@ -30,7 +30,7 @@ def edit_seat_with_committees(session: Session, *, actor: Actor, seat_id: int, v
     board_seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
     for seat in queries.list_committee_seats(session, person_id, clock.today()):
         if last_day := terms.find_earlier_board_end(seat, board_seats):
-            _end_seat(session, actor, seat.id, last_day)
+            end_seat(session, actor, seat.id, last_day)
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +110,7 @@ def start_term(
             code = "association.term_too_early"
             raise DomainError(code, field="first_day", name=seat.name, day=seat.valid_from)
         if (seat.valid_to or date.max) > eve:
-            _end_seat(session, actor, seat.id, eve)
+            end_seat(session, actor, seat.id, eve)
     unsaved: list[models.Seat] = []
     for appointment in appointments:
         term = first_day, last_day
@@ -118,7 +118,7 @@ def start_term(
     change = _build_term_change(session, outgoing, board_id, first_day)
     for seat in change.other_seats:
         if seat.id in ending_seat_ids:
-            _end_seat(session, actor, seat.id, eve)
+            end_seat(session, actor, seat.id, eve)
     return change
 
 

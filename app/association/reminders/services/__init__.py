@@ -35,7 +35,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services.entry_links import issue_link_by_address
-from app.association.organisation.queries import get_hidden_features
+from app.association.organisation.queries import get_hidden_features, may_email
 from app.association.reminders import queries
 from app.association.reminders.domain import DEFAULT_DAY_OFFSETS, Key, ReminderPlan
 from app.association.reminders.models import Reminder, ReminderMessage, StoppedReminder
@@ -129,12 +129,15 @@ class AwaitedState:
         """The day of the next automatic reminder."""
         return None if self.stopped else self.plan.find_next_day(clock.today())
 
-    def find_obstacle(self) -> str | None:
+    def find_obstacle(self, session: Session) -> str | None:
         """Return the error code that refuses a reminder now, or None. Pages offer their button by the same answer."""
         today = clock.today()
         if self.last == today:
             return "reminder.sent_today"
-        return None if self.awaited.build_email(today).names_by_address else "reminder.no_address"
+        addresses = self.awaited.build_email(today).names_by_address
+        if not addresses:
+            return "reminder.no_address"
+        return None if any(may_email(session, address) for address in addresses) else "reminder.recipient_gone"
 
 
 def list_awaited_states(session: Session) -> list[AwaitedState]:
@@ -202,7 +205,7 @@ def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> in
             ``.no_address``.
     """
     states = _get_awaited_states(session, keys)
-    obstacles = [state.find_obstacle() for state in states]
+    obstacles = [state.find_obstacle(session) for state in states]
     if all(obstacles):
         raise DomainError(min(filter(None, obstacles)))
     possible = [state for state, obstacle in zip(states, obstacles, strict=True) if not obstacle]
@@ -221,10 +224,13 @@ def queue_reminder_email(
 
     A link that creates a login is logged as ``actor``'s invitation.
     """
+    recipients = {address: name for address, name in reminder.names_by_address.items() if may_email(session, address)}
+    if not recipients:
+        return []
     personal = {**reminder.personal, **reminder.issue_personal()}
     sender = get_sender_name(session)
     queued = []
-    for address, name in reminder.names_by_address.items():
+    for address, name in recipients.items():
         link = reminder.page and issue_link_by_address(session, actor=actor, email=address, target=reminder.page)
         email = reminder.email.with_paragraphs(personal.get(address, ""), link)
         message = queue_rendered(

@@ -122,7 +122,7 @@ def _build_url(meeting: GroupMeeting) -> str:
 def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
     """Return the names of those who have a seat in a group today, by e-mail address."""
     seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
-    return {seat.email.lower(): seat.name for seat in seats if seat.email}
+    return {seat.email.lower(): seat.name for seat in seats if organisation.may_email(session, seat.email)}
 
 
 def _notify_group(session: Session, meeting: GroupMeeting, email: Email) -> int:

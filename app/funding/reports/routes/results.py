@@ -56,7 +56,7 @@ def index() -> ViewResponse:
     filled = {quarter for _, cells in rows for quarter, _ in cells}
     states = reminders.build_states(session, list_awaited(session, today, schedules)) if handles else []
     obstacles = {
-        state.awaited.key: "Stoppad" if state.stopped else OBSTACLE_WORDS.get(state.find_obstacle() or "")
+        state.awaited.key: "Stoppad" if state.stopped else OBSTACLE_WORDS.get(state.find_obstacle(db.session()) or "")
         for state in states
     }
     return render_template(

@@ -7,7 +7,7 @@ from sqlalchemy import ColumnElement, ColumnExpressionArgument, Select, case, ex
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
-from app.association.organisation.models import Seat
+from app.association.organisation.models import Body, Seat
 from app.association.register.models import Case
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
@@ -111,8 +111,9 @@ def _select_convener(*, meeting_id: int) -> db.Statement:
 
 def _select_coming(person_id: Any, after: date) -> Select[*tuple[Any, ...]]:
     """Select the columns of a duty for the meetings after a day that are not opened."""
-    return select(person_id.label("person_id"), Meeting.id.label("row_id"), Meeting.day.label("day")).where(
-        Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after
+    columns = (person_id.label("person_id"), Meeting.id.label("row_id"), Meeting.day, Meeting.held_on)
+    return select(*columns, Body.name.label("body")).where(
+        Body.id == Meeting.body_id, Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after
     )
 
 
@@ -136,7 +137,7 @@ def select_office_invitations(after: date) -> Select[*tuple[Any, ...]]:
 
 def select_authored_items(after: date) -> Select[*tuple[Any, ...]]:
     return (
-        select(ItemAuthor.person_id, AgendaItem.id.label("row_id"), AgendaItem.heading, Meeting.day.label("day"))
+        select(ItemAuthor.person_id, AgendaItem.id.label("row_id"), AgendaItem.heading, Meeting.day, Meeting.held_on)
         .join(AgendaItem, AgendaItem.id == ItemAuthor.agenda_item_id)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
         .where(Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after)

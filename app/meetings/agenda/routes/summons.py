@@ -187,6 +187,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
     audience = summoning.compute_audience(whole.convened.everybody, newest, context)
+    audience = summoning.drop_leavers(session, audience)
     rows = _build_recipient_rows(meeting, newest) if newest and not newest.outside else []
     opened_count = sum(row["opened"][0] == "done" for row in rows)
     summons_findings = screening.list_unapproved_findings(session, journey.scan_summons(context))
@@ -215,7 +216,9 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
         last_day=domain.last_summons_day(meeting.day, summons_days),
         days=summons_days,
-        button_label=(f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"),
+        button_label=f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
+        if audience.letters
+        else f"Registrera {document_name}",
         recipients=audience.to_email,
         removed=audience.removed,
         missing=[*parts.add_fix_links(meeting, journey.check_before_sending(facts) if changed else []), *panel_lacks],

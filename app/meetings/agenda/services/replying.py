@@ -10,6 +10,7 @@ from app.association.accounts import queries as accounts_queries
 from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
 from app.association.accounts.services import strong
 from app.association.organisation import queries as organisation_queries
+from app.association.organisation.queries import may_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -236,7 +237,7 @@ class _SubstituteNotifier:
         return self.build_link(seal_token(self.session, self.meeting, row.person_id, row.person.email))
 
     def _send(self, recipient: Reply, email: Email) -> None:
-        if recipient.person.email:
+        if may_email(self.session, recipient.person.email):
             queue_rendered(
                 self.session,
                 email,

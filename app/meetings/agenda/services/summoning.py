@@ -94,6 +94,12 @@ def compute_audience(
     )
 
 
+def drop_leavers(session: Session, audience: SummonsAudience) -> SummonsAudience:
+    """Do not tell somebody who has left that she is no longer called."""
+    told = (row for row in audience.removed if not row.email or organisation_queries.may_email(session, row.email))
+    return audience._replace(removed=tuple(told))
+
+
 def recipients_to_convenees(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
     """Convert a summons's recipients to convenees with their current names and addresses."""
     people = (row.person for row in rows)
@@ -134,6 +140,7 @@ def send_summons(
     release_reason: str = "",
     unseen_files: Collection[str] = (),
     with_packet: bool = False,
+    leaves_out_removed: bool = False,
     own_lines: str = "",
 ) -> Summons:
     """Freeze, register and e-mail the summons, ask for replies, mark the meeting summoned.
@@ -164,7 +171,9 @@ def send_summons(
         unseen_files = _renew_annexes(session, actor, meeting, unseen_files)
         context = documents.build_summons_context(session, meeting, previous_summons)
     convened = sending.load_convened(session, meeting)
-    audience = compute_audience(convened.everybody, newest, context)
+    audience = drop_leavers(session, compute_audience(convened.everybody, newest, context))
+    if leaves_out_removed:
+        audience = audience._replace(removed=())
     is_emailed = any(person.email for person in audience.to_email)
     lines = outgoing.accept_own_lines(session, actor, own_lines, about=[meeting], is_emailed=is_emailed)
     version = (newest.version if newest else 0) + 1

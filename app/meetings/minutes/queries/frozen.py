@@ -436,3 +436,12 @@ def list_redacted_version_ids(session: Session) -> set[int]:
     erased_ids = select(ErasedRow.row_id).where(ErasedRow.table_name == "file_version")
     is_redacted = MinutesVersion.voided_at.is_not(None), MinutesVersion.file_version_id.in_(erased_ids)
     return set(session.scalars(select(MinutesVersion.id).where(*is_redacted)))
+
+
+def select_awaited_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
+    return (
+        select_current_signers(Signer.id.label("row_id"), Meeting.day, Paragraph.number)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(is_frozen, Attestation.id.is_(None))
+    )

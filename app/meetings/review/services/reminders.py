@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import may_email
 from app.association.reminders.services import Awaited, send_reminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -37,6 +38,8 @@ def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, pe
     signer = waiting.get((version.id, person_id))
     if signer is None:
         raise DomainError("review.not_awaited")
+    if signer.email and not may_email(session, signer.email):
+        raise DomainError("reminder.recipient_gone")
     if not send_reminder(session, actor, _build_awaited(session, signer, clock.today())):
         raise DomainError("review.no_address", name=signer.name)
     return signer.email

@@ -3,12 +3,14 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.models import MemberOrganisation
+from app.association.organisation.domain import REGULAR_SEATS, BodyKind
+from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.register.domain import DecisionRecorded
 from app.association.register.models import Record
 from app.documents.files.models import FileVersion
@@ -25,7 +27,14 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory, SignatureAnswer, progress
-from app.reporting.annual_report.models import AuditReport, Discharge, YearDocument, YearSection, YearSending
+from app.reporting.annual_report.models import (
+    AuditReport,
+    Discharge,
+    YearDocument,
+    YearSection,
+    YearSending,
+    YearSignature,
+)
 
 
 def _select_current() -> Select[YearDocument]:
@@ -345,3 +354,16 @@ def publication_version(document: YearDocument) -> int:
 def select_budget_cases() -> Select[*tuple[int | None]]:
     """Select the cases whose verksamhetsplan holds a budget to adopt (rule F19)."""
     return select(YearDocument.case_id).where(YearDocument.budget_id.is_not(None))
+
+
+def select_unsigned_by_person(after: date) -> Select[*tuple[Any, ...]]:
+    """Select the adopted årsredovisningar by the regulars who adopted them, still sit and have not signed."""
+    has_signed = exists().where(YearSignature.document_id == YearDocument.id, YearSignature.person_id == Seat.person_id)
+    is_seated = (Seat.valid_from <= YearDocument.adopted_on) & or_(Seat.valid_to.is_(None), Seat.valid_to >= after)
+    return (
+        _select_current()
+        .with_only_columns(Seat.person_id, YearDocument.id.label("row_id"), YearDocument.kind, YearDocument.year)
+        .join_from(YearDocument, Seat, is_seated & Seat.role.in_(sorted(REGULAR_SEATS)))
+        .join(Body, (Body.id == Seat.body_id) & (Body.kind == BodyKind.BOARD))
+        .where(YearDocument.kind == PaperKind.ANNUAL, YearDocument.signed_on.is_(None), ~has_signed)
+    )

@@ -85,6 +85,8 @@ PAGE_SECTIONS = {
     "association": "kom-igang#lägg-till-styrelsen",
     "association.edit_notice_board": "kom-igang#ange-anslagstavlorna",
     "association.features": "kom-igang#kontrollera-inställningarna",
+    "association.hand_over": "kom-igang#lämna-över-när-någon-slutar",
+    "association.last_day": "kom-igang#lämna-över-när-någon-slutar",
     "association.member_board": "kom-igang#ange-anslagstavlorna",
     "association.new_notice_board": "kom-igang#ange-anslagstavlorna",
     "association.board_size": "kom-igang#bekrafta-antalet-platser",

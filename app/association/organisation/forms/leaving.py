@@ -1,0 +1,101 @@
+"""Forms for *Någon slutar*."""
+
+from collections.abc import Sequence
+from typing import Any, Self
+
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.validators import InputRequired
+
+from app.association.accounts.queries import PersonRow
+from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.queries import SeatRow
+from app.association.organisation.services.duties import Duty
+from app.association.organisation.services.leaving import Answer, Choices, Plan
+from app.kernel.database import editing
+from app.kernel.http.forms import ConfirmForm, DateField, Form
+
+_OUTCOME_WORDS = {Outcome.WAIT: "Ingen ännu", Outcome.DROP: "Ingen ska ta över", Outcome.KEEP: "{name} fortsätter"}
+
+
+class LastDayForm(Form):
+    last_day = DateField("Sista dag", "Fyll i sista dagen.", description="Dagen kan redan ha passerat.")
+
+
+def create_stepping_in_field(substitute: SeatRow, *, is_ticked: bool) -> BooleanField:
+    return BooleanField(f"Låt ersättaren {substitute.name} träda in som ledamot", default=is_ticked)
+
+
+def describe_seat(seat: SeatRow) -> str:
+    return f"{seat.role_word} i {format_mid_sentence(seat.body_name)}" if seat.body_name else seat.role_word
+
+
+class HandoverForm(ConfirmForm):
+    """Has the fields "seat-<id>", "substitute-<id>", one for each duty by its key, and ``closes_account``."""
+
+    plan: Plan
+
+    @classmethod
+    def of(
+        cls,
+        plan: Plan,
+        person: PersonRow,
+        people: Sequence[PersonRow],
+        answered: dict[str, Answer],
+        *,
+        closes: str | None,
+    ) -> Self:
+        """Build the form. If a seat ends on the day already, the others are not ticked: she may stay in them."""
+        fields: dict[str, Any] = {"plan": plan}
+        ends_all = all(row.runs_on for row in plan.seats) and not answered
+        for row in plan.seats:
+            if row.runs_on:
+                label = f"Avsluta uppdraget som {describe_seat(row.seat)}"
+                fields[f"seat-{row.seat.id}"] = BooleanField(label, default=ends_all)
+            if row.substitute:
+                is_ticked = row.runs_on and ends_all
+                fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=is_ticked)
+        for duty, _ in plan.open_duties:
+            if duty.slot:
+                fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key))
+        if person.user_id and person.closed_at is None:
+            fields["closes_account"] = RadioField(
+                "Ska kontot stängas efter sista dagen?",
+                [InputRequired("Välj om kontot ska stängas.")],
+                choices={"yes": "Ja, stäng kontot", "no": "Nej, låt det vara öppet"},
+                default=closes,
+            )
+        shown = (plan.seats, [(duty.key, links) for duty, links in plan.open_duties])
+        return cls.with_fields(fields, version=editing.content_version(shown))
+
+    def _is_ticked(self, name: str) -> bool:
+        return name in self and bool(self[name].data)
+
+    def to_choices(self) -> Choices:
+        seats = self.plan.seats
+        return Choices(
+            ending_seat_ids={row.seat.id for row in seats if self._is_ticked(f"seat-{row.seat.id}")},
+            substitute_seat_ids={
+                row.seat.id: row.substitute.id
+                for row in seats
+                if row.substitute and self._is_ticked(f"substitute-{row.seat.id}")
+            },
+            answers={duty.key: _parse_answer(self[duty.key].data) for duty, _ in self.plan.open_duties if duty.slot},
+            closes_account="closes_account" in self and self["closes_account"].data == "yes",
+        )
+
+
+def _create_successor_field(
+    duty: Duty, plan: Plan, person: PersonRow, people: Sequence[PersonRow], answer: Answer | None
+) -> SelectField:
+    choices = {outcome.value: _OUTCOME_WORDS[outcome].format(name=person.name) for outcome in duty.outcomes}
+    choices |= {str(other.id): other.label for other in people if other.user_id or not duty.needs_login}
+    proposed = str(plan.successor_id)
+    if answer and answer.outcome is not Outcome.WAIT:
+        proposed = str(answer.successor_id or answer.outcome.value)
+    default = proposed if proposed in choices else duty.outcomes[0].value
+    return SelectField(f"{duty.heading}: vem tar över?", choices=choices, default=default)
+
+
+def _parse_answer(value: str) -> Answer:
+    return Answer(Outcome.HAND_OVER, int(value)) if value.isdigit() else Answer(Outcome(value))

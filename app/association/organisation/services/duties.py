@@ -1,0 +1,139 @@
+"""What points at a person, as the other packages list it for *Någon slutar*.
+
+A package subscribes to ``duties`` with one :class:`Duty` for each column that is declared ``points.OFFICE`` or
+``points.AWAITED``.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, NamedTuple, Protocol
+
+from sqlalchemy import Row, Select, Subquery, exists, func, literal, or_, select, union_all
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from app.association.organisation import queries
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.models import Departure, Handover, Seat
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook, PanelLink
+from app.kernel.database import db
+
+HELD = "held"
+"""The part of somebody who simply has a row."""
+
+
+class Slot(Protocol):
+    """Reads and sets a person's part in a row; None is no part."""
+
+    def get(self, session: Session, row_id: int, person_id: int) -> str | None: ...
+
+    def put(self, session: Session, actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None: ...
+
+
+@dataclass(frozen=True, slots=True)
+class SoleHolder:
+    """The slot of a column that names one person. It never replaces somebody else."""
+
+    column: InstrumentedAttribute[int | None]
+
+    def get(self, session: Session, row_id: int, person_id: int) -> str | None:
+        row = session.get(self.column.class_, row_id)
+        return HELD if getattr(row, self.column.key) == person_id else None
+
+    def put(self, session: Session, _actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
+        row = session.get(self.column.class_, row_id)
+        if getattr(row, self.column.key) in {None, person_id}:
+            setattr(row, self.column.key, person_id if part else None)
+
+
+@dataclass(frozen=True, slots=True)
+class Duty:
+    """One kind of thing that points at a person."""
+
+    key: str  # stored
+    heading: str
+    # What is open after a day, with the columns ``person_id`` and ``row_id``, and ``held_on`` if it has a day.
+    # The day may be a bind parameter.
+    select_open: Callable[[date], Select[*tuple[Any, ...]]]
+    describe: Callable[[Row[*tuple[Any, ...]]], PanelLink]
+    column: InstrumentedAttribute[Any] | None = None
+    advice: str = ""
+    # Without these two nobody can take it over, and ``advice`` gives the way forward.
+    slot: Slot | None = None
+    subject: type[Any] | None = None  # the model of ``row_id``, in whose log the handover is written
+    top_part: str = ""  # the one part that replaces what the successor has already
+    outcomes: Sequence[Outcome] = (Outcome.WAIT, Outcome.DROP, Outcome.KEEP)  # the first is proposed for want of one
+    needs_login: bool = False
+    is_by_seat: bool = True  # it is stranded when her last seat ends, and not only when she has left
+    is_task: bool = True
+    is_dated: bool = False  # its rows are meetings after the last day, so it is handed over at once
+    is_still_open: Callable[[Session, int], bool] = lambda _session, _row_id: True  # asked before taking back
+
+
+duties: Hook[[], Sequence[Duty]] = Hook()
+
+
+def list_duties() -> list[Duty]:
+    """List every kind, those that can be handed over first."""
+    return sorted((duty for answer in duties() for duty in answer), key=lambda duty: duty.slot is None)
+
+
+def fetch_open(session: Session, duty: Duty, person_id: int, last_day: date) -> Sequence[Row[*tuple[Any, ...]]]:
+    rows = duty.select_open(last_day).subquery()
+    statement = select(rows).where(rows.c.person_id == person_id).distinct()
+    return session.execute(statement.order_by(rows.c.get("held_on", rows.c.row_id), rows.c.row_id)).all()
+
+
+class OpenDuty(NamedTuple):
+    duty: Duty
+    links: list[PanelLink]
+
+
+def list_open_duties(session: Session, person_id: int, last_day: date) -> list[OpenDuty]:
+    """List what points at a person after her last day."""
+    return [
+        OpenDuty(duty, [duty.describe(row) for row in rows])
+        for duty in list_duties()
+        if (rows := fetch_open(session, duty, person_id, last_day))
+    ]
+
+
+class Stranded(NamedTuple):
+    """Somebody who has left, or is leaving, and at whom something still points."""
+
+    person_id: int
+    name: str
+    last_day: date | None
+
+
+def list_stranded(session: Session, today: date) -> list[Stranded]:
+    return db.fetch_all(session, Stranded, _select_stranded(len(list_duties()), today=today))
+
+
+@db.prepared
+def _select_stranded(_kind_count: int, *, today: date) -> db.Statement:
+    person_ids = union_all(*(_select_stranded_ids(duty, today) for duty in list_duties() if duty.is_task))
+    return queries.select_names_with_last_day(person_ids)
+
+
+def _select_stranded_ids(duty: Duty, today: date) -> Select[int]:
+    rows: Subquery = duty.select_open(today).subquery()
+    person_id = rows.c.person_id
+
+    def is_answered(outcome: Outcome) -> Any:
+        answer = exists().where(
+            Departure.person_id == person_id,
+            Handover.departure_id == Departure.id,
+            Handover.duty == duty.key,
+            Handover.outcome == outcome,
+        )
+        if duty.is_dated:
+            answer = answer.where(Departure.last_day < rows.c.held_on)
+        return answer.correlate_except(Departure, Handover)
+
+    reasons = [queries.has_left(person_id, today), is_answered(Outcome.WAIT)]
+    if duty.is_by_seat:
+        last_day = select(func.max(func.coalesce(Seat.valid_to, literal(date.max)))).where(Seat.person_id == person_id)
+        reasons.append(last_day.correlate_except(Seat).scalar_subquery() < today)
+    return select(person_id).where(or_(*reasons), ~is_answered(Outcome.KEEP))

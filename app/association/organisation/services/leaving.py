@@ -1,0 +1,325 @@
+"""Somebody leaves: her seats end, and what points at her goes to others after her last day."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, timedelta
+from typing import Any, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts import services as account_services
+from app.association.organisation import queries, services
+from app.association.organisation.domain.leaving import Outcome, find_successor_id
+from app.association.organisation.models import Departure, Handover, Seat
+from app.association.organisation.queries import SeatRow
+from app.association.organisation.services import duties, stepping_in, terms
+from app.association.organisation.services.duties import Duty, OpenDuty
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db
+
+_record_audit = audit_log.Recorder("leaving")
+
+
+class SeatPlan(NamedTuple):
+    """A seat that she has on her last day, and who follows her in it."""
+
+    seat: SeatRow
+    runs_on: bool
+    successor: SeatRow | None
+    substitute: SeatRow | None  # who can step in (lag 2003:1210, 15 §)
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """What the page shows for a last day."""
+
+    seats: list[SeatPlan]
+    later_seats: list[SeatRow]
+    open_duties: list[OpenDuty]
+    successor_id: int | None
+
+
+class Answer(NamedTuple):
+    outcome: Outcome
+    successor_id: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Choices:
+    """What the office has answered. A duty without an answer is left as it is."""
+
+    ending_seat_ids: Collection[int] = ()
+    substitute_seat_ids: Mapping[int, int] = field(default_factory=dict)  # by the ledamot's seat
+    answers: Mapping[str, Answer] = field(default_factory=dict)  # by the duty's key
+    closes_account: bool = False
+
+
+def find_last_day(session: Session, person_id: int) -> date | None:
+    """Return the last day that is on record: that of a departure, or of her last seat if all have ended."""
+    days = [departure.last_day for departure in queries.list_departures(session, person_id)]
+    ends = [seat.valid_to or date.max for seat in queries.list_person_seats(session, person_id)]
+    if ends and max(ends) < clock.today():
+        days.append(max(ends))
+    return max(days, default=None)
+
+
+def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
+    """Gather her seats and duties. The successor is the holder of the same office on the next day, or else today."""
+    own_seats = queries.list_person_seats(session, person_id)
+    gone_ids = queries.list_ids_of_leavers(session)
+    next_day = last_day + timedelta(days=1)
+    holders = [
+        [seat for seat in queries.list_all_seats_on(session, day) if seat.person_id not in gone_ids]
+        for day in (next_day, max(next_day, clock.today()))
+    ]
+    seats = [
+        SeatPlan(
+            seat,
+            runs_on=(seat.valid_to or date.max) > last_day,
+            successor=_find_successor(seat, holders, last_day),
+            substitute=stepping_in.propose_substitute(session, seat_id=seat.id, last_day=last_day),
+        )
+        for seat in own_seats
+        if seat.valid_from <= last_day <= (seat.valid_to or date.max)
+    ]
+    followers = (row.successor or row.substitute for row in sorted(seats, key=lambda row: row.runs_on))
+    first_follower = next(followers, None)
+    return Plan(
+        seats,
+        later_seats=[seat for seat in own_seats if seat.valid_from > last_day],
+        open_duties=duties.list_open_duties(session, person_id, last_day),
+        successor_id=first_follower.person_id if first_follower else None,
+    )
+
+
+def _find_successor(seat: SeatRow, holders: Sequence[Sequence[SeatRow]], last_day: date) -> SeatRow | None:
+    for seats in holders:
+        if successor_id := find_successor_id(seat, seats, last_day):
+            return next(other for other in seats if other.person_id == successor_id)
+    return None
+
+
+def record_departure(session: Session, *, actor: Actor, person_id: int, last_day: date, choices: Choices) -> Departure:
+    """End seats and hand over. What has no day of its own, and the account, wait until the last day has passed.
+
+    Pressing again for the same day adds to the same departure.
+
+    Raises:
+        DomainError: on a duty's key, on ``closes_account``, or as when a seat is edited.
+    """
+    person = accounts.get_person_entity(session, person_id)
+    session.refresh(person, with_for_update=True)  # two presses are taken one after the other
+    earlier = queries.list_departures(session, person_id)
+    departure = next((row for row in earlier if row.last_day == last_day), None)
+    if departure is None:
+        departure = Departure(person=person, last_day=last_day, seat_changes=[])
+        session.add(departure)
+    _end_seats(session, actor, departure, choices)
+    for duty in duties.list_duties():
+        if duty.slot and duty.key in choices.answers:
+            _add_handover(session, departure, earlier, duty, choices.answers[duty.key])
+    every_departure = {departure, *earlier}
+    keeps_duties = any(handover.outcome is Outcome.KEEP for row in every_departure for handover in row.handovers)
+    for row in every_departure:
+        row.keeps_duties = keeps_duties
+    if choices.closes_account:
+        _check_closing(session, actor, departure)
+    departure.closes_account = choices.closes_account
+    departure.is_pending = True
+    _record_audit(session, actor, person, "recorded", f"registrerade {last_day} som sista dag för {person.name}")
+    _carry_out(session, actor, departure)
+    return departure
+
+
+def _map_last_days(session: Session) -> dict[int, str | None]:
+    rows = session.execute(select(Seat.id, Seat.valid_to))
+    return {seat_id: valid_to.isoformat() if valid_to else None for seat_id, valid_to in rows}
+
+
+def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Choices) -> None:
+    """End the chosen seats and let substitutes step in, noting what each seat was."""
+    last_day = departure.last_day
+    before = _map_last_days(session)
+    for seat in queries.list_person_seats(session, departure.person.id):
+        runs_on = seat.valid_from <= last_day < (seat.valid_to or date.max)
+        if runs_on and seat.id in choices.ending_seat_ids:
+            terms.end_seat(session, actor, seat.id, last_day)
+        elif runs_on and seat.id in choices.substitute_seat_ids:
+            raise DomainError("leaving.seat_kept", field=f"substitute-{seat.id}")
+        if substitute_seat_id := choices.substitute_seat_ids.get(seat.id):
+            stepping_in.step_in(session, actor=actor, seat_id=seat.id, substitute_seat_id=substitute_seat_id)
+    session.flush()
+    changes = [
+        {"id": seat_id, "before": before.get(seat_id), "after": after, "is_added": seat_id not in before}
+        for seat_id, after in sorted(_map_last_days(session).items())
+        if seat_id not in before or before[seat_id] != after
+    ]
+    departure.seat_changes = [*departure.seat_changes, *changes]
+
+
+def _add_handover(
+    session: Session, departure: Departure, earlier: Sequence[Departure], duty: Duty, answer: Answer
+) -> None:
+    """Store an answer in place of any about the same duty that has moved nothing yet."""
+    if answer.successor_id is not None:
+        successor = accounts.get_person(session, answer.successor_id)
+        if successor.id == departure.person_id or successor.id in queries.list_ids_of_leavers(session):
+            raise DomainError("leaving.successor_gone", field=duty.key, name=successor.name)
+        if duty.needs_login and successor.user_id is None:
+            raise DomainError("leaving.successor_without_login", field=duty.key, name=successor.name)
+    for row in earlier:
+        row.handovers = [handover for handover in row.handovers if handover.duty != duty.key or handover.moved]
+    departure.handovers.append(Handover(duty=duty.key, outcome=answer.outcome, successor_id=answer.successor_id))
+
+
+def _check_closing(session: Session, actor: Actor, departure: Departure) -> None:
+    person = departure.person
+    seats = queries.list_person_seats(session, person.id)
+    if departure.keeps_duties or any((seat.valid_to or date.max) > departure.last_day for seat in seats):
+        raise DomainError("leaving.seats_remain", field="closes_account", name=person.name)
+    if person.id == actor.person_id and departure.last_day < clock.today():
+        raise DomainError("accounts.cannot_close_own", field="closes_account")
+
+
+def carry_out_departures(session: Session) -> None:
+    """Hand over for those whose last day has now passed. A periodic task of the worker."""
+    due = select(Departure).where(Departure.is_pending, Departure.last_day < clock.today())
+    for departure in session.scalars(due.order_by(Departure.last_day, Departure.id).with_for_update()).all():
+        _carry_out(session, None, departure)
+
+
+def _carry_out(session: Session, actor: Actor | None, departure: Departure) -> None:
+    session.flush()
+    has_passed = departure.last_day < clock.today()
+    duties_by_key = {duty.key: duty for duty in duties.list_duties()}
+    gone_ids = queries.list_ids_of_leavers(session)
+    for handover in departure.handovers:
+        duty = duties_by_key[handover.duty]
+        if handover.is_done or not (has_passed or duty.is_dated):
+            continue
+        if handover.successor_id in gone_ids:  # since she was chosen
+            handover.outcome = Outcome.WAIT
+            handover.successor_id = None
+        if handover.outcome in {Outcome.HAND_OVER, Outcome.DROP}:
+            rows = duties.fetch_open(session, duty, departure.person_id, departure.last_day)
+            handover.moved = [_move(session, actor, departure, handover, duty, row.row_id) for row in rows]
+            handover.is_done = True
+    if has_passed:
+        departure.is_pending = False
+        _shut_out(session, actor, departure)
+    session.flush()
+
+
+def _shut_out(session: Session, actor: Actor | None, departure: Departure) -> None:
+    """Stop the links that would create an account, and close hers if asked. Not if she has got a new seat since."""
+    person = departure.person
+    if person.id not in queries.list_ids_of_leavers(session):
+        return
+    account_services.expire_entry_links(session, person.id)
+    if person.user is not None and person.user.closed_at is None:
+        account_services.expire_invitations(session, person.user)
+        if departure.closes_account:
+            account_services.close_user(session, actor=actor, person_id=person.id)
+
+
+def _move(
+    session: Session, actor: Actor | None, departure: Departure, handover: Handover, duty: Duty, row_id: int
+) -> list[Any]:
+    """Move one row, and return its id, her part and the successor's earlier part."""
+    slot = db.require(duty.slot)
+    part = slot.get(session, row_id, departure.person_id)
+    slot.put(session, actor, row_id, departure.person_id, None)
+    sentence = f"tog bort {departure.person.name}, som slutar"
+    earlier_part = None
+    if handover.successor_id is not None:
+        earlier_part = slot.get(session, row_id, handover.successor_id)
+        if earlier_part is None or part == duty.top_part:
+            slot.put(session, actor, row_id, handover.successor_id, part)
+        successor = accounts.get_person_entity(session, handover.successor_id)
+        sentence = f"lämnade över från {departure.person.name} till {successor.name}"
+    _record_on_row(session, actor, duty, row_id, "handed_over", sentence)
+    return [row_id, part, earlier_part]
+
+
+def _record_on_row(session: Session, actor: Actor | None, duty: Duty, row_id: int, action: str, sentence: str) -> None:
+    subject = session.get_one(db.require(duty.subject), row_id)
+    _record_audit(session, actor, subject, action, f"{sentence} ({duty.heading.lower()})")
+
+
+def take_back_departure(session: Session, *, actor: Actor, person_id: int, departure_id: int) -> None:
+    """Undo a departure that was a mistake. What has been changed or finished since stays, and so does a closed account.
+
+    Raises:
+        DomainError: ``leaving.has_served``, or as when a seat is edited.
+    """
+    departures = queries.list_departures(session, person_id)
+    departure = db.or_404(next((row for row in departures if row.id == departure_id), None))
+    for change in sorted(departure.seat_changes, key=lambda change: not change["is_added"]):  # make room first
+        _restore_seat(session, actor, change)
+    duties_by_key = {duty.key: duty for duty in duties.list_duties()}
+    for handover in reversed(departure.handovers):
+        for moved in handover.moved:
+            _move_back(session, actor, departure, handover, duties_by_key[handover.duty], moved)
+    person = departure.person
+    _record_audit(session, actor, person, "taken_back", f"ångrade att {person.name} slutar {departure.last_day}")
+    session.delete(departure)
+    session.flush()
+
+
+def _parse_day(text: str | None) -> date | None:
+    return date.fromisoformat(text) if text else None
+
+
+def _restore_seat(session: Session, actor: Actor, change: Mapping[str, Any]) -> None:
+    seat = session.get(Seat, change["id"])
+    if seat is None or seat.valid_to != _parse_day(change["after"]):
+        return
+    if not change["is_added"]:
+        values = db.from_row(services.SeatValues, seat, valid_to=_parse_day(change["before"]))
+        services.edit_seat(session, actor=actor, seat_id=seat.id, values=values)
+        return
+    # A summons to a coming meeting is no obstacle: she was summoned as substitute too.
+    yesterday = clock.today() - timedelta(days=1)
+    so_far = Seat(person_id=seat.person_id, body_id=seat.body_id, valid_from=seat.valid_from, valid_to=yesterday)
+    if any(services.seat_used(session, so_far)):
+        raise DomainError("leaving.has_served", name=seat.person.name)
+    _record_audit(session, actor, seat.person, "seat_taken_back", f"ångrade att {seat.person.name} blev ledamot")
+    session.delete(seat)
+    session.flush()
+
+
+def _move_back(
+    session: Session, actor: Actor, departure: Departure, handover: Handover, duty: Duty, moved: Sequence[Any]
+) -> None:
+    row_id, part, earlier_part = moved
+    slot = db.require(duty.slot)
+    if session.get(db.require(duty.subject), row_id) is None or not duty.is_still_open(session, row_id):
+        return
+    if handover.successor_id is not None:
+        if slot.get(session, row_id, handover.successor_id) is None:
+            return
+        slot.put(session, actor, row_id, handover.successor_id, earlier_part)
+    slot.put(session, actor, row_id, departure.person_id, part)
+    _record_on_row(session, actor, duty, row_id, "handed_back", f"ångrade överlämningen från {departure.person.name}")
+
+
+def save_seat(
+    session: Session,
+    *,
+    actor: Actor,
+    seat_id: int,
+    values: services.SeatValues,
+    ends_committee_seats: bool,
+    steps_in: bool,
+) -> None:
+    """Save a seat and, if asked and it ends before its term, let the substitute step in."""
+    edit = terms.edit_seat_with_committees if ends_committee_seats else services.edit_seat
+    edit(session, actor=actor, seat_id=seat_id, values=values)
+    if values.valid_to is None or not steps_in:
+        return
+    if substitute := stepping_in.propose_substitute(session, seat_id=seat_id, last_day=values.valid_to):
+        stepping_in.step_in(session, actor=actor, seat_id=seat_id, substitute_seat_id=substitute.id)

@@ -1,0 +1,64 @@
+"""The applications and initiatives of a contact who leaves."""
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.services.duties import Duty
+from app.funding.applications import notifications
+from app.funding.applications.domain import WriterPart
+from app.funding.applications.models import Application, Collaborator, FormerCollaborator
+from app.funding.applications.services import Colleague, add_collaborator
+from app.funding.applying.services.collaborators import notify_added_collaborator
+from app.funding.initiatives.queries import select_live_collaborations
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import PanelLink
+
+
+def _find(session: Session, application_id: int, person_id: int) -> Collaborator | None:
+    statement = select(Collaborator).filter_by(application_id=application_id, person_id=person_id)
+    return session.scalar(statement.where(Collaborator.part != WriterPart.FORMER))
+
+
+class _Collaborators:
+    def get(self, session: Session, row_id: int, person_id: int) -> str | None:
+        collaborator = _find(session, row_id, person_id)
+        return collaborator.part.value if collaborator else None
+
+    def put(self, session: Session, actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
+        collaborator = _find(session, row_id, person_id)
+        if collaborator and part:
+            collaborator.part = WriterPart(part)
+        elif collaborator:
+            session.delete(collaborator)
+            session.merge(FormerCollaborator(application_id=row_id, person_id=person_id, removed_at=clock.now()))
+        elif part:
+            application = session.get_one(Application, row_id)
+            person = accounts.get_person_entity(session, person_id)
+            add_collaborator(session, actor, application, person, WriterPart(part))
+            colleague = Colleague(
+                given_name=person.given_name, family_name=person.family_name, email=person.email, part=WriterPart(part)
+            )
+            url = notifications.build_application_url(application)
+            notify_added_collaborator(session, application, person, colleague, url, actor=actor)
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "applications",
+            "Ansökningar och insatser",
+            select_live_collaborations,
+            lambda row: PanelLink(row.name or "Ansökan utan namn", f"/ansokningar/{row.row_id}/byt-kontakt"),
+            Collaborator.person_id,
+            "Den som tar över får ett meddelande. Öppna en rad för att bjuda in en ny kontakt.",
+            slot=_Collaborators(),
+            subject=Application,
+            top_part=WriterPart.SUBMIT,
+            outcomes=(Outcome.WAIT, Outcome.KEEP),  # an application must keep somebody who can submit
+            needs_login=True,
+            is_by_seat=False,
+        )
+    ]

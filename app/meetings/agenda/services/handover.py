@@ -1,0 +1,97 @@
+"""The coming meetings of somebody who leaves."""
+
+from typing import Any
+
+from sqlalchemy import Row, delete, select
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.services.duties import HELD, Duty, SoleHolder
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import PanelLink
+from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart
+from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting
+from app.meetings.agenda.queries import invited
+
+
+class _Guests:
+    def get(self, session: Session, row_id: int, person_id: int) -> str | None:
+        part = session.scalar(select(Invitee.part).filter_by(meeting_id=row_id, person_id=person_id))
+        return part.value if part else None
+
+    def put(self, session: Session, _actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
+        if part is None:
+            session.execute(delete(Invitee).filter_by(meeting_id=row_id, person_id=person_id))
+        elif self.get(session, row_id, person_id) is None:
+            session.add(Invitee(meeting_id=row_id, person_id=person_id, part=InviteePart(part)))
+
+
+class _Authors:
+    def get(self, session: Session, row_id: int, person_id: int) -> str | None:
+        return HELD if session.get(ItemAuthor, (row_id, person_id)) else None
+
+    def put(self, session: Session, _actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
+        if part is None:
+            session.execute(delete(ItemAuthor).filter_by(agenda_item_id=row_id, person_id=person_id))
+        else:
+            session.merge(ItemAuthor(agenda_item_id=row_id, person_id=person_id))
+
+
+def _describe_meeting(row: Row[*tuple[Any, ...]]) -> PanelLink:
+    return PanelLink(f"{row.body} {row.day.text}", f"/sammantraden/{row.day.slug}")
+
+
+def _describe_item(row: Row[*tuple[Any, ...]]) -> PanelLink:
+    return PanelLink(row.heading, f"/sammantraden/{row.day.slug}/dagordning/{row.row_id}", row.day.text)
+
+
+def _is_unopened(session: Session, meeting_id: int) -> bool:
+    return session.get_one(Meeting, meeting_id).state in AGENDA_OPEN
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "convener",
+            "Sammankallande",
+            invited.select_convened_by,
+            _describe_meeting,
+            Meeting.convener_id,
+            slot=SoleHolder(Meeting.convener_id),
+            subject=Meeting,
+            outcomes=(Outcome.WAIT, Outcome.DROP),
+            is_dated=True,
+            is_still_open=_is_unopened,
+        ),
+        Duty(
+            "guest",
+            "Inbjudningar till sammanträden",
+            invited.select_guest_invitations,
+            _describe_meeting,
+            Invitee.person_id,
+            slot=_Guests(),
+            subject=Meeting,
+            outcomes=(Outcome.DROP, Outcome.KEEP),
+            is_task=False,  # somebody who has left may be invited on purpose
+            is_dated=True,
+            is_still_open=_is_unopened,
+        ),
+        Duty(
+            "author",
+            "Medförfattarskap",
+            invited.select_authored_items,
+            _describe_item,
+            ItemAuthor.person_id,
+            slot=_Authors(),
+            subject=AgendaItem,
+            needs_login=True,
+        ),
+        Duty(
+            "summoned",
+            "Kallelser till kansliet",
+            invited.select_office_invitations,
+            _describe_meeting,
+            advice="Den som har uppdraget på sammanträdesdagen kallas. En skickad kallelse behöver revideras.",
+            is_task=False,
+        ),
+    ]

@@ -1,0 +1,17 @@
+"""The årsredovisning that somebody who leaves has not signed."""
+
+from app.association.organisation.services.duties import Duty
+from app.kernel.core.hooks import PanelLink
+from app.reporting.annual_report import domain, queries
+
+
+def list_duties() -> list[Duty]:
+    return [
+        Duty(
+            "annual_report",
+            "Årsredovisning att underteckna",
+            queries.select_unsigned_by_person,
+            lambda row: PanelLink(domain.format_title(row.kind, row.year), domain.document_path(row.kind, row.year)),
+            advice="Den som har lämnat styrelsen väntas inte längre. Registrera annars en utebliven underskrift.",
+        )
+    ]

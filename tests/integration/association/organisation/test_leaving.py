@@ -1,0 +1,215 @@
+"""Någon slutar: the handover, taking it back, and the task about what is left. Today is 2017-02-15."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.association.organisation import queries
+from app.association.organisation.services import duties, leaving
+from app.association.register import services as register
+from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.queries import list_collaborators
+from app.kernel.core import clock as kernel_clock
+from app.kernel.core.actor import Role
+from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.models import ItemAuthor
+from app.meetings.agenda.queries import sending
+from app.meetings.agenda.services import planning
+from tests.factories import meetings
+from tests.factories.applications import create_application
+from tests.factories.people import create_login, create_person, create_seat
+
+PAST, FUTURE = "2017-02-10", "2017-02-20"
+
+
+def build_path(user, day=""):
+    start = f"/forbundet/personer/{user.person_id}/slutar"
+    return f"{start}/lamna-over?dag={day}" if day else start
+
+
+def press(client, path, **changes):
+    values = client.get(path).form() | changes
+    return client.post(path, data={name: value for name, value in values.items() if value is not None})
+
+
+def take_back(client, user):
+    action = f"{build_path(user)}/angra"
+    return client.post(action, data=client.get(build_path(user)).form(action))
+
+
+def list_seats(session, user):
+    return [(seat.role, seat.valid_to) for seat in queries.list_person_seats(session, user.person_id)]
+
+
+def list_stranded(session):
+    return [row.name for row in duties.list_stranded(session, kernel_clock.today())]
+
+
+def add_director(session, first_day):
+    person = create_person(session, "Nora Vidmark", email="nora@alvbygden.example")
+    create_seat(session, person, Role.DIRECTOR, valid_from=first_day)
+    return create_login(session, person)
+
+
+@pytest.fixture
+def clerk(as_user, world):
+    return as_user(world.administrator)
+
+
+@pytest.fixture
+def case(db_session, world, director):
+    return register.open_case(db_session, actor=director, heading="Hyresavtal", responsible_id=director.person_id)
+
+
+def test_one_press_hands_everything_over_and_can_be_taken_back(db_session, world, director, clerk, case):
+    nora = add_director(db_session, date(2017, 2, 11))
+    closed = register.open_case(db_session, actor=director, heading="Klart", responsible_id=director.person_id)
+    register.close_case(db_session, actor=director, case_id=closed.id)
+    meeting = meetings.create_meeting(db_session, world, convener_id=director.person_id)
+    db_session.add(ItemAuthor(agenda_item_id=meeting.items[0].id, person_id=director.person_id))
+    path = clerk.post(build_path(world.director), data={"last_day": PAST}).location
+
+    def list_holders():
+        return [case.responsible_id, meeting.convener_id, *db_session.scalars(select(ItemAuthor.person_id))]
+
+    assert press(clerk, path).status_code == 422  # the question about the account has no default
+    assert press(clerk, path, closes_account="no").status_code == 303
+
+    assert list_holders() == [nora.person_id] * 3
+    assert closed.responsible_id == director.person_id
+    assert list_seats(db_session, world.director) == [(Role.DIRECTOR, date(2017, 2, 10))]
+    assert world.director.closed_at is None
+    assert not queries.may_email(db_session, world.director.email)
+    assert list_stranded(db_session) == []
+
+    take_back(clerk, world.director)
+
+    assert list_holders() == [director.person_id] * 3
+    assert list_seats(db_session, world.director) == [(Role.DIRECTOR, None)]
+    assert queries.may_email(db_session, world.director.email)
+
+
+def test_she_keeps_her_cases_and_account_through_a_future_last_day(db_session, world, director, office, case, clock):
+    nora = add_director(db_session, date(2017, 2, 21))
+    press(office, build_path(world.director, FUTURE), closes_account="yes")
+
+    clock.stop("2017-02-20T23:00")
+    later = register.open_case(db_session, actor=director, heading="Sent", responsible_id=director.person_id)
+    leaving.carry_out_departures(db_session)
+    assert (case.responsible_id, world.director.closed_at) == (director.person_id, None)
+
+    clock.stop("2017-02-21T00:01")
+    leaving.carry_out_departures(db_session)
+    assert case.responsible_id == later.responsible_id == nora.person_id
+    assert world.director.closed_at == kernel_clock.now()
+
+
+@pytest.mark.parametrize("day", [PAST, FUTURE])
+def test_no_successor_is_a_task_until_one_is_added(db_session, world, clerk, case, clock, day):
+    press(clerk, build_path(world.director, day), closes_account="yes")
+    assert "Lämna över efter Maj Lindell" in clerk.get("/oversikt").words
+
+    nora = add_director(db_session, date(2017, 2, 15))
+    press(clerk, f"{build_path(world.director)}/lamna-over")
+    clock.stop("2017-02-21T08:00")
+    leaving.carry_out_departures(db_session)
+
+    assert case.responsible_id == nora.person_id
+    assert world.director.closed_at is not None
+    assert list_stranded(db_session) == []
+
+
+def test_somebody_who_stays_in_another_role_has_not_left(db_session, world, director, clerk, case):
+    seat = create_seat(db_session, world.director.person, Role.MEMBER, body=world.group)
+    path = build_path(world.director, PAST)
+    stays = {f"seat-{seat.id}": None, "cases": "keep"}
+
+    assert "har uppdrag kvar" in press(clerk, path, closes_account="yes", **stays).words
+    press(clerk, path, closes_account="no", **stays)
+
+    assert list_seats(db_session, world.director) == [(Role.DIRECTOR, date(2017, 2, 10)), (Role.MEMBER, None)]
+    assert case.responsible_id == director.person_id
+    assert queries.may_email(db_session, world.director.email)
+    assert list_stranded(db_session) == []
+
+
+def test_taking_back_leaves_what_was_changed_since(db_session, world, clerk, case):
+    add_director(db_session, date(2017, 2, 11))
+    press(clerk, build_path(world.director, PAST), closes_account="no")
+    case.responsible_id = world.administrator.person_id
+
+    take_back(clerk, world.director)
+
+    assert case.responsible_id == world.administrator.person_id
+
+
+def test_the_substitute_steps_in_and_out_again(db_session, world, office):
+    regular, substitute = world.board_users[2], world.board_users[7]
+    term_end = date(2019, 3, 31)
+    press(office, build_path(regular, PAST), closes_account="no")
+    assert list_seats(db_session, substitute) == [(Role.REGULAR, term_end), (Role.SUBSTITUTE, date(2017, 2, 10))]
+    meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
+
+    take_back(office, regular)
+
+    assert list_seats(db_session, regular) == [(Role.REGULAR, term_end)]
+    assert list_seats(db_session, substitute) == [(Role.SUBSTITUTE, term_end)]
+
+
+@pytest.mark.parametrize(("steps_in", "roles"), [("y", [Role.REGULAR, Role.SUBSTITUTE]), (None, [Role.SUBSTITUTE])])
+def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, office, steps_in, roles):
+    meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
+    (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
+
+    response = press(office, f"/forbundet/platser/{seat.id}", valid_to=PAST, steps_in=steps_in)
+
+    assert [role for role, _ in list_seats(db_session, world.board_users[5])] == roles
+    assert response.location == build_path(world.chair, PAST)
+    assert "Sammankallande: vem tar över?" in office.get(response.location).words
+    assert list_stranded(db_session) == ["Bo Almqvist"]
+
+
+def test_saving_a_seat_unchanged_seats_nobody(db_session, world, office):
+    (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
+    assert press(office, f"/forbundet/platser/{seat.id}").location == f"/forbundet/organ/{world.board.id}"
+    assert [role for role, _ in list_seats(db_session, world.board_users[5])] == [Role.SUBSTITUTE]
+
+
+def test_a_guest_is_taken_off_the_meetings_after_her_last_day(db_session, world, director, office):
+    guest = world.group_users[0]
+    both = [meetings.create_meeting(db_session, world, held_on=date(2017, 2, day)) for day in (20, 24)]
+    for meeting in both:
+        planning.set_invitees(
+            db_session, actor=director, meeting=meeting, invited=[(guest.person_id, InviteePart.OTHER)]
+        )
+
+    press(office, build_path(guest, FUTURE), closes_account="no")
+
+    assert [len(sending.list_invitees(db_session, meeting)) for meeting in both] == [1, 0]
+    take_back(office, guest)
+    assert [len(sending.list_invitees(db_session, meeting)) for meeting in both] == [1, 1]
+
+
+def test_a_contact_is_followed_by_somebody_with_an_account(db_session, world, office, outbox):
+    contact, successor = world.group_users[:2]
+    application = create_application(db_session, applicant=contact.person, state=ApplicationState.REGISTERED)
+
+    press(office, build_path(contact, PAST), closes_account="yes", applications=str(successor.person_id))
+
+    rows = list_collaborators(db_session, application.id)
+    assert [(row.person_id, row.part) for row in rows] == [(successor.person_id, WriterPart.SUBMIT)]
+    assert [message.recipient for message in outbox()] == [successor.email]
+    take_back(office, contact)
+    assert [row.person_id for row in list_collaborators(db_session, application.id)] == [contact.person_id]
+
+
+def test_a_page_that_is_out_of_date_hands_nothing_over(db_session, world, director, clerk):
+    path = build_path(world.director, PAST)
+    values = clerk.get(path).form() | {"closes_account": "no"}
+    register.open_case(db_session, actor=director, heading="Nytt", responsible_id=director.person_id)
+
+    assert clerk.post(path, data=values).status_code == 422
+    assert list_seats(db_session, world.director) == [(Role.DIRECTOR, None)]
