@@ -49,14 +49,14 @@ _HOLDER_ID = _select_holder_id()
 
 
 def select_open_by_person(_after: date) -> Select[*tuple[Any, ...]]:
-    """Select the unreported commissions by their chosen person, unless the next holder of her office has them."""
+    is_taken_over = func.coalesce(_HOLDER_ID, Commission.person_id) != Commission.person_id
     return (
-        select(Commission.person_id, Commission.id.label("row_id"), Commission.what)
+        select(
+            Commission.person_id, Commission.id.label("row_id"), Commission.what, is_taken_over.label("is_taken_over")
+        )
         .join(Paragraph, Paragraph.id == Commission.paragraph_id)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
-        .where(
-            Commission.reported_on.is_(None), func.coalesce(_HOLDER_ID, Commission.person_id) == Commission.person_id
-        )
+        .where(Commission.reported_on.is_(None))
     )
 
 

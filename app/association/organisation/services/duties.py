@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple, Protocol
 
-from sqlalchemy import Row, Select, Subquery, exists, func, literal, or_, select, union_all
+from sqlalchemy import Row, Select, Subquery, exists, false, func, literal, or_, select, union_all
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.organisation import queries
@@ -54,7 +54,7 @@ class Duty:
     key: str  # stored
     heading: str
     # What is open after a day, with the columns ``person_id`` and ``row_id``, and ``held_on`` if it has a day.
-    # The day may be a bind parameter.
+    # A row that ``is_taken_over`` by the next holder of her office is no task. The day may be a bind parameter.
     select_open: Callable[[date], Select[*tuple[Any, ...]]]
     describe: Callable[[Row[*tuple[Any, ...]]], PanelLink]
     column: InstrumentedAttribute[Any] | None = None
@@ -136,4 +136,5 @@ def _select_stranded_ids(duty: Duty, today: date) -> Select[int]:
     if duty.is_by_seat:
         last_day = select(func.max(func.coalesce(Seat.valid_to, literal(date.max)))).where(Seat.person_id == person_id)
         reasons.append(last_day.correlate_except(Seat).scalar_subquery() < today)
-    return select(person_id).where(or_(*reasons), ~is_answered(Outcome.KEEP))
+    is_taken_over = rows.c.get("is_taken_over", false())
+    return select(person_id).where(or_(*reasons), ~is_answered(Outcome.KEEP), ~is_taken_over)

@@ -118,9 +118,8 @@ def _select_coming(person_id: Any, after: date) -> Select[*tuple[Any, ...]]:
 
 
 def select_convened_by(after: date) -> Select[*tuple[Any, ...]]:
-    """Select the coming meetings by their chosen convener, unless the next holder of her office has taken over."""
-    is_hers = func.coalesce(_select_convener_id(), Meeting.convener_id) == Meeting.convener_id
-    return _select_coming(Meeting.convener_id, after).where(is_hers)
+    is_taken_over = func.coalesce(_select_convener_id(), Meeting.convener_id) != Meeting.convener_id
+    return _select_coming(Meeting.convener_id, after).add_columns(is_taken_over.label("is_taken_over"))
 
 
 def select_guest_invitations(after: date) -> Select[*tuple[Any, ...]]:

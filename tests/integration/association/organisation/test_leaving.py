@@ -92,9 +92,9 @@ def test_one_press_hands_everything_over_and_can_be_taken_back(db_session, world
     assert queries.may_email(db_session, world.director.email)
 
 
-def test_she_keeps_her_cases_and_account_through_a_future_last_day(db_session, world, director, office, case, clock):
+def test_she_keeps_her_cases_and_account_through_a_future_last_day(db_session, world, director, as_user, case, clock):
     nora = add_director(db_session, date(2017, 2, 21))
-    press(office, build_path(world.director, FUTURE), closes_account="yes")
+    press(as_user(world.director), build_path(world.director, FUTURE), closes_account="yes")
 
     clock.stop("2017-02-20T23:00")
     later = register.open_case(db_session, actor=director, heading="Sent", responsible_id=director.person_id)
@@ -146,39 +146,39 @@ def test_taking_back_leaves_what_was_changed_since(db_session, world, clerk, cas
     assert case.responsible_id == world.administrator.person_id
 
 
-def test_the_substitute_steps_in_and_out_again(db_session, world, office):
+def test_the_substitute_steps_in_and_out_again(db_session, world, clerk):
     regular, substitute = world.board_users[2], world.board_users[7]
     term_end = date(2019, 3, 31)
-    press(office, build_path(regular, PAST), closes_account="no")
+    press(clerk, build_path(regular, PAST), closes_account="no")
     assert list_seats(db_session, substitute) == [(Role.REGULAR, term_end), (Role.SUBSTITUTE, date(2017, 2, 10))]
     meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
 
-    take_back(office, regular)
+    take_back(clerk, regular)
 
     assert list_seats(db_session, regular) == [(Role.REGULAR, term_end)]
     assert list_seats(db_session, substitute) == [(Role.SUBSTITUTE, term_end)]
 
 
 @pytest.mark.parametrize(("steps_in", "roles"), [("y", [Role.REGULAR, Role.SUBSTITUTE]), (None, [Role.SUBSTITUTE])])
-def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, office, steps_in, roles):
+def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, clerk, steps_in, roles):
     meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
     (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
 
-    response = press(office, f"/forbundet/platser/{seat.id}", valid_to=PAST, steps_in=steps_in)
+    response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, steps_in=steps_in)
 
     assert [role for role, _ in list_seats(db_session, world.board_users[5])] == roles
     assert response.location == build_path(world.chair, PAST)
-    assert "Sammankallande: vem tar över?" in office.get(response.location).words
+    assert "Sammankallande: vem tar över?" in clerk.get(response.location).words
     assert list_stranded(db_session) == ["Bo Almqvist"]
 
 
-def test_saving_a_seat_unchanged_seats_nobody(db_session, world, office):
+def test_saving_a_seat_unchanged_seats_nobody(db_session, world, clerk):
     (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
-    assert press(office, f"/forbundet/platser/{seat.id}").location == f"/forbundet/organ/{world.board.id}"
+    assert press(clerk, f"/forbundet/platser/{seat.id}").location == f"/forbundet/organ/{world.board.id}"
     assert [role for role, _ in list_seats(db_session, world.board_users[5])] == [Role.SUBSTITUTE]
 
 
-def test_a_guest_is_taken_off_the_meetings_after_her_last_day(db_session, world, director, office):
+def test_a_guest_is_taken_off_the_meetings_after_her_last_day(db_session, world, director, clerk):
     guest = world.group_users[0]
     both = [meetings.create_meeting(db_session, world, held_on=date(2017, 2, day)) for day in (20, 24)]
     for meeting in both:
@@ -186,23 +186,23 @@ def test_a_guest_is_taken_off_the_meetings_after_her_last_day(db_session, world,
             db_session, actor=director, meeting=meeting, invited=[(guest.person_id, InviteePart.OTHER)]
         )
 
-    press(office, build_path(guest, FUTURE), closes_account="no")
+    press(clerk, build_path(guest, FUTURE), closes_account="no")
 
     assert [len(sending.list_invitees(db_session, meeting)) for meeting in both] == [1, 0]
-    take_back(office, guest)
+    take_back(clerk, guest)
     assert [len(sending.list_invitees(db_session, meeting)) for meeting in both] == [1, 1]
 
 
-def test_a_contact_is_followed_by_somebody_with_an_account(db_session, world, office, outbox):
+def test_a_contact_is_followed_by_somebody_with_an_account(db_session, world, clerk, outbox):
     contact, successor = world.group_users[:2]
     application = create_application(db_session, applicant=contact.person, state=ApplicationState.REGISTERED)
 
-    press(office, build_path(contact, PAST), closes_account="yes", applications=str(successor.person_id))
+    press(clerk, build_path(contact, PAST), closes_account="yes", applications=str(successor.person_id))
 
     rows = list_collaborators(db_session, application.id)
     assert [(row.person_id, row.part) for row in rows] == [(successor.person_id, WriterPart.SUBMIT)]
     assert [message.recipient for message in outbox()] == [successor.email]
-    take_back(office, contact)
+    take_back(clerk, contact)
     assert [row.person_id for row in list_collaborators(db_session, application.id)] == [contact.person_id]
 
 
@@ -213,3 +213,12 @@ def test_a_page_that_is_out_of_date_hands_nothing_over(db_session, world, direct
 
     assert clerk.post(path, data=values).status_code == 422
     assert list_seats(db_session, world.director) == [(Role.DIRECTOR, None)]
+
+
+def test_the_chosen_convener_wins_over_the_next_holder_of_the_office(db_session, world, clerk):
+    add_director(db_session, date(2017, 2, 11))
+    meeting = meetings.create_meeting(db_session, world, convener_id=world.director.person_id)
+
+    press(clerk, build_path(world.director, PAST), closes_account="no", convener=str(world.chair.person_id))
+
+    assert meeting.convener_id == world.chair.person_id

@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
+from app.association.organisation.models import Seat
 from app.association.register.models import Record
 from app.decisions.assignments import queries, services
 from app.decisions.assignments.domain import CommissionState
@@ -25,6 +26,7 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, outcomes, writing
 from tests.factories import cycle
+from tests.factories.people import create_person, create_seat
 from tests.support.snapshots import snapshot
 
 DUE = date(2017, 1, 31)
@@ -420,3 +422,28 @@ def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_mean
     hold_meeting_on_waiting_matter(scenario, set_clock, date(2017, 2, 24))
 
     assert scenario.row(commission).reported_on == (DUE if meanwhile else date(2017, 2, 24))
+
+
+def test_an_open_commission_to_the_director_follows_the_office(db_session, world, clock):
+    scenario = CommissionScenario(db_session, world)
+    former_id = world.director.person_id
+    by_office = scenario.give(to_words="Förbundschefen", person_id=former_id)
+    by_name = scenario.give(to_words="", person_id=former_id, what="skriva en rapport")
+    scenario.attest()
+    db_session.scalars(select(Seat).filter_by(person_id=former_id)).one().valid_to = kernel_clock.today()
+
+    def list_holder_ids():
+        rows = {row.id: row.person_id for row in queries.list_unreported(db_session)}
+        return [rows[by_office.id], rows[by_name.id]]
+
+    assert list_holder_ids() == [former_id, former_id]
+    clock.move(days=1)
+    assert list_holder_ids() == [None, former_id]
+    nora = create_person(db_session, "Nora Vidmark")
+    create_seat(db_session, nora, Role.DIRECTOR, valid_from=kernel_clock.today())
+    assert list_holder_ids() == [nora.id, former_id]
+
+    services.report_commission(
+        db_session, actor=scenario.actor, commission_id=by_office.id, text="Klart.", reported_on=kernel_clock.today()
+    )
+    assert by_office.person_id == nora.id

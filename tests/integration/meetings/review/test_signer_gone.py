@@ -1,0 +1,34 @@
+"""A signer whose account is closed is not reminded or invited."""
+
+from __future__ import annotations
+
+from app.association.accounts.services import close_user
+from app.association.organisation.services import duties
+from app.association.reminders import services as reminders
+from app.kernel.core import clock as kernel_clock
+from app.meetings.minutes.services import freezing
+from app.meetings.review.queries import list_waiting_signers
+from tests.factories import cycle
+
+
+def test_the_office_gets_the_task_instead(db_session, world, as_user, outbox, clock):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    actor = cycle.office(world)
+    freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    *others, gone = [row for row in list_waiting_signers(db_session) if row.person_id != actor.person_id]
+    close_user(db_session, actor=actor, person_id=gone.person_id)
+    sent_count = len(outbox())
+
+    clock.stop(f"{meeting.held_on}T10:00")
+    clock.move(days=13)
+    reminders.send_urgent_reminders(db_session)
+
+    recipients = {message.recipient for message in outbox()[sent_count:]}
+    assert others[0].email in recipients
+    assert gone.email not in recipients
+    assert [row.name for row in duties.list_stranded(db_session, kernel_clock.today())] == [gone.name]
+    office = as_user(world.director)
+    words = office.get(f"/sammantraden/{meeting.day.slug}/justering").words
+    assert ("Kontot är stängt" in words, "Bjud in" in words) == (True, False)
+    assert "Har slutat eller stängt konto" in office.get("/paminnelser").words
+    assert "Protokoll att justera" in office.get(f"/forbundet/personer/{gone.person_id}/slutar/lamna-over").words
