@@ -426,6 +426,14 @@ RULES: tuple[Rule, ...] = (
         "association.organisation.domain",
     ),
     Rule(
+        "F10",
+        "Styrelsen väljer bland sina ledamöter en ordförande och en eller två vice ordförande. Fler kan inte "
+        "registreras samtidigt, och det påpekas när någon av dem saknas.",
+        "lag (2003:1210) 17 §",
+        (E, W),
+        "association.organisation.domain",
+    ),
+    Rule(
         "F11",
         "Ett uppdrag gäller en mandatperiod på högst fyra år. Bara den vars uppdrag gäller på "
         "sammanträdesdagen kan antecknas som närvarande ledamot eller ersättare.",
@@ -434,9 +442,17 @@ RULES: tuple[Rule, ...] = (
         "meetings.minutes.services",
     ),
     Rule(
+        "F12",
+        "När en ledamot avgår under mandattiden inträder samma medlems ersättare, i den bestämda ordningen, som "
+        "ledamot för resten av mandattiden. En annan medlems ersättare kan inte inträda.",
+        "lag (2003:1210) 15 §",
+        (E,),
+        "association.organisation.domain",
+    ),
+    Rule(
         "F13/K11",
         "Styrelsen är beslutsför när fler än hälften av platserna för ledamöter är besatta av "
-        "tjänstgörande, räknat för varje paragraf. Annars kan paragrafen bara innehålla "
+        "tjänstgörande, räknat för varje paragraf. Vakanta platser räknas med. Annars kan paragrafen bara innehålla "
         "information, ajournering eller bordläggning.",
         "kommunallagen 6 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),

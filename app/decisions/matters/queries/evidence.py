@@ -5,7 +5,7 @@ from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import exists, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain.authority import CorrectorRole, Origin
@@ -139,6 +139,12 @@ def list_carried_per_capsulam(session: Session, case_id: int) -> list[MatterRuli
         if is_carried and (ruling := MatterRuling.from_json(question.ruling)):
             rulings.append(ruling)
     return rulings
+
+
+def list_decided_per_capsulam(session: Session) -> Sequence[PerCapsulamDecision]:
+    """List the questions per capsulam that were carried, with their answers."""
+    answers = (selectinload(PerCapsulamDecision.voters), selectinload(PerCapsulamDecision.answers))
+    return session.scalars(select(PerCapsulamDecision).filter_by(carried=True).options(*answers)).all()
 
 
 class TextDecision(NamedTuple):

@@ -15,6 +15,7 @@ from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import Doubt, list_doubts
+from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -72,7 +73,7 @@ def list_findings(session: Session) -> list[Finding]:
 
 def _compute_key(doubt: Doubt) -> str:
     """Hash a doubt into a stable key; a violation with other amounts gets a new one."""
-    source = doubt.sentence if doubt.kind is FindingKind.VIOLATION else doubt.source
+    source = doubt.sentence.removesuffix(ONLY_PROPOSED) if doubt.kind is FindingKind.VIOLATION else doubt.source
     identity = f"{doubt.kind}:{doubt.invariant}:{doubt.case_id}:{doubt.paragraph_id}:{source}"
     return hashlib.sha256(identity.encode()).hexdigest()[:16]
 

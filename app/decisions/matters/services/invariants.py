@@ -1,4 +1,4 @@
-"""Invariants I1–I7 of decisions (ADR 52), for the audit, the nightly check and tests. Read-only.
+"""Invariants I1–I7 and I20 of decisions (ADR 52), for the audit, the nightly check and tests. Read-only.
 
 None of the lock's checks is used here: a fault in them would then hide itself.
 """
@@ -14,7 +14,7 @@ from app.association.register.domain.rulings import MatterRuling, MatterStage, V
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.queries import evidence
-from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services import lifecycle, quorum
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
 from app.kernel.text.swedish import format_day
@@ -45,6 +45,8 @@ def list_violations(session: Session) -> list[Violation]:
             violations += check_matter(matter)
     for meeting_id in queries.list_locked_meetings(session):
         violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
+    for sentence, case_id in quorum.list_per_capsulam_without_quorum(session):
+        violations.append(Violation(quorum.INVARIANT, sentence, case_id))
     return violations
 
 
@@ -170,12 +172,14 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
 
 
 def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
-    """Yield the violations (I4–I7) in locked §§: decisions, assignments and requeueing."""
+    """Yield the violations (I4–I7, I20) in locked §§: quorum, decisions, assignments and requeueing."""
     commissions = assignments.list_for_meeting(session, facts.meeting_id)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:
             continue
         where = (paragraph.case_id, paragraph.id)
+        if lack := quorum.describe_missing_quorum(session, facts, paragraph):
+            yield Violation(quorum.INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:
             if row.clause not in paragraph.clauses:

@@ -33,6 +33,7 @@ class SummonedPerson:
     order: int = 0
     answer: ReplyAnswer | None = None
     serves_for: int | None = None
+    serves_vacancy: bool = False
 
     @property
     def comes(self) -> bool:
@@ -58,13 +59,36 @@ def next_substitute(people: Iterable[SummonedPerson], regular: SummonedPerson) -
     available = [
         person
         for person in people
-        if person.substitute and person.serves_for is None and person.answer is not ReplyAnswer.ABSENT
+        if person.substitute
+        and not person.serves_vacancy
+        and person.serves_for is None
+        and person.answer is not ReplyAnswer.ABSENT
     ]
     return min(available, key=lambda person: (not _has_same_member(person, regular), person.order), default=None)
 
 
 def _has_same_member(person: SummonedPerson, other: SummonedPerson) -> bool:
     return person.member_id is not None and person.member_id == other.member_id
+
+
+def choose_for_vacancies(people: Sequence[SummonedPerson], vacant_member_ids: Iterable[int]) -> set[int]:
+    """Return the substitutes to ask for vacant seats: each member's own, in call order (rules SUB, F12).
+
+    One who has been asked keeps the seat, and one who serves for an absent regular stays there.
+    """
+    people_by_id = {person.person_id: person for person in people}
+    free = [
+        person
+        for person in sorted(people, key=lambda person: (not person.serves_vacancy, person.order))
+        if person.substitute
+        and person.answer is not ReplyAnswer.ABSENT
+        and not _is_absent_regular(people_by_id.get(person.serves_for or 0))
+    ]
+    chosen: set[int] = set()
+    for member_id in vacant_member_ids:
+        own = [person.person_id for person in free if person.member_id == member_id and person.person_id not in chosen]
+        chosen.update(own[:1])
+    return chosen
 
 
 def compute_substitute_changes(people: Sequence[SummonedPerson]) -> SubstituteChanges:
@@ -149,7 +173,9 @@ def forecast_quorum(people: Iterable[SummonedPerson], seats: int) -> Forecast:
     Vacant seats count in the total; never fewer seats than there are regulars.
     """
     summoned = list(people)
-    counted = [person for person in summoned if person.regular or person.serves_for is not None]
+    counted = [
+        person for person in summoned if person.regular or person.serves_vacancy or person.serves_for is not None
+    ]
     return Forecast(
         coming=sum(person.comes for person in counted),
         seats=max(seats, sum(person.regular for person in summoned)),

@@ -35,6 +35,7 @@ class ReplyRow(NamedTuple):
     serves_for_id: int | None
     serves_for: str | None  # the regular that this substitute is asked to serve for
     moved: bool  # to a time that the person has not been asked about; the row then has no answer
+    serves_vacancy: bool = False
 
 
 _IS_CURRENT = and_(
@@ -84,6 +85,7 @@ def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
             _if_current(Reply.serves_for_id),
             regular.name.label("serves_for"),
             (~_IS_CURRENT).label("moved"),
+            and_(_IS_CURRENT, Reply.serves_vacancy).label("serves_vacancy"),
         )
         .join(Person, Person.id == Reply.person_id)
         .join(Meeting, Meeting.id == Reply.meeting_id)
@@ -156,6 +158,7 @@ def _to_summoned_person(row: Reply | AheadRow, order: int, seat: SeatRow | None)
         order=order,
         answer=row.answer,
         serves_for=row.serves_for_id,
+        serves_vacancy=row.serves_vacancy,
     )
 
 
@@ -171,6 +174,7 @@ def build_summoned_from_convened(convened: Convened, rows: Iterable[ReplyRow]) -
             order=order,
             answer=row.answer if (row := by_person.get(convenee.person_id)) else None,
             serves_for=row.serves_for_id if row else None,
+            serves_vacancy=row.serves_vacancy if row else False,
         )
         for people, regular in columns
         for order, convenee in enumerate(people)
@@ -192,6 +196,7 @@ class AheadRow(NamedTuple):
     body_kind: BodyKind
     ends_on: date | None
     ends_at: time
+    serves_vacancy: bool
 
 
 def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
@@ -216,6 +221,7 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
             Body.kind.label("body_kind"),
             Meeting.ends_on,
             Meeting.ends_at,
+            and_(_IS_CURRENT, Reply.serves_vacancy).label("serves_vacancy"),
         )
         .join(Reply, Reply.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)

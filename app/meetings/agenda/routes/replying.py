@@ -86,9 +86,9 @@ def _build_reply_line(convenee: Convenee, row: ReplyRow, stand_in: ReplyRow | No
 
 def _describe_substitution(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     """Say whom a substitute serves for, or who stands in for a regular; else ""."""
-    if row.serves_for_id is not None:
+    if row.serves_for_id is not None or row.serves_vacancy:
         verb = "Tillfrågad om att tjänstgöra" if row.answer is None else "Tjänstgör"
-        return f"{verb} för {row.serves_for}"
+        return f"{verb} på vakant plats" if row.serves_vacancy else f"{verb} för {row.serves_for}"
     if stand_in is not None:
         verb = "är frågad" if stand_in.answer is None else "tjänstgör"
         return f"{stand_in.name} {verb}"

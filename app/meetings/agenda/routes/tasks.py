@@ -111,6 +111,8 @@ def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]
         text = f"Svara på kallelsen till sammanträdet {day}"
         if row.serves_for_id is not None:
             text = f"Svara om du kan tjänstgöra för {row.serves_for} {day}"
+        elif row.serves_vacancy:
+            text = f"Svara om du kan tjänstgöra på en vakant plats {day}"
         href = url_for("meetings.workspace", day=row.held_on, _anchor="svar")
         yield Task(text=text, href=href, due=row.held_on, mine=True)
 

@@ -1,8 +1,9 @@
 """Answers to the summons, and substitutes asked in the order of call (rule SUB)."""
 
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
 from datetime import date
+from itertools import groupby
 
 from sqlalchemy.orm import Session
 
@@ -29,6 +30,7 @@ from app.meetings.agenda.queries.replies import (
     list_meetings_with_lapsed_substitutions,
     list_outdated_reply_ids,
     list_reply_entities,
+    list_upcoming_replies,
 )
 from app.meetings.agenda.queries.returned_links import list_replies_with_returned_links
 from app.meetings.agenda.services import tokens
@@ -108,6 +110,7 @@ def _ask(meeting: Meeting, reply: Reply) -> None:
     reply.asked_ends_at = meeting.ends_at
     reply.asked_ends_on = meeting.ends_on
     reply.answer = reply.answered_at = reply.serves_for_id = None
+    reply.serves_vacancy = False
     reply.comment = reply.answered_by = ""
 
 
@@ -164,9 +167,23 @@ def _describe_reply_for_log(actor: Actor | None, reply: Reply, answer_label: str
 
 def update_substitutes_after_lost_seats(session: Session) -> None:
     """Ask and release substitutes where somebody has lost their seat; run by the worker."""
-    for meeting in list_meetings_with_lapsed_substitutions(session, clock.today()):
-        queries.lock_meeting(session, meeting.id)
-        _update_substitutes(session, meeting, build_link=build_reply_url)
+    meeting_ids = {meeting.id for meeting in list_meetings_with_lapsed_substitutions(session, clock.today())}
+    for meeting_id in sorted(meeting_ids.union(_list_meetings_with_changed_vacancies(session))):
+        queries.lock_meeting(session, meeting_id)
+        _update_substitutes(session, queries.get_meeting(session, meeting_id), build_link=build_reply_url)
+
+
+def _list_meetings_with_changed_vacancies(session: Session) -> Iterator[int]:
+    ahead = (row for row in list_upcoming_replies(session, clock.today()) if not row.moved)
+    for meeting_id, group in groupby(ahead, key=lambda row: row.meeting_id):
+        rows = list(group)
+        first = rows[0]
+        asked = {row.person_id for row in rows if row.serves_vacancy}
+        vacant = organisation_queries.count_body_seats(session, first.body_kind, first.held_on).vacant_member_ids
+        if asked or vacant:
+            seats = organisation_queries.list_seats_on(session, body_id=first.body_id, day=first.held_on)
+            if asked != replying.choose_for_vacancies(build_summoned_from_seats(seats, rows), vacant):
+                yield meeting_id
 
 
 def _update_substitutes(
@@ -176,6 +193,9 @@ def _update_substitutes(
     rows = list_reply_entities(session, meeting.id)
     seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     summoned = build_summoned_from_seats(seats, rows)
+    size = organisation_queries.count_body_seats(session, meeting.body.kind, meeting.held_on)
+    for_vacancies = replying.choose_for_vacancies(summoned, size.vacant_member_ids)
+    summoned = [replace(person, serves_vacancy=person.person_id in for_vacancies) for person in summoned]
     changes = replying.compute_substitute_changes(summoned)
     regular_ids = {person.person_id for person in summoned if person.regular}
     substitute_ids = {person.person_id for person in summoned if person.substitute}
@@ -183,11 +203,23 @@ def _update_substitutes(
     notifier = _SubstituteNotifier(session, meeting, build_link)
     for substitute, regular in changes.released:
         row = replies_by_person[substitute]
-        if substitute in substitute_ids and row.answer is not ReplyAnswer.ABSENT:
+        if substitute in substitute_ids - for_vacancies and row.answer is not ReplyAnswer.ABSENT:
             notifier.release(
                 row, accounts_queries.get_person_entity(session, regular).name, comes=regular in regular_ids
             )
         row.serves_for_id = None
+    for row in rows:
+        is_chosen = row.person_id in for_vacancies
+        if is_chosen and not row.serves_vacancy:
+            notifier.ask_for_vacancy(row)
+        elif (
+            row.serves_vacancy
+            and not is_chosen
+            and row.person_id in substitute_ids
+            and row.answer is not ReplyAnswer.ABSENT
+        ):
+            notifier.release_from_vacancy(row)
+        row.serves_vacancy = is_chosen
     for substitute, regular in changes.called_in:
         notifier.ask(replies_by_person[substitute], replies_by_person[regular])
     affected_regular_ids = {regular for _, regular in changes.released} | {
@@ -223,6 +255,17 @@ class _SubstituteNotifier:
         self._send(row, email)
         self.queue_to_regular(regular, row.person.name)
         self._log(f"frågade {row.person.name} om att tjänstgöra för {regular_name}")
+
+    def ask_for_vacancy(self, row: Reply) -> None:
+        email = notifications.render_substitute_request(
+            self.meeting, regular="", has_answered=row.answer is not None, link=self._build_link(row)
+        )
+        self._send(row, email)
+        self._log(f"frågade {row.person.name} om att tjänstgöra på en vakant plats")
+
+    def release_from_vacancy(self, row: Reply) -> None:
+        self._send(row, notifications.render_substitute_released(self.meeting, regular="", regular_attends=False))
+        self._log(f"löste {row.person.name} från att tjänstgöra på en vakant plats")
 
     def queue_to_regular(self, regular: Reply, substitute: str = "") -> None:
         """E-mail a regular the name of the substitute asked, or that none is left."""

@@ -183,3 +183,18 @@ def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict
                 missing.remove(regular)
                 break
     return pairs
+
+
+def match_vacancies(facts: MinutesFacts, changed_ids: Container[int], taken_ids: Container[int]) -> list[int]:
+    """Return the free substitutes who have just come, and whose own member has a vacant seat (rule SUB)."""
+    table = facts.table
+    vacant = list(facts.vacant_member_ids[: table.vacant])
+    attending = sorted((p for p in table.attendees if p.substitute and table.ever_present(p)), key=lambda p: p.position)
+    serving = [p for p in attending if any(c.kind is ChangeKind.SERVING and c.replaces_id is None for c in p.changes)]
+    free = [p for p in attending if p.id in changed_ids and p.id not in taken_ids and not table.places_served(p)]
+    matched = []
+    for person in (*serving, *(p for p in free if p not in serving)):
+        if person.member_organisation_id in vacant:
+            vacant.remove(person.member_organisation_id)
+            matched.append(person)
+    return [person.id for person in matched if person not in serving][: max(0, table.vacant - len(serving))]

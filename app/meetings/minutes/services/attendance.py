@@ -15,7 +15,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.queries import ReplyRow
-from app.meetings.minutes.domain.attending import match_substitutes
+from app.meetings.minutes.domain.attending import match_substitutes, match_vacancies
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import whole, writing
@@ -100,14 +101,42 @@ def mark_presence(session: Session, *, actor: Actor | None, meeting: Meeting, ma
 
 
 def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[int]) -> None:
-    """Seat free substitutes for absent regulars of their own organisation (rule SUB).
+    """Seat free substitutes for absent regulars, or in vacant seats, of their own organisation (rule SUB).
 
     Only pairs that include one of ``changed_ids`` are made.
     """
     session.flush()
-    table = whole.load_minutes(session, meeting.id).table
-    for substitute_id, regular_id in match_substitutes(table, changed_ids).items():
+    facts = whole.load_minutes(session, meeting.id)
+    pairs = match_substitutes(facts.table, changed_ids)
+    for substitute_id, regular_id in pairs.items():
         get_meeting_attendance(session, meeting, substitute_id).replaces_id = regular_id
+    _seat_in_vacancies(session, meeting, facts, match_vacancies(facts, changed_ids, pairs))
+
+
+def seat_in_own_vacancies(session: Session, meeting: Meeting, attendance_ids: Container[int]) -> None:
+    """Let those of some attending substitutes whose member has a vacant seat serve in it (rule SUB)."""
+    session.flush()
+    facts = whole.load_minutes(session, meeting.id)
+    _seat_in_vacancies(session, meeting, facts, match_vacancies(facts, attendance_ids, ()))
+
+
+def _seat_in_vacancies(session: Session, meeting: Meeting, facts: MinutesFacts, attendance_ids: Iterable[int]) -> None:
+    # A § that is attested by itself keeps those who served in it.
+    frozen = [paragraph.place for paragraph in facts.paragraphs if paragraph.immediate_version]
+    for first in facts.paragraphs[max(frozen, default=0) :][:1]:
+        for attendance_id in attendance_ids:
+            change = build_change(
+                session, meeting, kind=ChangeKind.SERVING, from_paragraph_id=first.id, to_paragraph_id=None
+            )
+            row = get_meeting_attendance(session, meeting, attendance_id)
+            row.changes.append(change)
+
+
+def _leave_vacant_seat(row: Attendance) -> None:
+    """Drop an open-ended service in a vacant seat. It would keep somebody present who is marked absent."""
+    for change in list(row.changes):
+        if change.kind is ChangeKind.SERVING and change.replaces_id is None and change.to_paragraph_id is None:
+            row.changes.remove(change)
 
 
 def _merge_with_stored_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
@@ -124,6 +153,9 @@ def _merge_with_stored_marks(rows: dict[int, Attendance], marks: Sequence[Roster
 def _apply_mark(row: Attendance, mark: RosterMark) -> bool:
     """Set a row's presence and seat from a mark; return whether anything changed."""
     before = (row.present, row.replaces_id)
+    has_left = row.present and not mark.present
+    if row.capacity is Capacity.SUBSTITUTE and (has_left or mark.replaces_id not in {None, row.replaces_id}):
+        _leave_vacant_seat(row)
     row.present, row.replaces_id = mark.present, mark.replaces_id
     return before != (mark.present, mark.replaces_id)
 
@@ -318,7 +350,12 @@ def record_roll_call(
     changed = _set_remote(row, distance=present and distance)
     if row.present == present and not changed and not stand_ins:
         return
+    is_toggled = row.present != present and row.capacity is Capacity.SUBSTITUTE
     row.present = present
+    if is_toggled and present:
+        seat_in_own_vacancies(session, meeting, {row.id})
+    elif is_toggled:
+        _leave_vacant_seat(row)
     name = row.person.name
     audit_roster_change(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
 

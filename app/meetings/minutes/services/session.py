@@ -33,7 +33,7 @@ from app.meetings.minutes.services.access import (
     record_audit,
     require_writable,
 )
-from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, prefill_from_replies
+from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, prefill_from_replies, seat_in_own_vacancies
 from app.meetings.minutes.services.decisions import list_typed_clauses, replace_typed_clauses
 from app.meetings.minutes.services.rulings import find_matter
 
@@ -74,9 +74,14 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
     """Create a meeting's Minutes row, its initial roster, and its §§ from the agenda."""
     minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
-    session.add_all(build_initial_roster(session, meeting))
+    roster = build_initial_roster(session, meeting)
+    session.add_all(roster)
     session.add_all(_build_initial_paragraphs(session, meeting))
     session.flush()
+    if coming := {
+        row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id
+    }:
+        seat_in_own_vacancies(session, meeting, coming)
     return minutes
 
 

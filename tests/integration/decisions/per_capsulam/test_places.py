@@ -9,6 +9,8 @@ from sqlalchemy import select
 
 from app.association.accounts.models import User
 from app.association.organisation.models import Seat, Setting
+from app.association.organisation.services.board_size import confirm_board_seats
+from app.association.organisation.services.stepping_in import step_in
 from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.kernel.core.actor import Role
@@ -378,3 +380,40 @@ def test_recused_chair_is_not_advised_to_decide_and_a_second_answer_is_refused(
     sign_in(client, world.board_users[who])
     again = client.post(f"{PATH}/{sent_question.id}/svara", follow_redirects=True)
     assert "Du har redan svarat" in again.words
+
+
+def test_rule_pc_two_of_five_are_not_asked_after_three_resignations(db_session, world, draft, end_seat):
+    for user in world.board_users[2:5]:
+        end_seat(user)
+    assert services.list_blockers(db_session, draft()) == ["per_capsulam.not_quorate"]
+
+
+def test_rule_pc_a_substitute_who_steps_in_during_the_asking_answers(
+    db_session, world, director, sent_question, submit_answer, end_seat
+):
+    leaving, substitute = world.board_users[4], world.board_users[9]
+    end_seat(leaving)
+    seat, own = (
+        db_session.scalar(select(Seat.id).filter_by(person_id=user.person_id)) for user in (leaving, substitute)
+    )
+    step_in(db_session, actor=director, seat_id=seat, substitute_seat_id=own)
+
+    states = [submit_answer(user, sent_question).state for user in (*world.board_users[:4], substitute)]
+
+    assert states == [PcState.ASKED] * 4 + [PcState.DECIDED]
+
+
+def test_rule_pc_an_answer_after_the_last_day_is_refused_without_the_worker(world, sent_question, submit_answer, clock):
+    for user in world.board_users[:4]:
+        submit_answer(user, sent_question)
+    clock.stop("2017-02-23T00:01")
+
+    with pytest.raises(DomainError, match="too_late"):
+        submit_answer(world.board_users[4], sent_question)
+
+
+def test_rule_pc_too_few_answers_for_the_seats_decide_nothing(db_session, world, sent_question, submit_answer):
+    confirm_board_seats(db_session, actor=None, seats=10)
+    for user in world.board_users[:5]:
+        question = submit_answer(user, sent_question)
+    assert (question.state, question.number) == (PcState.STOPPED, None)

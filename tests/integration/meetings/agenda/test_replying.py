@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import update
 
 from app.association.organisation.models import Seat
+from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.meetings.agenda import queries
@@ -16,6 +17,7 @@ from app.meetings.agenda.domain import InviteePart, ReplyAnswer
 from app.meetings.agenda.queries.replies import get_reply
 from app.meetings.agenda.services import agenda, planning, replying, summoning
 from tests.factories import meetings as make
+from tests.factories.people import create_person, create_seat
 
 pytestmark = pytest.mark.both_databases
 
@@ -310,6 +312,8 @@ def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(db
     before = len(outbox())
     ended = update(Seat).filter_by(person_id=regular.person_id)
     db_session.execute(ended.values(valid_to=date(2017, 2, 20)))
+    successor = {"body": world.board, "member": world.members[2], "valid_from": date(2017, 2, 21)}
+    create_seat(db_session, create_person(db_session, "Per Ny"), Role.REGULAR, **successor)
 
     for _ in range(2):
         replying.update_substitutes_after_lost_seats(db_session)
@@ -317,6 +321,21 @@ def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(db
     (release_email,) = outbox()[before:]
     assert (release_email.recipient, row.serves_for_id) == (substitute.person.email, None)
     assert f"{regular.person.name} är inte längre ledamot" in release_email.body
+
+
+def test_rule_sub_the_members_own_substitute_is_asked_once_for_a_vacant_seat(db_session, world, summoned, say, outbox):
+    regular, substitute = world.board_users[2], world.board_users[7]
+    seat = update(Seat).filter_by(person_id=regular.person_id)
+    before = len(outbox())
+    for last_day in (date(2017, 2, 20), date(2019, 3, 31)):  # the second time it was a mistake
+        db_session.execute(seat.values(valid_to=last_day))
+        for _ in range(2):
+            replying.update_substitutes_after_lost_seats(db_session)
+
+    asked, released = outbox()[before:]
+    assert {asked.recipient, released.recipient} == {substitute.person.email}
+    assert "En plats är vakant vid styrelsens" in asked.body
+    assert "Platsen är inte längre vakant" in released.body
 
 
 def test_a_cancellation_goes_to_the_address_that_the_register_has_now(db_session, world, summoned, outbox):

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import date, time
 from typing import Any
 
 import pytest
 from sqlalchemy.orm import Session
 
-from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
+from app.association.organisation.services.board_size import confirm_board_seats
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
@@ -333,9 +332,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
 
 
 def test_rule_sub_recused_substitute_in_a_vacant_seat_can_be_replaced(opened: SeedMeeting) -> None:
-    organisation.change_settings(
-        opened.session, actor=opened.actor, charter=replace(opened.facts.charter, board_seats=6)
-    )
+    confirm_board_seats(opened.session, actor=opened.actor, seats=6, valid_from=opened.meeting.held_on)
     for key in ("rolf", "ulla"):
         mark_present(opened, key, present=True)
     add_change(opened, "rolf", ChangeKind.SERVING, 57, vacant=True)

@@ -1,0 +1,77 @@
+"""Vacant seats count without a setting, and the member's own substitute serves in one (rules F13, SUB)."""
+
+from datetime import date
+
+import pytest
+from sqlalchemy import update
+
+from app.association.organisation.models import Seat
+from app.association.organisation.services.board_size import confirm_board_seats
+from app.decisions.matters.services import audit
+from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.services import attendance, freezing
+from app.meetings.minutes.services.attendance import RosterMark
+from tests.factories import cycle, immediately
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    """Two have resigned, so the chair, the vice chair and one ledamot remain."""
+    leaving = [user.person_id for user in world.board_users[3:5]]
+    db_session.execute(update(Seat).where(Seat.person_id.in_(leaving)).values(valid_to=date(2016, 10, 31)))
+    return cycle.create_closed_meeting(db_session, world)
+
+
+def mark(session, meeting, user, *, present):
+    (row,) = (row for row in cycle.load_minutes_facts(session, meeting).attendees if row.person_id == user.person_id)
+    attendance.mark_presence(session, actor=None, meeting=meeting, marks=[RosterMark(row.id, present=present)])
+    session.flush()
+    return cycle.load_minutes_facts(session, meeting)
+
+
+def list_codes(session, meeting):
+    return {
+        problem.code for problem in freezing.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
+    }
+
+
+def test_rule_f13_two_of_five_cannot_lock_after_two_resignations(db_session, world, meeting):
+    facts = mark(db_session, meeting, world.vice_chair, present=False)
+
+    assert facts.table.quorum(1).text == "2 av 5, inte beslutsför"
+    assert "freeze.no_quorum" in list_codes(db_session, meeting)
+    assert presence_sentences(facts, 1)[0] == (
+        "Styrelsen har 5 platser enligt förbundets förteckning över uppdrag, varav två är vakanta."
+    )
+
+
+def test_rule_sub_only_the_members_own_substitute_takes_the_vacant_seat_by_coming(db_session, world, meeting):
+    own = world.board_users[8]
+    assert mark(db_session, meeting, world.board_users[5], present=True).table.quorum(1).serving == 3
+
+    facts = mark(db_session, meeting, own, present=True)
+    assert facts.table.quorum(1).serving == 4
+    assert f"{own.person.name} ({world.members[3].name}) tjänstgör på vakant plats." in presence_sentences(facts, 1)
+
+    assert mark(db_session, meeting, own, present=False).table.quorum(1).serving == 3
+
+
+def test_the_audit_counts_a_substitute_who_served_in_a_vacant_seat(db_session, world, meeting):
+    mark(db_session, meeting, world.vice_chair, present=False)
+    mark(db_session, meeting, world.board_users[8], present=True)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    assert audit.list_findings(db_session) == []
+
+    confirm_board_seats(db_session, actor=None, seats=6)
+
+    sentences = {finding.sentence for finding in audit.list_findings(db_session)}
+    assert sentences == {"Styrelsen var inte beslutsför: 3 av 6 ordinarie platser var besatta."}
+
+
+def test_a_paragraph_that_is_attested_by_itself_keeps_its_number_of_seats(db_session, world):
+    meeting, _ = immediately.create_attested_paragraph(db_session, world)
+    before = list_codes(db_session, meeting)
+
+    confirm_board_seats(db_session, actor=None, seats=7)
+
+    assert list_codes(db_session, meeting) == before
