@@ -20,13 +20,13 @@ _LAST_CHOICE = (
 # Planning invited the office. If the list has been edited, somebody who had left by then is a guest.
 _MARK_OFFICIALS = f"""
 UPDATE invitee SET office = (
-    SELECT seat.role FROM seat, meeting, case_file
+    SELECT seat.role FROM seat, meeting, case_file, invitee AS own
     WHERE meeting.id = invitee.meeting_id AND case_file.id = meeting.case_id AND NOT meeting.is_imported
-    AND seat.person_id = invitee.person_id AND seat.role IN ('director', 'administrator')
+    AND own.id = invitee.id AND seat.person_id = invitee.person_id AND seat.role IN ('director', 'administrator')
     AND (seat.valid_from <= meeting.held_on OR {_LAST_CHOICE} IS NULL)
     AND (seat.valid_to IS NULL OR seat.valid_to >= case_file.opened_on OR seat.valid_to >= meeting.held_on
         OR {_LAST_CHOICE} IS NULL)
-    ORDER BY CASE WHEN (seat.role = 'director') = (invitee.part = 'other') THEN 0 ELSE 1 END, seat.valid_from DESC
+    ORDER BY CASE WHEN (seat.role = 'director') = (own.part = 'other') THEN 0 ELSE 1 END, seat.valid_from DESC
     LIMIT 1
 )
 """  # noqa: S608 -- constants
