@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date, datetime
 from typing import Any
 
@@ -19,6 +20,7 @@ from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.funding.applications.domain.shares import Share
+from app.kernel.core import clock
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -56,7 +58,7 @@ class Call(Base):
     open_to_all: Mapped[bool]  # on the public page, or only by invitation
     published_at: Mapped[datetime | None]
     is_called_off: Mapped[bool] = mapped_column(default=False)
-    criteria_changed_on: Mapped[date | None]  # the latest change that applicants could see
+    criteria_changed_on: Mapped[date | None]  # the latest change
     # Its customisations of the full form.
     own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Egna frågor i en utlysning"))
     version_id: Mapped[int] = mapped_column()
@@ -211,6 +213,10 @@ class Application(Base):
             return calls.CriteriaStatus.SAME
         kept = None if self.criteria_words is None else self.criteria.words
         return calls.compare_criteria(kept, self.call.criteria.words)
+
+    @property
+    def criteria_note(self) -> str:
+        return calls.CRITERIA_SENTENCES.get(self.criteria_status, "")
 
     @property
     def title(self) -> str:
@@ -598,6 +604,15 @@ class Preparation(Base):
         """The group's position as a Swedish sentence."""
         return opinions.describe_position(self.group, self.position, self.position_ore)
 
+    def describe_early_opinions(self, completions: Iterable[CompletionRequest]) -> str:
+        """Say which opinions were given before the latest completion; empty if none was."""
+        completed_at = max((row.answered_at for row in completions if row.answered_at), default=None)
+        if completed_at is None:
+            return ""
+        sent = [row for row in self.opinions if row.state is domain.OpinionState.SENT]
+        early = [row.organisation for row in sent if row.was_given_before(completed_at)]
+        return opinions.describe_early_opinions(early, clock.local_date(completed_at))
+
     @property
     def by_when(self) -> date | None:
         """Return the last day for opinions, or else the day of the group's meeting."""
@@ -672,6 +687,10 @@ class Opinion(Base):
     def organisation(self) -> str:
         """Return the name of the member."""
         return self.member_organisation.name
+
+    def was_given_before(self, moment: datetime) -> bool:
+        entered_before = self.sent_at is not None and self.sent_at < moment
+        return entered_before or (self.received_on is not None and self.received_on < clock.local_date(moment))
 
     @property
     def receipt(self) -> str:

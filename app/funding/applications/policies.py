@@ -95,8 +95,12 @@ APPLY = permission("applications.apply", is_applicant, is_office)
 WRITE_APPLICATION = permission("applications.write", is_writer, (is_office, is_on_paper))
 # Answers that are not sent yet, and remarks between those who write.
 COMMENT_APPLICATION = permission("applications.comment", is_collaborator, (is_office, is_on_paper))
-# Invite colleagues, submit, answer a request for completion, withdraw.
+# Invite colleagues, submit, answer a request for completion.
 SUBMIT_APPLICATION = permission("applications.submit", is_submitter, (is_office, is_on_paper))
+# Withdraw; the office does it for an applicant who has said so outside Klubba.
+WITHDRAW_APPLICATION = permission(
+    "applications.withdraw", is_submitter, (is_office, is_on_paper), (is_office, is_submitted)
+)
 # Decline a grant; the office does it for an applicant who has declined outside Klubba.
 DECLINE_GRANT = permission("applications.decline", is_submitter, (is_office, is_submitted))
 # Register, ask for completion, assign, propose, put on the agenda, letters and agreements.

@@ -1,14 +1,16 @@
 """Forms of calls: the call, its questions, reopening a draft, a filled-in Word form."""
 
-from dataclasses import fields
+from collections.abc import Iterable
+from typing import Self
 
 from flask_wtf.file import FileField, FileRequired
-from wtforms import BooleanField, RadioField
+from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
+from app.funding.applications.models import Application, Call
 from app.funding.calls.services import CallFacts
-from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, ProseField, TextField
+from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, ProseField, TellField, TextField, coerce_id
 
 
 class FilledInForm(Form):
@@ -49,8 +51,35 @@ class CallForm(EditForm):
 
     def to_facts(self) -> CallFacts:
         """Convert the input to CallFacts."""
-        values = self.service_kwargs
-        return CallFacts(**{field.name: values[field.name] for field in fields(CallFacts)})
+        return self.to_dataclass(CallFacts)
+
+
+class EditCallForm(CallForm):
+    """A stored call. A post without ``status`` leaves it as it is."""
+
+    status = RadioField("Status", choices={"on": "Utlysningen gäller", "off": "Utlysningen är inställd"})
+    tell = TellField()
+
+    @classmethod
+    def for_call(cls, call: Call) -> Self:
+        return cls(obj=call, status="off" if call.is_called_off else "on")
+
+    def to_facts(self) -> CallFacts:
+        return self.to_dataclass(CallFacts, is_called_off=self.status.data == "off")
+
+
+class MoveForm(Form):
+    """An application that was meant for this call."""
+
+    application_id = SelectField("Ansökan", [InputRequired("Välj en ansökan.")], coerce=coerce_id)
+
+    @classmethod
+    def with_choices(cls, applications: Iterable[Application]) -> Self:
+        form = cls()
+        form.application_id.choices = {"": "Välj"} | {
+            str(row.id): f"{row.title} ({row.call.title if row.call else 'utan utlysning'})" for row in applications
+        }
+        return form
 
 
 class NewCallForm(CallForm):

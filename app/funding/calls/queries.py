@@ -5,19 +5,24 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from sqlalchemy import ColumnElement, and_, func, or_, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, contains_eager, joinedload
 
-from app.funding.applications.models import Application, Call
+from app.funding.applications.domain import ONGOING
+from app.funding.applications.models import Application, Call, EarlierCall
 from app.funding.calls.models import SignUp
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core.errors import NotFound
+from app.kernel.database import db
 
 
 def build_public_filter(today: date) -> ColumnElement[bool]:
     """Build the SQL condition for published calls that are open to all and not closed."""
     return and_(
-        Call.published_at.is_not(None), Call.open_to_all, or_(Call.closes_on.is_(None), Call.closes_on >= today)
+        Call.published_at.is_not(None),
+        Call.open_to_all,
+        ~Call.is_called_off,
+        or_(Call.closes_on.is_(None), Call.closes_on >= today),
     )
 
 
@@ -77,3 +82,26 @@ def count_sign_ups_since(session: Session, since: datetime, *, email: str = "", 
 def list_call_applications(session: Session, call_id: int) -> Sequence[Application]:
     """List a call's applications, including drafts, oldest first."""
     return session.scalars(select(Application).where(Application.call_id == call_id).order_by(Application.id)).all()
+
+
+def list_movable_applications(session: Session, call_id: int) -> Sequence[Application]:
+    """List the undecided applications and the drafts of other calls or of none, apart from changes of a grant."""
+    elsewhere = or_(Application.call_id.is_(None), Application.call_id != call_id)
+    statement = select(Application).where(elsewhere, Application.state.in_(ONGOING), Application.extends_id.is_(None))
+    return session.scalars(statement.options(joinedload(Application.call)).order_by(Application.id)).all()
+
+
+def list_unsettled(session: Session) -> Sequence[EarlierCall]:
+    """List the earlier terms that undecided applications and drafts still go by, oldest first."""
+    return db.execute(session, _select_unsettled()).scalars().all()
+
+
+@db.prepared
+def _select_unsettled() -> db.Statement:
+    return (
+        select(EarlierCall)
+        .join(EarlierCall.application)
+        .where(~EarlierCall.is_settled, Application.state.in_(sorted(ONGOING)))
+        .options(contains_eager(EarlierCall.application).joinedload(Application.call))
+        .order_by(EarlierCall.id)
+    )

@@ -10,7 +10,7 @@ from app.funding.calls.domain import word_form as word_form_rules
 from app.funding.calls.routes import calls, questions, word_form
 from app.funding.calls.services import sign_ups
 from app.funding.calls.services.word_form import queue_pdfs
-from app.kernel.core import errors
+from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
@@ -22,6 +22,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(question_rules.SENTENCES)
     errors.register_messages(word_form_rules.SENTENCES)
     app.register_blueprint(calls.funding)
+    hooks.tasks.subscribe(calls.list_notice_tasks)
     worker.periodic_tasks.subscribe(sign_ups.delete_old_sign_ups)
     worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
     menu.add_item(

@@ -15,6 +15,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, build_labelled_rows
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.calls import CriteriaStatus
 from app.funding.applications.domain.changes import CHANGE, describe_applied_amount
 from app.funding.applications.domain.in_short import describe_in_short
 from app.funding.applications.domain.shares import express_position
@@ -148,7 +149,11 @@ def _build_report_item(number: int, preparation: Preparation, about: str) -> Con
         "om": about,
         "yttranden_antal": f"Yttranden: {preparation.stance_counts}." if preparation.tally.answered else "",
         "yttranden": [_describe_opinion(row) for row in preparation.opinions if row.state is OpinionState.SENT],
-        "anteckningar": [*parse_prose(preparation.notes, pasted=True), *_list_receipts(preparation)],
+        "anteckningar": [
+            *parse_prose(preparation.notes, pasted=True),
+            *_list_receipts(preparation),
+            *_describe_call(application),
+        ],
         "jav": [
             f"{opinion.organisation} har anmält jäv. {opinion.receipt}".strip()
             for opinion in preparation.opinions
@@ -215,8 +220,8 @@ def build_brief_context(
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
         "om": describe_in_short(answers),
         "ansoker": describe_application(ruling_queries.build_matter(application), application.applied_ore),
-        "uppgifter": _build_fact_rows(application, answers),
-        "sammanfattning": _build_summary(session, application, answers),
+        "uppgifter": _build_fact_rows(application, answers) + _build_completion_row(session, preparation),
+        "sammanfattning": _build_summary(session, application, answers) + _describe_call(application),
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
         **_build_preparation_context(preparation),
         "ram": [_build_brief_frame_row(frame_year) for frame_year in frame],
@@ -250,6 +255,32 @@ def _build_summary(session: Session, application: Application, answers: dict[str
         {"mellanrubrik": "Insatsägarens skäl"},
         *parse_prose(read_value(answers.get(CHANGE, {}), "reason") or "", pasted=True),
     ]
+
+
+def _describe_call(application: Application) -> list[Any]:
+    """Say that the call is called off, and give both sets of criteria if they differ."""
+    call = application.call
+    if call is None:
+        return []
+    blocks: list[Any] = [{"stycke": f"Utlysningen {call.title} är inställd."}] if call.is_called_off else []
+    if application.criteria_status is CriteriaStatus.CHANGED:
+        blocks += [
+            {"stycke": application.criteria_note},
+            {"mellanrubrik": "Bedömningskriterier när ansökan skickades in"},
+            *parse_prose(application.criteria or "Inga kriterier.", pasted=True),
+            {"mellanrubrik": "Bedömningskriterier i utlysningen nu"},
+            *parse_prose(call.criteria or "Inga kriterier.", pasted=True),
+        ]
+    elif application.criteria_note and call.criteria:
+        blocks.append({"stycke": application.criteria_note})
+    return blocks
+
+
+def _build_completion_row(session: Session, round_: Preparation | None) -> list[dict[str, str]]:
+    if round_ is None:
+        return []
+    completions = application_queries.list_completion_requests(session, round_.application_id)
+    return build_labelled_rows([("Komplettering", round_.describe_early_opinions(completions))])
 
 
 def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
@@ -403,7 +434,7 @@ def build_official_letter_context(
         "period": format_period(application),
         "sokt": describe_applied_amount(application.applied_ore).capitalize(),
         "sokt_per_ar": format_amounts_by_year(read_budget(answers.get("budget")).applied),
-        "sammanfattning": _build_summary(session, application, answers),
+        "sammanfattning": _build_summary(session, application, answers) + _describe_call(application),
         "beredning": parse_prose(
             join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
         ),

@@ -42,6 +42,7 @@ class ApplicationEvent(StrEnum):
     CLOSE = "close"
     WITHDRAW = "withdraw"
     DISMISS = "dismiss"
+    RESUME = "resume"
 
 
 class CompletionState(StrEnum):
@@ -86,6 +87,7 @@ class ApplicationFacts:
 
     missing: int = 0
     after_last_day: bool = False
+    called_off: bool = False
     completion_open: bool = False
     opinions_open: bool = False
     proposal_made: bool = False
@@ -97,6 +99,8 @@ def _guard_complete(facts: ApplicationFacts) -> str | None:
 
 
 def _guard_in_time(facts: ApplicationFacts) -> str | None:
+    if facts.called_off:
+        return "application.call_called_off"
     return "application.after_last_day" if facts.after_last_day else None
 
 
@@ -148,6 +152,9 @@ APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, Applicatio
         Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
         Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
         Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+        # It was withdrawn or dismissed by mistake.
+        Transition(_S.WITHDRAWN, _E.RESUME, _S.REGISTERED),
+        Transition(_S.DISMISSED, _E.RESUME, _S.REGISTERED),
         # A decision between meetings.
         Transition(_S.REGISTERED, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
         Transition(_S.READY_FOR_BOARD, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
@@ -208,6 +215,7 @@ PENDING = frozenset({_S.SUBMITTED, _S.REGISTERED, _S.IN_PREPARATION, _S.READY_FO
 
 
 UNDECIDED = PENDING | {_S.ON_AGENDA}
+ONGOING = UNDECIDED | {_S.DRAFT}
 
 
 ENDED = frozenset({_S.CLOSED, _S.WITHDRAWN, _S.DISMISSED})
@@ -326,11 +334,12 @@ class Access:
     former: frozenset[int] = frozenset()
     body_ids: frozenset[int] = frozenset()
     pages_to_complete: frozenset[str] = frozenset()
+    has_case: bool = True
 
     @property
     def handed_in(self) -> bool:
-        """Whether it has been submitted; a draft is private to its writers."""
-        return self.state in AFTER_SUBMISSION
+        """Whether it has been submitted; a draft is private to its writers, also once it is withdrawn."""
+        return self.state in AFTER_SUBMISSION and self.has_case
 
     @property
     def can_be_written(self) -> bool:

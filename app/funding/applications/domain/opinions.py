@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from app.funding.applications.domain import STANCE_WORDS, OpinionState, Stance
 from app.kernel.core.money import format_kronor
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 
 class Unity(StrEnum):
@@ -43,6 +43,12 @@ def format_receipt(channel: Channel, day: date, given_by: str) -> str:
     """Describe how, when and from whom the office received an opinion that it entered."""
     sender = f" av {given_by}" if given_by else ""
     return f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
+
+
+def describe_early_opinions(members: list[str], completed_on: date) -> str:
+    if not members:
+        return ""
+    return f"{join_words(members)} yttrade sig innan ansökan kompletterades den {format_day(completed_on)}."
 
 
 @dataclass(frozen=True, slots=True)

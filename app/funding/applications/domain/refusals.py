@@ -18,6 +18,10 @@ SENTENCES = {
     "application.after_last_day": (
         "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
     ),
+    "application.call_called_off": "Utlysningen är inställd och tar inte emot ansökningar.",
+    "application.never_sent": "Ansökan har aldrig skickats in och kan inte återupptas. Börja på en ny ansökan.",
+    "application.withdrawn_before_sent": "Ansökan kom in den {day}. Återtagandet kan inte ha kommit före den.",
+    "application.withdrawn_in_future": "Datumet har inte varit ännu. Ange den dag då återtagandet kom in.",
     "application.completion_open": (
         "En begäran om komplettering väntar på svar. Återkalla den eller vänta på svaret först."
     ),

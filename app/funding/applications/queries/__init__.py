@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, and_, exists, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain, models
@@ -16,6 +16,23 @@ from app.kernel.database import db
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
+
+
+_LATER_ROUND = models.Preparation.__table__.alias("later_round")
+GIVES_ACCESS = or_(
+    models.Preparation.position.is_not(None),
+    models.Preparation.meeting_id.is_not(None),
+    exists()
+    .where(models.Opinion.preparation_id == models.Preparation.id, models.Opinion.sent_at.is_not(None))
+    .correlate(models.Preparation),
+    ~exists()
+    .where(
+        _LATER_ROUND.c.application_id == models.Preparation.application_id,
+        _LATER_ROUND.c.number > models.Preparation.number,
+    )
+    .correlate(models.Preparation),
+)
+"""A group reads an application unless another took over before it had done anything."""
 
 
 def get_application(session: Session, application_id: int) -> Application:
@@ -34,13 +51,16 @@ def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part).where(Collaborator.application_id == application.id)
-    groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
+    groups = select(models.Preparation.body_id, null()).where(
+        models.Preparation.application_id == application.id, GIVES_ACCESS
+    )
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
     return Access(
         application_id=application.id,
         state=application.state,
         on_paper=application.on_paper,
+        has_case=application.case_id is not None,
         completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
         former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
@@ -194,7 +214,9 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_board(actor, None):
         conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = select(models.Preparation.application_id).where(models.Preparation.body_id.in_(body_ids))
+        assigned = select(models.Preparation.application_id).where(
+            models.Preparation.body_id.in_(body_ids), GIVES_ACCESS
+        )
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = models.Collaborator.person_id == actor.person_id

@@ -8,8 +8,8 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.funding.applications import domain
-from app.funding.applications.domain.calls import CallState
-from app.funding.applications.models import Application, Call
+from app.funding.applications.domain.calls import CallChanges, CallState, CallTerms, compare_terms
+from app.funding.applications.models import Application, Call, EarlierCall
 from app.kernel.database import db
 
 
@@ -49,5 +49,28 @@ def list_open_calls(session: Session, today: date) -> Sequence[Call]:
 def list_recently_closed_calls(session: Session, today: date) -> Sequence[Call]:
     """Return the published calls that closed within two months, the latest first."""
     closed_recently = Call.closes_on.between(today - timedelta(days=61), today - timedelta(days=1))
-    query = select(Call).where(Call.published_at.is_not(None), closed_recently)
+    query = select(Call).where(Call.published_at.is_not(None), ~Call.is_called_off, closed_recently)
     return session.scalars(query.order_by(Call.closes_on.desc(), Call.id)).all()
+
+
+def compare_with_call(application: Application, before: CallTerms, today: date) -> CallChanges:
+    """Say what is new for an application in its call since these terms."""
+    if application.call is None or application.state not in domain.ONGOING:
+        return CallChanges()
+    return compare_terms(
+        before,
+        application.call.terms,
+        is_draft=application.state is domain.ApplicationState.DRAFT and not application.on_paper,
+        reopened_until=application.reopened_until,
+        today=today,
+    )
+
+
+def find_call_changes(session: Session, application: Application, today: date) -> CallChanges:
+    """Say what has changed in the call since the draft was begun, or since the application was sent."""
+    if application.call_id is None:
+        return CallChanges()
+    first = session.scalar(
+        select(EarlierCall).filter_by(application_id=application.id).order_by(EarlierCall.id).limit(1)
+    )
+    return compare_with_call(application, first.terms, today) if first else CallChanges()

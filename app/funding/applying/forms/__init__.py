@@ -13,8 +13,11 @@ from wtforms.validators import InputRequired
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, tailoring
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
+from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call, Collaborator
+from app.funding.applying.services.submissions import WithdrawalReport
+from app.kernel.database import db
 from app.kernel.http import forms
 from app.kernel.http.forms import (
     DateField,
@@ -121,6 +124,22 @@ class WithdrawForm(Form):
     """The reason for withdrawing an application."""
 
     reason = LongTextField("Skäl", plain="reason", limit=2000)
+
+
+class ReportedWithdrawalForm(WithdrawForm):
+    """A withdrawal that reached the office outside Klubba."""
+
+    received_via = RadioField(
+        "Inlämningssätt",
+        [InputRequired("Välj hur återtagandet kom in.")],
+        choices={str(channel): words.capitalize() for channel, words in CHANNEL_WORDS.items()},
+    )
+    received_on = DateField("Kom in", "Fyll i vilken dag återtagandet kom in.")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        report = WithdrawalReport(Channel(self.received_via.data), db.require(self.received_on.data))
+        return {"reason": self.reason.data or "", "reported": report}
 
 
 class SectionCommentForm(NumbersForm):

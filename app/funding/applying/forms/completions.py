@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
-from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, ProseField
+from app.kernel.http.forms import ConfirmForm, DateField, Form, LongTextField, ProseField
 
 _MAX_POINT_LENGTH = 2_000
 
@@ -123,3 +123,9 @@ class AnswerForm(NumbersForm):
 
     text = LongTextField("Svar", "Skriv ett svar.", plain="message", limit=_MAX_MESSAGE_LENGTH)
     given_until = DateField("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")
+
+
+class DueDateForm(Form):
+    """Another last day for an open request."""
+
+    due_on = DateField("Ny sista dag", "Fyll i senast vilken dag svaret ska ha kommit.")

@@ -19,7 +19,12 @@ from app.funding.applying.domain.completions import (
     map_section_titles,
     suggest_due_date,
 )
-from app.funding.applying.forms.completions import CompletionForm, CompletionReplyForm, FullApplicationRequestForm
+from app.funding.applying.forms.completions import (
+    CompletionForm,
+    CompletionReplyForm,
+    DueDateForm,
+    FullApplicationRequestForm,
+)
 from app.funding.applying.services import completions, submissions
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
@@ -128,6 +133,7 @@ def _render_completion_page(
         writes=can_write,
         sends=is_waiting and actor.may(policies.SUBMIT_APPLICATION, access),
         office=actor.may(policies.HANDLE_APPLICATION, access),
+        due_form=DueDateForm(formdata=None),
         today=clock.today(),
         lead_in=format_lead_in(format_day(completion_request.due_on)),
         titles=map_all_section_titles(application.form_version),
@@ -164,6 +170,17 @@ def completion_withdraw(application: Application, _: Access, number: int) -> Vie
         completions.withdraw_request(session, actor=require_actor(), application_id=application.id, number=number)
     message = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
     return routes.redirect_to_page("applications.workspace", application.id, message)
+
+
+@routes.application_view(f"{_ONE}/sista-dag", policies.HANDLE_APPLICATION, routes.POST)
+def completion_move(application: Application, _: Access, number: int) -> ViewResponse:
+    """Give an open request another last day."""
+    queries.get_completion_request(db.session(), application.id, number)
+    form = DueDateForm()
+    is_saved = form.run_on_submit(completions.move_due_date, application_id=application.id, number=number)
+    form.flash_errors()
+    message = routes.message_if_emailed(application, "Sista dagen är sparad.") if is_saved else ""
+    return routes.redirect_to_page("applications.completion", application.id, message, number=number)
 
 
 @routes.application_view(f"{_ONE}/svara", policies.SUBMIT_APPLICATION, routes.POST)

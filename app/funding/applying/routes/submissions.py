@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from itertools import groupby
 from typing import Any
 
-from flask import render_template
+from flask import render_template, request
 
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes
@@ -14,12 +14,14 @@ from app.funding.applications.policies import (
     COMMENT_APPLICATION,
     READ_APPLICATION,
     SUBMIT_APPLICATION,
+    WITHDRAW_APPLICATION,
     WRITE_APPLICATION,
 )
+from app.funding.applications.queries.calls import find_call_changes
 from app.funding.applying import domain, queries
 from app.funding.applying.documents import rebuild_submission_context
 from app.funding.applying.domain import checks, completions
-from app.funding.applying.forms import PaperForm, SubmitForm, WithdrawForm
+from app.funding.applying.forms import PaperForm, ReportedWithdrawalForm, SubmitForm, WithdrawForm
 from app.funding.applying.services import submissions as services
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
@@ -130,6 +132,7 @@ def submit(application: Application, _: Access) -> ViewResponse:
         blockers=[_format_problem(application.id, problem) for problem in outcome.blockers],
         warnings=[_format_problem(application.id, problem) for problem in outcome.lacks if problem.level == "warning"],
         comparison=ruling_queries.build_comparison(session, application),
+        call_changes=find_call_changes(session, application, clock.today()),
         late=not application.on_paper and services.is_late(application, clock.today()),
         way=domain.describe_next_steps(services.get_expected_schedule(session, application, if_sent_now=True)),
     )
@@ -185,10 +188,13 @@ def submission_document(application: Application, _: Access, number: int) -> Vie
     return routes.download_file_or_404(queries.get_submission(db.session(), application.id, number).file_version)
 
 
-@routes.application_view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
-def withdraw(application: Application, _: Access) -> ViewResponse:
+@routes.application_view(f"{routes.ONE}/aterta", WITHDRAW_APPLICATION, GET_POST)
+def withdraw(application: Application, access: Access) -> ViewResponse:
     """Ask for confirmation, then withdraw the application."""
-    form = WithdrawForm()
+    is_reported = application.case_id is not None and require_actor().person_id not in access.parts
+    # Earlier releases posted only a reason, for an application on paper.
+    is_old_post = application.on_paper and request.method == "POST" and "received_on" not in request.form
+    form = ReportedWithdrawalForm() if is_reported and not is_old_post else WithdrawForm()
     if form.run_on_submit(services.withdraw_application, application_id=application.id):
         return routes.redirect_to_page("applications.workspace", application.id, "Ansökan är återtagen.")
     too_late_error = services.check_withdrawal_allowed(db.session(), application)

@@ -27,6 +27,7 @@ from app.funding.applying.documents import build_completion_context
 from app.funding.applying.domain import completions
 from app.funding.applying.services.drafts import sync_summary_columns
 from app.funding.applying.services.submissions import check_answers, create_submission, register_submission
+from app.funding.preparation.services.notices import tell_of_completion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -234,6 +235,35 @@ def withdraw_request(session: Session, *, actor: Actor, application_id: int, num
     return completion
 
 
+def move_due_date(session: Session, *, actor: Actor, application_id: int, number: int, due_on: date) -> None:
+    """Give an open request another last day, register that and e-mail the applicant.
+
+    Raises:
+        DomainError: ``completion.none_open``; on ``due_on`` for a day that has passed.
+    """
+    application = application_queries.get_application_for_update(session, application_id)
+    completion = queries.get_completion_request(session, application_id, number)
+    if completion.state is not CompletionState.OPEN:
+        raise DomainError("completion.none_open")
+    if due_on == completion.due_on:
+        return
+    if due_on < clock.today():
+        raise DomainError("question.day_over", field="due_on", day=due_on)
+    earlier_day = completion.due_on
+    completion.due_on = due_on
+    _record_audit(session, actor, completion, "move", f"flyttade sista dagen för svar från {earlier_day} till {due_on}")
+    content = f"Ny sista dag för komplettering: {due_on}"
+    register_in_case(session, actor, application, RecordDirection.OUT, content)
+    email = render_email(
+        "funding/applying/email/completion_moved.txt",
+        application=application,
+        earlier_day=earlier_day,
+        last_day=due_on,
+        link=build_application_url(application, f"/komplettering/{number}"),
+    )
+    notifications.queue_emails(session, application, email)
+
+
 def submit_completion(session: Session, *, actor: Actor, application_id: int, text: str = "") -> CompletionRequest:
     """Answer the open request with a new, registered submission; e-mail both sides.
 
@@ -270,6 +300,7 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
         "funding/applying/email/completion_receipt.txt", application=application, submission=submission
     )
     notifications.queue_emails(session, application, email)
+    tell_of_completion(session, application)
     log_text = f"Komplettering av ansökan {application.name}"
     services.notify_office(session, actor, application, log_text, f"/skillnad/{submission.number}")
     return completion

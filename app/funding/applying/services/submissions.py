@@ -19,6 +19,7 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, changes, form
+from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.domain.refusals import FormProblem, build_error
 from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
 from app.funding.applications.models import Application, EarlierCall, Submission
@@ -34,14 +35,14 @@ from app.funding.applying.domain import ExpectedSchedule, checks, completions, l
 from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services import meetings
-from app.funding.preparation.services.rounds import notify_group_of_withdrawal
+from app.funding.preparation.services.notices import release_group
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, errors
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.mail.templating import render_email
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 
@@ -256,7 +257,9 @@ def submit_application(
     reason = late_reason.strip()
     late = is_late(application, arrived_on) and not reason
     facts = application_domain.ApplicationFacts(
-        missing=len(check_answers(session, application).blockers), after_last_day=late
+        missing=len(check_answers(session, application).blockers),
+        after_last_day=late,
+        called_off=application.is_called_off and not application.on_paper,
     )
     application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
@@ -389,6 +392,8 @@ def extend_submission_deadline(
     application = application_queries.get_application_for_update(session, application_id)
     if application.state is not ApplicationState.DRAFT:
         raise DomainError("application.only_drafts")
+    if application.is_called_off:
+        raise DomainError("application.call_called_off")
     if until < clock.today():
         raise DomainError("application.reopen_past", field="until", day=until)
     reason = reason.strip()
@@ -402,8 +407,29 @@ def extend_submission_deadline(
     return application
 
 
-def withdraw_application(session: Session, *, actor: Actor, application_id: int, reason: str = "") -> None:
-    """Withdraw an application for good, at any time before the board considers it.
+@dataclass(frozen=True, slots=True)
+class WithdrawalReport:
+    """How and when a withdrawal reached the office outside Klubba."""
+
+    channel: Channel
+    received_on: date
+
+    @property
+    def words(self) -> str:
+        return f"{CHANNEL_WORDS[self.channel]} den {format_day(self.received_on)}"
+
+
+def _validate_report(application: Application, report: WithdrawalReport) -> None:
+    if report.received_on > clock.today():
+        raise DomainError("application.withdrawn_in_future", field="received_on")
+    if application.submitted_at and report.received_on < (sent_on := clock.local_date(application.submitted_at)):
+        raise DomainError("application.withdrawn_before_sent", field="received_on", day=sent_on)
+
+
+def withdraw_application(
+    session: Session, *, actor: Actor, application_id: int, reason: str = "", reported: WithdrawalReport | None = None
+) -> None:
+    """Withdraw an application, at any time before the board considers it.
 
     A draft's files are erased. What has been submitted stays in its case, where the withdrawal is
     registered too (rule O7). An open request for completion is withdrawn, and the case leaves its
@@ -415,6 +441,8 @@ def withdraw_application(session: Session, *, actor: Actor, application_id: int,
     """
     application = application_queries.get_application_for_update(session, application_id)
     reason = reason.strip()
+    if reported:
+        _validate_report(application, reported)
     if error := check_withdrawal_allowed(session, application):
         raise error
     if application.state is ApplicationState.ON_AGENDA:
@@ -423,19 +451,25 @@ def withdraw_application(session: Session, *, actor: Actor, application_id: int,
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
     event = application_domain.ApplicationEvent.WITHDRAW
-    advance_application(session, actor, application, event, "återtog ansökan", reason=reason)
+    log_text = f"registrerade att den sökande återtog ansökan {reported.words}" if reported else "återtog ansökan"
+    advance_application(session, actor, application, event, log_text, reason=reason)
     attachments_left = application_queries.list_attachments(session, application.id)
     file_services.files_detached(session, actor, [row.file_version_id for row in attachments_left])
     if application.case_id is None:
         return
-    content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    register_in_case(session, _get_registrar(actor, application), application, RecordDirection.IN, content)
-    email = render_email("funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name)
+    content = f"Återtagande av ansökan {reported.words}" if reported else "Återtagande av ansökan"
+    if reason:
+        content += f": {reason}"
+    registrar = actor if reported else _get_registrar(actor, application)
+    dated = reported.received_on if reported else None
+    register_in_case(session, registrar, application, RecordDirection.IN, content, dated=dated)
+    email = render_email(
+        "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name, reported=reported
+    )
     notifications.queue_emails(session, application, email)
     notify_office(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparation_queries.find_open_round_for_update(session, application.id):
-        notify_group_of_withdrawal(session, application=application, preparation=preparation)
-        meetings.leave_meeting(preparation)
+        release_group(session, preparation, f"{application.organisation} har återtagit ansökan.")
 
 
 def check_withdrawal_allowed(session: Session, application: Application) -> DomainError | None:

@@ -1,8 +1,10 @@
 """The office's pages for managing calls, and the public pages about applying."""
 
+from datetime import date
 from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
+from sqlalchemy.orm import Session
 
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.applications.domain.calls import CallState
@@ -15,22 +17,31 @@ from app.funding.applications.routes import build_absolute_url, build_applicatio
 from app.funding.applying.services.submissions import extend_submission_deadline
 from app.funding.calls import queries, services
 from app.funding.calls.domain import CALL_WORDS, questions
-from app.funding.calls.forms import CallForm, NewCallForm, ReopenForm
+from app.funding.calls.forms import EditCallForm, MoveForm, NewCallForm, ReopenForm
 from app.funding.calls.routes.questions import describe_form_size
-from app.funding.calls.services import sign_ups
+from app.funding.calls.services import notices, sign_ups
 from app.funding.calls.services.sign_ups import SignUpRequester
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import current_actor, require_actor, requires
 from app.kernel.http.forms import Form, VersionForm
 from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text.swedish import pluralize
 
 _ALL = "/utlysningar"
 _EARLIER_FORMS = 5  # of the latest calls, to begin from
 _ONE = f"{_ALL}/<int:call_id>"
-MARKS = {CallState.DRAFT: "draft", CallState.COMING: "coming", CallState.OPEN: "current", CallState.CLOSED: "locked"}
+MARKS = {
+    CallState.DRAFT: "draft",
+    CallState.COMING: "coming",
+    CallState.OPEN: "current",
+    CallState.CLOSED: "locked",
+    CallState.CALLED_OFF: "skipped",
+}
 
 
 @pages.get(_ALL)
@@ -47,8 +58,13 @@ def call(call_id: int) -> ViewResponse:
     """Show one call with its applications and audit log."""
     session = db.session()
     shown_call = call_queries.get_call(session, call_id)
+    untold = notices.map_untold(session, call_id)
+    movable = () if shown_call.is_called_off else queries.list_movable_applications(session, call_id)
     return render_template(
         "funding/calls/call.html",
+        untold=notices.describe_holders(session, untold) if untold else None,
+        untold_version=notices.compute_untold_version(session, call_id) if untold else 0,
+        move_form=MoveForm.with_choices(movable) if movable else None,
         **_build_call_row(shown_call),
         applications=queries.list_call_applications(session, call_id),
         form_summary=(f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}."),
@@ -87,16 +103,64 @@ def call_new() -> ViewResponse:
 def call_edit(call_id: int) -> ViewResponse:
     """Change a call."""
     edited_call = call_queries.get_call(db.session(), call_id)
-    form = CallForm(obj=edited_call)
+    form = EditCallForm.for_call(edited_call)
     if form.validate_on_submit() and form.run_service(
         services.edit_call,
         actor=require_actor(),
         call_id=call_id,
         version=form.version.data or 0,
         facts=form.to_facts(),
+        tell=form.tell.data,
     ):
-        return flash_and_redirect("Utlysningen är ändrad.", "applications.call", call_id=call_id)
-    return form.render("funding/calls/call_form.html", call=edited_call)
+        message = "Utlysningen är ändrad."
+        if form.tell.data:
+            message += " De som berörs av ändringen får e-post."
+        return flash_and_redirect(message, "applications.call", call_id=call_id)
+    holders = notices.describe_holders(db.session(), notices.list_holding_applications(db.session(), call_id))
+    return form.render("funding/calls/call_form.html", call=edited_call, holders=holders)
+
+
+@pages.post(f"{_ONE}/meddela")
+@requires(MANAGE_CALLS)
+def call_tell(call_id: int) -> ViewResponse:
+    """Tell those who go by the earlier terms, or record that it is not needed."""
+    if VersionForm(version=notices.compute_untold_version(db.session(), call_id)).is_stale():
+        return redirect_to("applications.call", call_id=call_id)
+    tell = request.form.get("do") != "waive"
+    with db.transaction() as session:
+        count = notices.settle_notices(session, actor=require_actor(), call_id=call_id, tell=tell)
+    message = "Ingen e-post skickas om ändringen."
+    if count:
+        message = f"{pluralize(count, 'Ett e-postmeddelande', 'e-postmeddelanden')} skickas om ändringen."
+    return flash_and_redirect(message, "applications.call", call_id=call_id)
+
+
+@pages.post(f"{_ONE}/flytta-hit")
+@requires(MANAGE_CALLS)
+def call_adopt(call_id: int) -> ViewResponse:
+    """Move an application here from another call."""
+    call_queries.get_call(db.session(), call_id)
+    form = MoveForm.with_choices(queries.list_movable_applications(db.session(), call_id))
+    if form.run_on_submit(notices.move_application, call_id=call_id):
+        return flash_and_redirect("Ansökan är flyttad till utlysningen.", "applications.call", call_id=call_id)
+    form.flash_errors()
+    return redirect_to("applications.call", call_id=call_id)
+
+
+def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """List the changed calls whose applicants have not been told."""
+    if not actor.may(MANAGE_CALLS):
+        return []
+    changed = dict.fromkeys(application.call for application in notices.map_untold(session) if application.call)
+    return [
+        Task(
+            text=f"Meddela de sökande att utlysningen {row.title} är {'inställd' if row.is_called_off else 'ändrad'}",
+            href=url_for("applications.call", call_id=row.id),
+            due=today,
+            rule="de har de tidigare uppgifterna",
+        )
+        for row in changed
+    ]
 
 
 @pages.post(f"{_ONE}/publicera")
@@ -117,7 +181,12 @@ def call_unpublish(call_id: int) -> ViewResponse:
     """Take the call off the public pages."""
     with db.transaction() as session:
         services.unpublish_call(session, actor=require_actor(), call_id=call_id)
-    return flash_and_redirect("Utlysningen visas inte längre.", "applications.call", call_id=call_id)
+    message = "Utlysningen visas inte längre."
+    if notices.list_holding_applications(db.session(), call_id):
+        message += (
+            " Påbörjade och inskickade ansökningar gäller fortfarande. Under Ändra utlysningen kan du ställa in den."
+        )
+    return flash_and_redirect(message, "applications.call", call_id=call_id)
 
 
 @pages.route(f"{_ONE}/bjud-in", methods=GET_POST)

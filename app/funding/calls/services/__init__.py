@@ -7,11 +7,13 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.funding.applications import services
+from app.funding.applications.domain.calls import CriteriaStatus, compare_criteria
 from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, serialize_form
 from app.funding.applications.models import Application, Call
 from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying.services import collaborators, drafts
+from app.funding.calls.services import notices
 from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -29,6 +31,7 @@ class CallFacts:
     opens_on: date
     closes_on: date | None
     open_to_all: bool
+    is_called_off: bool = False
 
 
 _LABELS = {"title": "Rubrik", "text": "Ändamål", "criteria": "Bedömningskriterier"}
@@ -52,8 +55,10 @@ def create_call(
     return call
 
 
-def edit_call(session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts) -> Call:
-    """Change a call; one that is published changes at once for everybody.
+def edit_call(
+    session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts, tell: bool = False
+) -> Call:
+    """Change a call at once for everybody. Without ``tell``, telling those concerned becomes a task.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -61,9 +66,17 @@ def edit_call(session: Session, *, actor: Actor, call_id: int, version: int, fac
     """
     _validate_facts(facts)
     call = get_call(session, call_id)
+    before = call.terms
     earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
-    if earlier is not None:
-        record_audit(session, actor, call, "edit_call", f"ändrade utlysningen {call.title}", **earlier)
+    if earlier is None:
+        return call
+    verb = "ställde in" if call.is_called_off and not before.is_called_off else "ändrade"
+    record_audit(session, actor, call, "edit_call", f"{verb} utlysningen {call.title}", **earlier)
+    if compare_criteria(before.criteria, call.terms.criteria) is CriteriaStatus.CHANGED:
+        call.criteria_changed_on = clock.today()
+    notices.keep_earlier_terms(session, call, before)
+    if tell:
+        notices.settle_notices(session, actor=actor, call_id=call.id, tell=True)
     return call
 
 
@@ -126,6 +139,8 @@ def invite_to_call(
             day.
     """
     call = get_call(session, call_id)
+    if call.is_called_off:
+        raise DomainError("application.call_called_off")
     if call.closes_on is not None and clock.today() > call.closes_on:
         raise DomainError("application.call_closed")
     person = services.ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)

@@ -302,6 +302,7 @@ class ApplicantFacts:
     agreed_on: date | None = None
     missing: int = 0
     late: bool = False
+    called_off: bool = False
     letter_sent: bool = False
     declined: bool = False
     last_decision: domain.DecisionKind | None = None
@@ -385,6 +386,8 @@ def get_next_applicant_action(facts: ApplicantFacts) -> ApplicantAction:
 
 
 def _get_draft_action(facts: ApplicantFacts) -> ApplicantAction:
+    if facts.called_off:
+        return ApplicantAction.NOTHING
     if facts.missing:
         return ApplicantAction.WRITE
     return ApplicantAction.TOO_LATE if facts.late else ApplicantAction.SUBMIT

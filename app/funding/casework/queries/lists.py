@@ -172,6 +172,7 @@ def _select_open_calls(*, today: date) -> Statement:
         select(Call.id, Call.title, Call.closes_on, Call.open_to_all)
         .where(
             Call.published_at.is_not(None),
+            ~Call.is_called_off,
             Call.opens_on <= today,
             or_(Call.closes_on.is_(None), Call.closes_on >= today),
         )

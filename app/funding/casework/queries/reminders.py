@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 
 from sqlalchemy import func, or_, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 
 from app.funding.agreements.domain import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement
@@ -26,10 +26,10 @@ def list_open_completion_requests(session: Session) -> Sequence[CompletionReques
 
 def list_closing_drafts(session: Session, today: date) -> Sequence[tuple[Application, date]]:
     """List applicants' own drafts whose deadline has not passed, with that deadline."""
-    last_day = func.coalesce(Application.reopened_until, Call.closes_on)
-    rows = session.execute(
-        select(Application, last_day)
-        .outerjoin(Call, Call.id == Application.call_id)
+    drafts = session.scalars(
+        select(Application)
+        .outerjoin(Application.call)
+        .options(contains_eager(Application.call))
         .where(
             Application.state == domain.ApplicationState.DRAFT,
             Application.on_paper.is_(False),
@@ -37,7 +37,7 @@ def list_closing_drafts(session: Session, today: date) -> Sequence[tuple[Applica
         )
         .order_by(Application.id)
     )
-    return [(draft, day) for draft, day in rows if day >= today]
+    return [(draft, draft.last_day) for draft in drafts if draft.last_day and not draft.is_called_off]
 
 
 def list_unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]]:

@@ -16,6 +16,7 @@ from app.funding.applications import domain, policies, queries
 from app.funding.applications.domain.tailoring import FILES
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_attachments
+from app.funding.applications.queries.calls import find_call_changes
 from app.funding.applications.routes import ONE, application_view, build_section_url
 from app.funding.applying import queries as applying_queries
 from app.funding.applying.domain import completions, describe_next_steps
@@ -81,7 +82,9 @@ _SECTION_WORDS = {
 # The applicant's own actions; the office's handling is not shown here.
 _APPLICANT_LOG_ACTIONS = (
     *domain.WRITING_ACTIONS,
+    "application.change_call",
     "application.reopen",
+    "application.resume",
     "application.submit",
     "application.withdraw",
     "completion.answer",
@@ -127,7 +130,8 @@ def render_applicant_page(session: Session, application: Application, access: do
         decision_links=_list_decision_links(session, application, facts, action),
         refused=_load_rejection_details(session, application),
         sections=_build_section_rows(application, draft_check) if draft_check else (),
-        closes_on=application.last_day,
+        closes_on=None if application.is_called_off else application.last_day,
+        call_changes=find_call_changes(session, application, clock.today()),
         files=list_attachments(session, application.id),
         people=build_collaborator_rows(session, application.id),
         submissions=queries.list_submissions(session, application.id),
@@ -190,6 +194,7 @@ def _load_applicant_facts(
         agreed_on=agreed_on,
         missing=len(draft_check.blockers) if draft_check else 0,
         late=is_late(application, clock.today()),
+        called_off=application.is_called_off,
         declined=application.declined_on is not None,
         last_decision=decision.kind if decision else None,
         letter_sent=ruling_queries.find_sent_letter(session, application.id) is not None,

@@ -1,4 +1,4 @@
-"""What the office does with a submitted application: register, dismiss, reserve, overrule."""
+"""What the office does with a submitted application: register, dismiss, resume, reserve, overrule."""
 
 from __future__ import annotations
 
@@ -50,6 +50,15 @@ def dismiss(application: Application, _: Access) -> ViewResponse:
     if form.save_on_submit(intake.dismiss_application, application):
         return routes.redirect_to_page("applications.workspace", application.id, "Ansökan är avskriven.")
     return form.render("funding/casework/dismiss.html", application=application)
+
+
+@routes.application_view(f"{routes.ONE}/ateruppta", policies.HANDLE_APPLICATION, routes.POST)
+def resume(application: Application, _: Access) -> ViewResponse:
+    """Take up again an application that was withdrawn or dismissed by mistake."""
+    resumed = run_or_flash_error(intake.resume_application, actor=require_actor(), application_id=application.id)
+    return routes.redirect_to_page(
+        "applications.workspace", application.id, "Ansökan är återupptagen." if resumed else ""
+    )
 
 
 @routes.application_view(f"{routes.ONE}/reservera", policies.HANDLE_APPLICATION, routes.POST)

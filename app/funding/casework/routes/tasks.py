@@ -148,7 +148,7 @@ def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Ta
             mine=True,
         )
         for draft in list_own_drafts(session, actor)
-        if draft.last_day is None or draft.last_day >= today
+        if not draft.is_called_off and (draft.last_day is None or draft.last_day >= today)
     ]
     tasks += [
         Task(

@@ -344,6 +344,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         task=task,
         difference=placed_queries.find_difference(session, application) if can_handle and is_on_agenda else None,
         rounds=rounds,
+        early_opinions=latest_round.describe_early_opinions(completion_requests) if latest_round else "",
         reads_preparation=actor.may(policies.READ_PREPARATION, access),
         office=can_handle,
         pending=is_pending,

@@ -1,9 +1,10 @@
-"""What the office does with a submitted application: register, dismiss, reserve, overrule."""
+"""What the office does with a submitted application: register, dismiss, resume, reserve, overrule."""
 
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register_services
 from app.association.register.domain import CaseState, RecordDirection
+from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
@@ -13,6 +14,12 @@ from app.funding.applications.services import (
     register_in_case,
     require_no_personal_numbers,
 )
+from app.funding.applying.queries import find_change_obstacle
+from app.funding.applying.services.completions import restore_last_submission
+from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.services.notices import release_group
+from app.funding.preparation.services.rounds import resume_preparation
+from app.funding.rulings.queries import find_decision_in_effect
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import render_email
@@ -67,6 +74,38 @@ def dismiss_application(session: Session, *, actor: Actor, application_id: int, 
         register_services.close_case(session, actor=actor, case_id=application.case.id)
     email = render_email("funding/casework/email/dismissed.txt", application=application, cause=reason)
     notifications.queue_emails(session, application, email)
+    if round_ := preparation_queries.find_open_round_for_update(session, application.id):
+        release_group(session, round_, "Kansliet har avskrivit ansökan.")
+    return application
+
+
+def resume_application(session: Session, *, actor: Actor, application_id: int) -> Application:
+    """Take up again what was withdrawn or dismissed by mistake, as it was last sent, and e-mail the applicant.
+
+    Raises:
+        DomainError: ``application.never_sent``, ``transition.not_allowed``; for a change of a grant, what would stop
+            it from being sent today.
+    """
+    application = queries.get_application_for_update(session, application_id)
+    if application.case is None:
+        raise DomainError("application.never_sent")
+    if application.extends_id is not None and application.state in domain.ENDED:
+        queries.get_application_for_update(session, application.extends_id)
+        if obstacle := find_change_obstacle(session, application, find_in_force_in_chain(session, application)):
+            raise obstacle
+    advance_application(session, actor, application, domain.ApplicationEvent.RESUME, "återupptog ansökan")
+    requests = queries.list_completion_requests(session, application.id)
+    latest = max(requests, key=lambda request: request.number, default=None)
+    if latest and latest.state is domain.CompletionState.WITHDRAWN:
+        restore_last_submission(session, actor=actor, completion=latest)
+    if application.case.state is not CaseState.OPEN:
+        register_services.reopen_case(session, actor=actor, case_id=application.case.id)
+    register_in_case(session, actor, application, RecordDirection.OUT, "Besked om att ansökan är återupptagen")
+    email = render_email("funding/casework/email/resumed.txt", application=application)
+    notifications.queue_emails(session, application, email)
+    decision = find_decision_in_effect(session, application.id)
+    is_referred_back = decision is not None and decision.kind is domain.DecisionKind.REFER_BACK
+    resume_preparation(session, actor, application, is_referred_back=is_referred_back)
     return application
 
 

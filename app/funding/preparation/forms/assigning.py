@@ -12,7 +12,7 @@ from wtforms.validators import Optional
 from app.funding.preparation.domain import describe_notified
 from app.kernel.core.money import format_kronor
 from app.kernel.http import ui
-from app.kernel.http.forms import DateField, Form, InlineConflictForm, MultiCheckboxField, OwnLinesField
+from app.kernel.http.forms import DateField, Form, InlineConflictForm, MultiCheckboxField, OwnLinesField, TellField
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -93,6 +93,8 @@ class AssignForm(MeetingChoiceForm):
 class TimesForm(MeetingChoiceForm, InlineConflictForm):
     """When the group meets, and by when the members answer."""
 
+    tell = TellField()
+
     def warn_of_move(self, recipients: int) -> None:
         """Say beside the date that the meeting itself moves, and that the group is told."""
         warning = "Mötet gäller bara den här ansökan, så det flyttas om du anger en dag då gruppen inte redan möts."
@@ -102,4 +104,4 @@ class TimesForm(MeetingChoiceForm, InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        return {"meets_on": self.meeting_day, "due_on": self.due_on.data}
+        return {"meets_on": self.meeting_day, "due_on": self.due_on.data, "tell": self.tell.data}

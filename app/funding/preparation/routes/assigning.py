@@ -7,14 +7,14 @@ from datetime import timedelta
 from flask import flash, request
 
 from app.funding.applications import routes
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.models import Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries
 from app.funding.preparation.domain import describe_notified
 from app.funding.preparation.forms.assigning import AssignForm, TimesForm
 from app.funding.preparation.routes import old_posts
-from app.funding.preparation.services import meetings, rounds
+from app.funding.preparation.services import meetings, notices, rounds
 from app.funding.preparation.services.links import check_request
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -96,7 +96,13 @@ def preparation_times(application_id: int) -> ViewResponse:
         if not form.summary_errors:
             move = "" if notified is None else f"Gruppens möte är flyttat. {describe_notified(notified)}"
             return _redirect_to_round(round_, f"Tiden är sparad. {move}".strip())
-    return form.render("funding/preparation/preparation_times.html", application=round_.application, round_=round_)
+    waiting = [row for row in round_.opinions if row.state is OpinionState.OPEN and not round_.meeting_only]
+    return form.render(
+        "funding/preparation/preparation_times.html",
+        application=round_.application,
+        round_=round_,
+        asked=notices.list_people(session, round_, waiting),
+    )
 
 
 @routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)

@@ -12,21 +12,20 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.register.domain import RecusalHint
 from app.funding.applications import domain as application_domain
-from app.funding.applications import notifications, queries
+from app.funding.applications import queries
 from app.funding.applications.domain.shares import Share
 from app.funding.applications.models import Application, Opinion, PositionYear, Preparation
-from app.funding.applications.notifications import Recipient, get_screening_place
+from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import IN_OPINION, advance_application, record_audit, require_no_personal_numbers
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
-from app.funding.preparation.services import links, meetings, opinions, requests
+from app.funding.preparation.services import links, meetings, notices, opinions, requests
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, editing
-from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -43,22 +42,6 @@ def resend_opinion_request(session: Session, *, actor: Actor, application_id: in
         raise DomainError("preparation.nobody_to_ask")
     record_audit(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
     return count
-
-
-def notify_group_of_withdrawal(session: Session, *, application: Application, preparation: Preparation) -> None:
-    """E-mail the group about a withdrawal, unless no opinions were requested."""
-    if preparation.meeting_only:
-        return
-    email = render_email(
-        "funding/preparation/email/opinion_not_needed.txt", application=application, prefix=domain.TO_GROUP_NO_MORE
-    )
-    notifications.queue_emails(session, application, email, to=_list_group_recipients(session, preparation.body_id))
-
-
-def _list_group_recipients(session: Session, body_id: int) -> list[Recipient]:
-    """Return everybody who speaks for a member in the group."""
-    seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
-    return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
 
 
 def assign_to_group(
@@ -177,15 +160,25 @@ def _enter_preparation(session: Session, actor: Actor, application: Application,
     if earlier_round is not None:
         earlier_round.closed_at = clock.now()
         links.delete_opinion_links(session, earlier_round)
-        meetings.leave_meeting(earlier_round)
+        if earlier_round.body_id == body.id:
+            meetings.leave_meeting(earlier_round)
+        else:
+            notices.release_group(session, earlier_round, f"Ansökan bereds i stället av {body.name}.")
     record_audit(session, actor, application, "reassign", f"{log_text} i stället")
 
 
 def reschedule_round(
-    session: Session, *, actor: Actor, application_id: int, meets_on: date | None, due_on: date | None
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    meets_on: date | None,
+    due_on: date | None,
+    tell: bool = False,
 ) -> int | None:
     """Change a round's due date for opinions, and the date of its group meeting.
 
+    With ``tell``, a new last day is sent to those who have not answered.
     If the meeting itself moves, return how many in the group are e-mailed.
 
     Raises:
@@ -194,8 +187,12 @@ def reschedule_round(
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if due_on != round_.due_on or (due_on and meets_on and due_on > meets_on):  # one that has passed may stay
         domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
+    earlier_day = round_.by_when
     notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
+    is_new_day = round_.by_when != earlier_day and (round_.by_when or clock.today()) >= clock.today()
+    if tell and is_new_day and not round_.meeting_only:
+        requests.request_opinions(session, [round_])
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
     record_audit(session, actor, round_.application, "reschedule", f"ändrade tiden för yttrandena: {due_text}")
     return notified
@@ -317,6 +314,23 @@ def reopen_preparation(session: Session, *, actor: Actor, application_id: int) -
     if last_round is not None:
         last_round.closed_at = None
     return application
+
+
+def resume_preparation(session: Session, actor: Actor, application: Application, *, is_referred_back: bool) -> None:
+    """Return a resumed application to the round that it left, or to the board's queue if that round was finished."""
+    round_ = rows.find_latest_round_for_update(session, application.id)
+    if round_ is None:
+        return
+    if round_.open:
+        log_text = f"återupptog beredningen i {round_.group}"
+        advance_application(session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text)
+        if round_.due_on and round_.due_on < clock.today():
+            round_.due_on = None
+        if not round_.meeting_only and round_.position is None:
+            requests.request_opinions(session, [round_])
+    elif round_.position is not None and not is_referred_back:
+        log_text = f"lämnade ansökan till styrelsen igen, beredd i {round_.group}"
+        advance_application(session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text)
 
 
 def list_board_recusal_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:

@@ -1,0 +1,176 @@
+"""Who holds a call's earlier terms, and telling them of a change."""
+
+from collections.abc import Iterable
+from dataclasses import asdict, dataclass
+from datetime import date
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.funding.applications import notifications
+from app.funding.applications.domain import ONGOING, ApplicationState
+from app.funding.applications.domain.calls import CallChanges, CallTerms, compute_last_day
+from app.funding.applications.models import Application, Call, EarlierCall
+from app.funding.applications.queries import get_application_for_update
+from app.funding.applications.queries.calls import compare_with_call, get_call
+from app.funding.applications.services import record_audit
+from app.funding.calls import queries
+from app.funding.preparation.services import notices as reviewers
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import editing
+from app.kernel.mail.templating import Email, render_email
+from app.kernel.text.stored_text import spell_out_links
+from app.kernel.text.swedish import format_day, join_words, pluralize
+
+
+@dataclass(frozen=True, slots=True)
+class Holders:
+    """Those who go by a call's terms, for the office to read."""
+
+    summary: str
+    emailed: list[str]
+    by_hand: list[str]
+
+
+def describe_holders(session: Session, applications: Iterable[Application]) -> Holders:
+    """Count and name those behind these applications, and the members that have given an opinion on them."""
+    drafts = 0
+    sent = 0
+    members: set[str] = set()
+    people: list[notifications.Recipient] = []
+    for application in applications:
+        if application.state is ApplicationState.DRAFT:
+            drafts += 1
+        else:
+            sent += 1
+        nobody = notifications.Recipient("", "")
+        people += [
+            notifications.Recipient(
+                f"{person.name} ({application.title})" if person.name else application.title, person.email
+            )
+            for person in notifications.list_recipients(session, application) or [nobody]
+        ]
+        answered = reviewers.find_answered(session, application)
+        members.update(answered.members)
+        people += answered.people
+    counts = (
+        (drafts, "ett utkast", "utkast"),
+        (sent, "en inskickad ansökan", "inskickade ansökningar"),
+        (len(members), "en medlem som har yttrat sig", "medlemmar som har yttrat sig"),
+    )
+    return Holders(
+        summary=join_words(pluralize(*count) for count in counts if count[0]),
+        emailed=list(dict.fromkeys(person.name for person in people if person.email)),
+        by_hand=list(dict.fromkeys(person.name for person in people if not person.email)),
+    )
+
+
+def list_holding_applications(session: Session, call_id: int) -> list[Application]:
+    return [row for row in queries.list_call_applications(session, call_id) if row.state in ONGOING]
+
+
+def keep_earlier_terms(session: Session, call: Call, before: CallTerms) -> None:
+    """Store the terms from before a change for each application that it concerns."""
+    today = clock.today()
+    for application in list_holding_applications(session, call.id):
+        if compare_with_call(application, before, today):
+            earlier = EarlierCall(application=application, changed_on=today, **asdict(before))
+            earlier.is_settled = _has_lapsed(application, before, today) and _has_lapsed(application, call.terms, today)
+            session.add(earlier)
+    session.flush()
+    untold = map_untold(session, call.id)
+    for earlier in _list_unsettled(session, call.id):
+        earlier.is_settled = earlier.application not in untold  # the change was undone before anybody was told
+
+
+def _has_lapsed(application: Application, terms: CallTerms, today: date) -> bool:
+    last_day = compute_last_day(terms.closes_on, application.reopened_until)
+    is_own_draft = application.state is ApplicationState.DRAFT and not application.on_paper
+    return is_own_draft and last_day is not None and last_day < today
+
+
+def _list_unsettled(session: Session, call_id: int | None) -> list[EarlierCall]:
+    return [row for row in queries.list_unsettled(session) if call_id in {None, row.application.call_id}]
+
+
+def map_untold(session: Session, call_id: int | None = None) -> dict[Application, CallChanges]:
+    """Map the applications of one call, or of all, to what their people have not been told."""
+    changes: dict[Application, CallChanges] = {}
+    for earlier in _list_unsettled(session, call_id):
+        if earlier.application not in changes:
+            changes[earlier.application] = compare_with_call(earlier.application, earlier.terms, clock.today())
+    return {application: news for application, news in changes.items() if news}
+
+
+def compute_untold_version(session: Session, call_id: int) -> int:
+    return editing.content_version([row.id for row in _list_unsettled(session, call_id)])
+
+
+def settle_notices(session: Session, *, actor: Actor, call_id: int, tell: bool) -> int:
+    """Tell those who go by earlier terms, or record that it is not needed. Return the number of e-mails."""
+    call = get_call(session, call_id)
+    untold = map_untold(session, call_id)
+    for earlier in _list_unsettled(session, call_id):
+        earlier.is_settled = True
+    if not untold:
+        return 0
+    if not tell:
+        record_audit(session, actor, call, "notice_waived", "angav att ingen e-post behövs om ändringen")
+        return 0
+    count = 0
+    for application, changes in untold.items():
+        email = _render_notice(session, call, application, changes, to_reviewer=False)
+        count += notifications.queue_emails(session, application, email)
+        email = _render_notice(session, call, application, changes, to_reviewer=True)
+        count += reviewers.tell_answered(session, application, email)
+    log_text = f"meddelade ändringen: {pluralize(count, 'ett e-postmeddelande', 'e-postmeddelanden')}"
+    record_audit(session, actor, call, "notice_sent", log_text)
+    return count
+
+
+def _render_notice(
+    session: Session, call: Call, application: Application, changes: CallChanges, *, to_reviewer: bool
+) -> Email:
+    public = queries.mask_call(session, call)
+    return render_email(
+        "funding/applications/email/call_changed.txt",
+        application=application,
+        title=public.title,
+        sentences=changes.sentences,
+        purpose=spell_out_links(public.text) if changes.has_new_purpose else "",
+        criteria=(spell_out_links(public.criteria) or "Inga.") if changes.has_new_criteria else "",
+        to_reviewer=to_reviewer,
+        link=notifications.build_application_url(application),
+    )
+
+
+def move_application(session: Session, *, actor: Actor, call_id: int, application_id: int) -> Application:
+    """Move an application to the call that it was meant for, and tell its writers and those who gave an opinion.
+
+    It keeps its questions, and the criteria that it was sent under.
+
+    Raises:
+        DomainError: ``application.call_called_off``, ``application.not_pending``.
+    """
+    call = get_call(session, call_id)
+    application = get_application_for_update(session, application_id)
+    if call.is_called_off:
+        raise DomainError("application.call_called_off")
+    if application not in queries.list_movable_applications(session, call_id):
+        raise DomainError("application.not_pending")
+    if application.call is None and application.submitted_at is not None:
+        application.criteria = ""
+    application.call = call
+    session.execute(delete(EarlierCall).filter_by(application_id=application.id))
+    record_audit(session, actor, application, "change_call", f"flyttade ansökan till utlysningen {call.title}")
+    sentences = ["Kansliet har flyttat ansökan till den här utlysningen. Frågorna och svaren är desamma."]
+    if application.state is ApplicationState.DRAFT and application.last_day:
+        sentences.append(f"Sista ansökningsdag är den {format_day(application.last_day)}.")
+    changes = CallChanges(tuple(sentences), has_new_purpose=True, has_new_criteria=True)
+    notifications.queue_emails(
+        session, application, _render_notice(session, call, application, changes, to_reviewer=False)
+    )
+    reviewers.tell_answered(session, application, _render_notice(session, call, application, changes, to_reviewer=True))
+    return application

@@ -1,0 +1,174 @@
+"""Ways forward for an application beside the planned path."""
+
+from datetime import date
+
+import pytest
+
+from app.association.organisation.models import Body
+from app.association.register import queries as register
+from app.association.register.domain import CaseState
+from app.funding.applications import queries
+from app.funding.applications.domain import ApplicationState as S
+from app.funding.applications.domain import Stance
+from app.funding.applying.services import submissions
+from app.funding.casework.services import intake
+from app.funding.preparation import documents
+from app.funding.preparation.services import rounds
+from app.kernel.core.errors import DomainError
+from tests.integration.funding.preparation.preparing_acts import member, send_opinion_for_member
+
+FATIMA = "fatima@medlefors.example"
+
+
+@pytest.fixture
+def round_(db_session, world, make, office_actor):
+    return rounds.assign_to_group(
+        db_session,
+        actor=office_actor,
+        application_id=make(S.REGISTERED).id,
+        body_id=world.group.id,
+        meets_on=date(2017, 2, 24),
+    )
+
+
+@pytest.fixture
+def group(world):
+    return [user.person.email for user in world.group_users]
+
+
+def list_recipients(outbox, heading):
+    return sorted(mail.recipient for mail in outbox() if mail.heading.startswith(heading))
+
+
+def test_the_office_registers_a_withdrawal_by_telephone(db_session, make, office, outbox, clock):
+    application = make(S.REGISTERED)
+    clock.stop("2017-02-15T13:00")
+    url = f"/ansokningar/{application.id}/aterta"
+    for day in ("", "2017-02-14", "2017-02-16"):
+        assert office.post(url, data={"received_via": "telephone", "received_on": day}).status_code == 422
+
+    office.post(url, data={"received_via": "telephone", "received_on": "2017-02-15", "reason": "Fatima ringde."})
+
+    db_session.expire_all()
+    assert application.state is S.WITHDRAWN
+    contents = {record.content for record in register.list_records(db_session, application.case_id)}
+    assert "Återtagande av ansökan per telefon den 15 februari 2017: Fatima ringde." in contents
+    assert [mail.recipient for mail in outbox() if "Kansliet har registrerat" in mail.body] == [FATIMA]
+
+
+def test_an_earlier_releases_withdrawal_of_a_paper_application_is_stored(db_session, make, office):
+    application = make(S.REGISTERED, on_paper=True)
+    assert office.post(f"/ansokningar/{application.id}/aterta", data={"reason": ""}).status_code == 303
+    db_session.expire_all()
+    assert application.state is S.WITHDRAWN
+
+
+def test_a_withdrawn_draft_stays_private_and_is_not_resumed(db_session, make, applicant_actor, office, office_actor):
+    draft = make(S.DRAFT)
+    submissions.withdraw_application(db_session, actor=applicant_actor, application_id=draft.id)
+    assert office.get(f"/ansokningar/{draft.id}").status_code == 404
+    with pytest.raises(DomainError, match="never_sent"):
+        intake.resume_application(db_session, actor=office_actor, application_id=draft.id)
+
+
+def test_one_withdrawn_by_mistake_returns_to_its_group_with_its_opinions(
+    db_session, world, round_, group, applicant_actor, office, outbox
+):
+    application = round_.application
+    send_opinion_for_member(db_session, world, application, 0)
+    submissions.withdraw_application(db_session, actor=applicant_actor, application_id=application.id)
+
+    office.post(f"/ansokningar/{application.id}/ateruppta")
+
+    db_session.expire_all()
+    assert (application.state, round_.open, round_.tally.answered) == (S.IN_PREPARATION, True, 1)
+    assert list_recipients(outbox, "Ansökan är återupptagen") == [FATIMA]
+    assert list_recipients(outbox, "Att yttra sig om") == sorted(group[1:])
+    assert office.get(f"/ansokningar/{application.id}").status_code == 200
+
+
+def test_a_prepared_one_is_ready_for_the_board_when_resumed(db_session, round_, applicant_actor, office_actor):
+    ids = {"application_id": round_.application_id}
+    rounds.set_position(db_session, actor=office_actor, version=round_.version_id, stance=Stance.GRANT, **ids)
+    rounds.close_round(db_session, actor=office_actor, **ids)
+    submissions.withdraw_application(db_session, actor=applicant_actor, **ids)
+    assert intake.resume_application(db_session, actor=office_actor, **ids).state is S.READY_FOR_BOARD
+
+
+def test_one_dismissed_by_mistake_is_resumed_as_it_was_sent(db_session, make, ask, change, office_actor):
+    application = make()
+    as_sent = queries.find_section_row(db_session, application.id, "target_group").content
+    ask(application)
+    change(application, description="Halvskrivet")
+    intake.dismiss_application(db_session, actor=office_actor, application_id=application.id, reason="Fel ansökan.")
+
+    intake.resume_application(db_session, actor=office_actor, application_id=application.id)
+
+    assert (application.state, application.case.state) == (S.REGISTERED, CaseState.OPEN)
+    assert queries.find_section_row(db_session, application.id, "target_group").content == as_sent
+
+
+def test_a_dismissed_one_leaves_its_group(db_session, round_, group, office_actor, outbox):
+    intake.dismiss_application(db_session, actor=office_actor, application_id=round_.application_id, reason="Dubblett.")
+    assert round_.meeting is None
+    assert list_recipients(outbox, "Inget yttrande behövs") == sorted(group)
+
+
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_the_wrong_group_is_told_and_reads_on_only_if_it_has_answered(
+    db_session, world, round_, group, office_actor, outbox, has_answered
+):
+    application = round_.application
+    if has_answered:
+        send_opinion_for_member(db_session, world, application, 0)
+    other = Body(name="Rätt grupp", kind=world.group.kind)
+    db_session.add(other)
+    db_session.flush()
+
+    rounds.assign_to_group(
+        db_session, actor=office_actor, application_id=application.id, body_id=other.id, meeting_only=True
+    )
+
+    assert list_recipients(outbox, "Inget yttrande behövs") == sorted(group)
+    assert (world.group.id in queries.load_access(db_session, application).body_ids) is has_answered
+    assert bool(queries.filter_readable_ids(db_session, member(world, 1), [application.id])) is has_answered
+
+
+def test_a_new_last_day_for_opinions_reaches_those_who_have_not_answered(
+    db_session, world, round_, group, office, outbox
+):
+    send_opinion_for_member(db_session, world, round_.application, 0)
+    url = f"/ansokningar/{round_.application_id}/beredning/tid"
+    office.post(url, data={**office.get(url).form(), "due_on": "2017-02-20"})
+    assert list_recipients(outbox, "Att yttra sig om") == sorted(group[1:])
+    assert "20 februari" in outbox()[-1].body
+
+
+def test_a_completion_reaches_those_who_gave_an_opinion_before_it(
+    db_session, world, round_, group, ask, change, answer, outbox, clock
+):
+    application = round_.application
+    send_opinion_for_member(db_session, world, application, 0)
+    ask(application)
+    change(application, description="En annan målgrupp")
+    clock.stop("2017-02-16T12:00")
+    answer(application)
+    send_opinion_for_member(db_session, world, application, 1)
+
+    assert list_recipients(outbox, "Ansökan är kompletterad") == [group[0]]
+    brief = documents.build_brief_context(db_session, application, frame=(), clauses=())
+    early = round_.opinions[0].organisation
+    assert brief["uppgifter"][-1]["text"] == f"{early} yttrade sig innan ansökan kompletterades den 16 februari 2017."
+
+
+def test_the_office_moves_the_last_day_of_a_completion(db_session, make, ask, office, outbox):
+    application = make()
+    completion = ask(application)
+    url = f"/ansokningar/{application.id}/komplettering/1"
+    assert "Ändra sista dag" in office.get(url).words
+    for day in ("2017-02-14", "2017-04-03", "2017-04-03"):
+        office.post(f"{url}/sista-dag", data={"due_on": day})
+
+    db_session.expire_all()
+    assert completion.due_on == date(2017, 4, 3)
+    assert list_recipients(outbox, "Ny sista dag") == [FATIMA]
