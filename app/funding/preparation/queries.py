@@ -28,7 +28,7 @@ from app.funding.applications.models import (
     Preparation,
     Submission,
 )
-from app.funding.applications.queries import GIVES_ACCESS, TOPIC
+from app.funding.applications.queries import TOPIC
 from app.funding.preparation.models import OpinionLink, ReportMatter
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
@@ -285,7 +285,7 @@ def list_requested_opinions(session: Session, person_id: int, day: date) -> list
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(Opinion.replaced_at.is_(None), GIVES_ACCESS)
+        .where(Opinion.replaced_at.is_(None))
         .where(is_own_opinion, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )

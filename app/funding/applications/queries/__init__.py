@@ -18,23 +18,6 @@ TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
 
 
-_LATER_ROUND = models.Preparation.__table__.alias("later_round")
-GIVES_ACCESS = or_(
-    models.Preparation.position.is_not(None),
-    models.Preparation.meeting_id.is_not(None),
-    exists()
-    .where(models.Opinion.preparation_id == models.Preparation.id, models.Opinion.sent_at.is_not(None))
-    .correlate(models.Preparation),
-    ~exists()
-    .where(
-        _LATER_ROUND.c.application_id == models.Preparation.application_id,
-        _LATER_ROUND.c.number > models.Preparation.number,
-    )
-    .correlate(models.Preparation),
-)
-"""A group reads an application unless another took over before it had done anything."""
-
-
 def get_application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
     options = [joinedload(Application.case)]
@@ -51,9 +34,7 @@ def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part).where(Collaborator.application_id == application.id)
-    groups = select(models.Preparation.body_id, null()).where(
-        models.Preparation.application_id == application.id, GIVES_ACCESS
-    )
+    groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
     return Access(
@@ -214,9 +195,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_board(actor, None):
         conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = select(models.Preparation.application_id).where(
-            models.Preparation.body_id.in_(body_ids), GIVES_ACCESS
-        )
+        assigned = select(models.Preparation.application_id).where(models.Preparation.body_id.in_(body_ids))
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = models.Collaborator.person_id == actor.person_id

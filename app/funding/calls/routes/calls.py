@@ -1,10 +1,8 @@
 """The office's pages for managing calls, and the public pages about applying."""
 
-from datetime import date
 from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
-from sqlalchemy.orm import Session
 
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.applications.domain.calls import CallState
@@ -22,9 +20,7 @@ from app.funding.calls.routes.questions import describe_form_size
 from app.funding.calls.services import notices, sign_ups
 from app.funding.calls.services.sign_ups import SignUpRequester
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
-from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import current_actor, require_actor, requires
 from app.kernel.http.forms import Form, VersionForm
@@ -145,22 +141,6 @@ def call_adopt(call_id: int) -> ViewResponse:
         return flash_and_redirect("Ansökan är flyttad till utlysningen.", "applications.call", call_id=call_id)
     form.flash_errors()
     return redirect_to("applications.call", call_id=call_id)
-
-
-def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the changed calls whose applicants have not been told."""
-    if not actor.may(MANAGE_CALLS):
-        return []
-    changed = dict.fromkeys(application.call for application in notices.map_untold(session) if application.call)
-    return [
-        Task(
-            text=f"Meddela de sökande att utlysningen {row.title} är {'inställd' if row.is_called_off else 'ändrad'}",
-            href=url_for("applications.call", call_id=row.id),
-            due=today,
-            rule="de har de tidigare uppgifterna",
-        )
-        for row in changed
-    ]
 
 
 @pages.post(f"{_ONE}/publicera")

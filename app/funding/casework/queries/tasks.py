@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.models import Application, Collaborator, CompletionRequest
+from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall
 from app.funding.applying.models import Question
 from app.kernel.database import db
 
@@ -24,6 +24,23 @@ def list_case_ids(session: Session, ids: Collection[int]) -> Sequence[tuple[int,
 def select_unregistered_case_ids() -> Select[int | None]:
     """Select the case ids of submitted applications that are not yet registered."""
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
+
+
+def check_rare_tasks(session: Session) -> tuple[bool, bool]:
+    """Say in one statement whether a question waits, and whether a change of a call may be untold."""
+    has_questions, has_changed_calls = db.execute(session, _select_rare_tasks()).one()
+    return bool(has_questions), bool(has_changed_calls)
+
+
+@db.prepared
+def _select_rare_tasks() -> db.Statement:
+    questions = select(Question.id).where(Question.answered_at.is_(None))
+    unsettled = (
+        select(EarlierCall.id)
+        .join(EarlierCall.application)
+        .where(~EarlierCall.is_settled, Application.state.in_(sorted(domain.ONGOING)))
+    )
+    return select(questions.exists(), unsettled.exists())
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

@@ -16,9 +16,11 @@ from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
 from app.funding.applying.queries import list_awaiting_own_signature, list_own_drafts
+from app.funding.calls.services.notices import map_untold
 from app.funding.casework.queries import after_decision
 from app.funding.casework.queries.tasks import (
     WaitingRow,
+    check_rare_tasks,
     list_case_ids,
     list_own_open_completions,
     list_unanswered_questions,
@@ -50,10 +52,27 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
             tasks += differences.list_tasks(session)
         office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
-        tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
+        has_questions, has_changed_calls = check_rare_tasks(session)
+        if has_questions:
+            tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
+        if has_changed_calls:
+            tasks += _list_changed_call_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks
+
+
+def _list_changed_call_tasks(session: Session, today: date) -> list[Task]:
+    calls = dict.fromkeys(application.call for application in map_untold(session) if application.call)
+    return [
+        Task(
+            text=f"Meddela de sökande att utlysningen {call.title} är {'inställd' if call.is_called_off else 'ändrad'}",
+            href=url_for("applications.call", call_id=call.id),
+            due=today,
+            rule="de har de tidigare uppgifterna",
+        )
+        for call in calls
+    ]
 
 
 def _build_question_task(question: Question) -> Task:

@@ -7,8 +7,8 @@ import pytest
 from app.funding.applications.domain import ApplicationState as S
 from app.funding.applications.domain.calls import CriteriaStatus
 from app.funding.applying.services import submissions
-from app.funding.calls.routes.calls import list_notice_tasks
 from app.funding.casework import exchange
+from app.funding.casework.routes.tasks import list_handling_tasks
 from app.funding.casework.services.reminders import list_awaited
 from app.funding.preparation import documents
 from app.funding.preparation.services import rounds
@@ -62,7 +62,8 @@ def edit(office, call, db_session):
 def task_days(app, db_session, office_actor):
     def list_days():
         with app.test_request_context():
-            return [task.due for task in list_notice_tasks(db_session, office_actor, kernel_clock.today())]
+            tasks = list_handling_tasks(db_session, office_actor, kernel_clock.today())
+        return [task.due for task in tasks if "/utlysningar/" in task.href]
 
     return list_days
 

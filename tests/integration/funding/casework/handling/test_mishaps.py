@@ -15,7 +15,7 @@ from app.funding.casework.services import intake
 from app.funding.preparation import documents
 from app.funding.preparation.services import rounds
 from app.kernel.core.errors import DomainError
-from tests.integration.funding.preparation.preparing_acts import member, send_opinion_for_member
+from tests.integration.funding.preparation.preparing_acts import send_opinion_for_member
 
 FATIMA = "fatima@medlefors.example"
 
@@ -114,13 +114,8 @@ def test_a_dismissed_one_leaves_its_group(db_session, round_, group, office_acto
     assert list_recipients(outbox, "Inget yttrande behövs") == sorted(group)
 
 
-@pytest.mark.parametrize("has_answered", [False, True])
-def test_the_wrong_group_is_told_and_reads_on_only_if_it_has_answered(
-    db_session, world, round_, group, office_actor, outbox, has_answered
-):
+def test_the_wrong_group_is_told(db_session, world, round_, group, office_actor, outbox):
     application = round_.application
-    if has_answered:
-        send_opinion_for_member(db_session, world, application, 0)
     other = Body(name="Rätt grupp", kind=world.group.kind)
     db_session.add(other)
     db_session.flush()
@@ -130,8 +125,6 @@ def test_the_wrong_group_is_told_and_reads_on_only_if_it_has_answered(
     )
 
     assert list_recipients(outbox, "Inget yttrande behövs") == sorted(group)
-    assert (world.group.id in queries.load_access(db_session, application).body_ids) is has_answered
-    assert bool(queries.filter_readable_ids(db_session, member(world, 1), [application.id])) is has_answered
 
 
 def test_a_new_last_day_for_opinions_reaches_those_who_have_not_answered(
