@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, exists, false, null, or_, select, union_all
+from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain, models

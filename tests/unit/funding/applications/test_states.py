@@ -22,6 +22,7 @@ from app.funding.applications.policies import (
     HANDLE_APPLICATION,
     READ_APPLICATION,
     SUBMIT_APPLICATION,
+    WITHDRAW_APPLICATION,
     WRITE_APPLICATION,
 )
 from app.kernel.core.actor import Actor, Role
@@ -55,6 +56,8 @@ TRANSITIONS = {
     (S.ON_AGENDA, E.REFER_BACK): S.REGISTERED,
     (S.ON_AGENDA, E.TABLE): S.READY_FOR_BOARD,
     (S.ON_AGENDA, E.WITHDRAW): S.WITHDRAWN,
+    (S.WITHDRAWN, E.RESUME): S.REGISTERED,
+    (S.DISMISSED, E.RESUME): S.REGISTERED,
     (S.DECIDED, E.CLOSE): S.CLOSED,
     (S.CLOSED, E.REVISE): S.DECIDED,
     (S.REGISTERED, E.REVISE): S.DECIDED,
@@ -82,7 +85,7 @@ def access(state: S, role: Role, part: WriterPart = WriterPart.SUBMIT, **values)
 def may_trigger(event: E, state: S, role: Role) -> bool:
     if event in BY_THE_PARAGRAPH:
         return False
-    needed = SUBMIT_APPLICATION if event in BY_THE_APPLICANT else HANDLE_APPLICATION
+    needed = {E.SUBMIT: SUBMIT_APPLICATION, E.WITHDRAW: WITHDRAW_APPLICATION}.get(event, HANDLE_APPLICATION)
     return actor(role).may(needed, access(state, role))
 
 
@@ -100,6 +103,8 @@ def test_application_transitions_and_permissions_match_table(state, event, role)
 
     by_office = event not in BY_THE_PARAGRAPH | BY_THE_APPLICANT and state is not S.DRAFT
     allowed = {Role.APPLICANT} if event in BY_THE_APPLICANT else OFFICE if by_office else set()
+    if event is E.WITHDRAW and state is not S.DRAFT:  # the office registers one that came by telephone or letter
+        allowed = allowed | OFFICE
     assert may_trigger(event, state, role) is (role in allowed)
 
 
