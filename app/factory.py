@@ -22,6 +22,7 @@ from app.decisions.assignments import wiring as assignments
 from app.decisions.budget_meeting import wiring as budget_meeting
 from app.decisions.circulation import wiring as circulation
 from app.decisions.delegated import wiring as delegated
+from app.decisions.elections import wiring as elections
 from app.decisions.extracts import wiring as extracts
 from app.decisions.matters import wiring as matters
 from app.decisions.notice_board import wiring as notice_board
@@ -128,6 +129,7 @@ PACKAGES = (
     signing,
     corrections,
     after_meeting,
+    elections,
     notice_board,
     budget_meeting,
     extracts,

@@ -21,6 +21,7 @@ ELSEWHERE = {
         "dispatch": "sent from where the minutes were attested",
         "dispatch_recipient": "sent from where the minutes were attested",
         "uninvited_official": "the office of this installation; the file lists those who are summoned",
+        "election_answer": "the seats are those of the association that holds the file",
         "former_meeting_day": "the URLs that it had in this installation",
         "item_author": "an office's choice of who may write, over when the meeting is held",
         "item_copy": "its original is on another meeting's agenda",

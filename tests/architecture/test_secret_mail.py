@@ -11,6 +11,7 @@ from tests.architecture.test_email_templates import TEMPLATES, list_with_include
 SENDING = {"queue_mail", "queue_rendered", "queue_reminder_email", "Awaited"}
 # By sender: the table that its e-mail is filed under, which the door asks about.
 GATED = {
+    "decisions/delegated": "delegated_decision",
     "decisions/extracts": "extract",
     "decisions/per_capsulam": "per_capsulam_decision",
     "funding/applications": "application",

@@ -51,4 +51,5 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "registry.numbered": _sample_case_numbers,
     "matters.ruling": _sample_rulings,
     "findings.review": _sample_findings,
+    "elections.enter": lambda _session: [],  # the demonstration has no election that waits
 }

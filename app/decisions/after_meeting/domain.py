@@ -19,6 +19,7 @@ class Topic(StrEnum):
     """
 
     NOTICE = "anslag"
+    OFFICES = "uppdrag efter val"
     LETTER = "beslutsmeddelanden"
     AGREEMENT = "överenskommelser"
     EXTRACT = "protokollsutdrag"

@@ -36,6 +36,10 @@ SENTENCES = {
         "{name} satt inte i styrelsen den dagen. Ett brådskande beslut fattas av ordföranden "
         "eller en annan ledamot som styrelsen har utsett."
     ),
+    "delegation.no_mandate": (
+        "{name} var inte ledamot, ersättare eller tjänsteman hos förbundet den dagen, och styrelsen kan inte "
+        "delegera till någon annan. Kontrollera beslutsdatumet och personens uppdrag under Förbundet."
+    ),
     "delegation.twice": "Beslutet är redan registrerat som {label}.",
 }
 

@@ -1,12 +1,11 @@
 """The form of a decision outside a meeting."""
 
-from collections.abc import Iterable
+from collections.abc import Mapping
 from typing import Any
 
 from wtforms import SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.association.accounts.queries import PersonRow
 from app.decisions.delegated.domain import KIND_WORDS, DecisionKind
 from app.kernel.http import forms
 from app.kernel.http.forms import (
@@ -43,11 +42,11 @@ class DecisionForm(ClauseForm):
     clauses = forms.clauses_field()
     case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect())
 
-    def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
+    def offer(self, deciders: Mapping[int, str], cases: dict[str, str]) -> None:
         """Set the choices of people and cases, and mark ground and urgency as not optional."""
         self.ground.flags.optional = False
         self.urgency.flags.optional = False
-        self.decided_by_id.choices = {"0": "Välj en person"} | {str(person.id): person.label for person in people}
+        self.decided_by_id.choices = {"0": "Välj en person"} | {str(key): label for key, label in deciders.items()}
         self.case_id.choices = cases
 
     def validate_decided_by_id(self, field: Any) -> None:

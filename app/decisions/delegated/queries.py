@@ -1,14 +1,42 @@
 """Queries about decisions outside meetings, with a deterministic order."""
 
 from collections.abc import Collection, Sequence
+from datetime import date, timedelta
 
 from sqlalchemy import Select, exists, select
 from sqlalchemy.orm import Session, joinedload
 
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain.offices import covers
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.delegated.models import DelegatedDecision
+from app.kernel.core import clock
+from app.kernel.core.actor import OFFICE_ROLES
 from app.kernel.database import db
 from app.meetings.agenda.models import WaitingMatter
+
+_LATE_REGISTRATION = timedelta(days=180)  # how long somebody who has left is still offered
+
+
+def list_deciding_seats(session: Session) -> list[organisation.SeatRow]:
+    """List every seat, at any time, that the board may delegate to: the office's and its own (FinsamL 10 §)."""
+    office = [seat for seat in organisation.list_seats_outside_bodies(session) if seat.role in OFFICE_ROLES]
+    return [*office, *organisation.list_body_seats(session, body_id=organisation.get_board(session).id)]
+
+
+def map_deciders(session: Session, day: date | None = None) -> dict[int, str]:
+    """Label, by person id, those who may decide today, and then those who could lately or on ``day``."""
+    today = clock.today()
+    seats = list_deciding_seats(session)
+    labels: dict[int, str] = {}
+    for seat in seats:
+        if covers(seat, today):
+            labels.setdefault(seat.person_id, f"{seat.name}, {seat.role_word}")
+    for seat in sorted(seats, key=lambda seat: seat.valid_from, reverse=True):
+        has_left = seat.valid_to is not None and seat.valid_to < today
+        if has_left and (db.require(seat.valid_to) >= today - _LATE_REGISTRATION or (day and covers(seat, day))):
+            labels.setdefault(seat.person_id, f"{seat.name}, {seat.role_word} till och med {seat.valid_to}")
+    return labels
 
 
 def get_decision(session: Session, decision_id: int) -> DelegatedDecision:

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts import queries as accounts
 from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
@@ -60,9 +59,13 @@ def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
     form = between.build_form(DecisionForm, {})
-    form.offer(accounts.list_people(session), services.build_case_choices(session))
+    form.offer(queries.map_deciders(session, form.decided_on.data), services.build_case_choices(session))
     is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
-    if is_ready and (new_decision := form.run_for_result(_register_from_form, form)):
+    if (
+        is_ready
+        and not between.hold_for_warnings(form)
+        and (new_decision := form.run_for_result(_register_from_form, form))
+    ):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
     return between.render_form(form, "decisions/delegated/new.html", kind_help=domain.KIND_HELP)

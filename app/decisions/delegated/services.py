@@ -16,6 +16,8 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.domain.offices import covers
+from app.association.organisation.services import get_association_name
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
@@ -25,15 +27,17 @@ from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.services import between, gate
+from app.decisions.matters.services import between, gate, recusals
 from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.documents.word import parse_prose
 from app.kernel.core import clock
-from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, counters
 from app.kernel.http import ui
+from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text import cleaning
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
@@ -71,12 +75,12 @@ class Decided(audit_log.HasIdentity, Protocol):
 class _Decider(NamedTuple):
     name: str
     title: str
-    role: Role | None
-    roles: frozenset[Role] = frozenset()  # in the board and the office
+    role: Role
+    roles: frozenset[Role]  # in the board and the office
 
     @property
     def text(self) -> str:
-        return f"{self.name}, {self.title}" if self.title else self.name
+        return f"{self.name}, {self.title}"
 
 
 def register_decision(
@@ -104,7 +108,7 @@ def register_decision(
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
             ``decided_by_id`` for an urgent decision by somebody outside the board;
-            ``delegation.twice``.
+            ``delegation.no_mandate``, ``recusal.recorded``, ``delegation.twice``.
         NotFound: when there is no such person or case.
     """
     typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
@@ -127,6 +131,7 @@ def register_decision(
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
     decider = _resolve_decider(session, decision)
+    recusals.require_impartial(session, [case_id], decided_by_id, on=decided_on, field="decided_by_id")
     decision.decided_by = decider.text
     if duplicate := queries.find_duplicate(session, decision):
         raise DomainError("delegation.twice", label=duplicate.label)
@@ -148,9 +153,10 @@ def register_decision(
     record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, origin=origin)
     if ruling is not None:
         authority = (UrgentDecision if kind is DecisionKind.URGENT else Delegation)(decider.roles)
-        name = capfirst(f"{decider.title} {decider.name}".strip())
+        name = capfirst(f"{decider.title} {decider.name}")
         recorded = DecisionRecorded(case.id, record_id, decided_on, body.id, name, decision.label, ruling.clauses)
         gate.put_into_effect(between.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
+    _tell_decider(session, actor, decision)
     return decision
 
 
@@ -160,22 +166,40 @@ def build_case_choices(session: Session) -> dict[str, str]:
 
 
 def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
-    """Return the decider's name and role; refuse an urgent one without a board seat."""
-    person, day = accounts.get_person(session, decision.decided_by_id), decision.decided_on
+    """Return the decider's name and role; refuse somebody whom the board cannot delegate to (FinsamL 10 §)."""
+    person = accounts.get_person(session, decision.decided_by_id)
     seats = [
         seat
-        for seat in organisation_queries.list_person_seats(session, decision.decided_by_id)
-        if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
+        for seat in queries.list_deciding_seats(session)
+        if seat.person_id == person.id and covers(seat, decision.decided_on)
     ]
     if decision.kind is DecisionKind.URGENT:
         seats = [seat for seat in seats if seat.body_id == decision.body_id]
         if not seats:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
     if not seats:
-        return _Decider(person.name, person.title, None)
-    deciding = [seat for seat in seats if seat.body_id == decision.body_id or seat.role in OFFICE_ROLES]
-    seat = (deciding or seats)[0]
-    return _Decider(person.name, seat.role_word, seat.role, frozenset(seat.role for seat in deciding))
+        raise DomainError("delegation.no_mandate", field="decided_by_id", name=person.name)
+    return _Decider(person.name, seats[0].role_word, seats[0].role, frozenset(seat.role for seat in seats))
+
+
+def _tell_decider(session: Session, actor: Actor | None, decision: DelegatedDecision) -> None:
+    """E-mail the one in whose name somebody else has registered a decision."""
+    person = decision.person
+    if actor is None or actor.person_id == person.id or not person.email:
+        return
+    queue_rendered(
+        session,
+        render_email(
+            "decisions/delegated/email/registered.txt",
+            title=decision.label,
+            link=absolute_url(f"/delegationsbeslut/{decision.id}"),
+        ),
+        sender=get_association_name(session),
+        address=person.email,
+        name=person.name,
+        subject_type=DelegatedDecision.__tablename__,
+        subject_id=decision.id,
+    )
 
 
 def build_base_context(
@@ -198,14 +222,13 @@ def _build_decision_context(decision: DelegatedDecision, decider: _Decider) -> d
     """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
     is_urgent = decision.kind is DecisionKind.URGENT
     is_chair = is_urgent and decider.role is Role.CHAIR
-    subject = f"{decider.text}," if decider.title else decider.name
     return {
         "dokumenttyp": "Ordförandens brådskande beslut" if is_urgent else "Beslut på delegation",
         "beslutsfattare": decision.decided_by,
         "stod": decision.ground,
         "bakgrund": parse_prose(decision.background),
         "bradska": parse_prose(decision.urgency, marked=True),
-        "beslut_inledning": "Ordföranden beslutar" if is_chair else f"{subject} beslutar",
+        "beslut_inledning": "Ordföranden beslutar" if is_chair else f"{decider.text}, beslutar",
         "att": list(decision.clauses),
     }
 

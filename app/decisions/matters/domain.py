@@ -24,6 +24,14 @@ SENTENCES = {
     "matter.own_clauses": (
         "Att-satserna skrivs av beslutets fält. Ta bort de egna att-satserna, och skriv villkor under Villkor."
     ),
+    "recusal.recorded": (
+        "{recorded} Någon annan behöver ta över. Var jävet ett misstag, eller har det upphört, "
+        "registrerar kansliet det under Jäv i ärendet på ärendets sida i diariet."
+    ),
+    "recusal.not_recorded": "Personen har inget jäv som gäller i ärendet.",
+    "recusal.own": "Du kan inte häva ditt eget jäv. Det gör en kollega, eller styrelsen vid ett sammanträde.",
+    "recusal.day": "Ange en dag från och med {first}, senast i dag.",
+    "recusal.no_reason": "Skriv varför jävet inte gäller.",
     "matter.no_note": "Skriv vad du har kontrollerat, och vad som har gjorts.",
     "matter.findings_changed": (
         "Anmärkningarna har ändrats eller avslutats sedan du öppnade sidan. Läs det som gäller nu."
@@ -53,3 +61,4 @@ REVIEW_FINDINGS = permission("matters.review", is_office)
 READ_RULING = permission("matters.read", is_office, is_board, is_auditor)
 STATE_RULING = permission("matters.state", is_office)
 CONFIRM_RULING = permission("matters.confirm", is_office, is_board)
+RELEASE_RECUSAL = permission("matters.release_recusal", is_office)

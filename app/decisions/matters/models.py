@@ -1,6 +1,6 @@
 """The rulings of signed §§, and what the audit of decisions has found."""
 
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy import JSON, CheckConstraint, ForeignKey
@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.register.domain.authority import Origin
 from app.decisions.matters.domain import FindingKind
-from app.kernel.database import holds, points
+from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
@@ -93,3 +93,21 @@ class DecisionFinding(Base):
     closed_at: Mapped[datetime | None]
     closed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning om en avvikelse"))
+
+
+class RecusalRelease(Base):
+    """The office's note that the jäv recorded for a person in a case was a mistake, or has ceased."""
+
+    __tablename__ = "recusal_release"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id", ondelete="CASCADE"), index=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
+    recorded_through: Mapped[date]  # a jäv that is recorded on a later day counts anew
+    ceased_on: Mapped[date | None]  # None: a mistake
+    reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till att ett jäv inte gäller", personal=True))
+    noted_at: Mapped[datetime]
+    noted_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+
+
+secrecy.link(RecusalRelease.case_id, RecusalRelease.id)

@@ -6,8 +6,9 @@ from app.association.register import services as register
 from app.association.register.domain import authority
 from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.queries import between
-from app.decisions.matters.routes import findings
+from app.decisions.matters.routes import findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed
+from app.decisions.matters.services.recusals import list_hints
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
@@ -21,6 +22,9 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES | authority.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(findings.pages)
+    app.register_blueprint(recusals.pages)
+    register.case_panels.subscribe(recusals.build_case_panel)
+    register.recusal_hints.subscribe(list_hints)
     audit_commands.add_command(cli.audit_decisions)
     register.decision_recorded.subscribe(signed.on_decision_recorded)
     register.treatment_changed.subscribe(lifecycle.sync_agenda_stage)

@@ -93,6 +93,10 @@ SENTENCES = {
         "Formen går bara att använda när ingen ordinarie ledamot är jävig. Kryssa i att det är "
         "så, eller håll ett kort sammanträde på distans, där en ersättare tjänstgör."
     ),
+    "per_capsulam.recorded_recusal": (
+        "{recorded} Håll ett kort sammanträde på distans, där en ersättare tjänstgör. Gäller jävet "
+        "inte längre registrerar du det under Jäv i ärendet."
+    ),
     "per_capsulam.not_asked": "Frågan väntar inte på svar längre.",
     "per_capsulam.too_late": "Svarstiden gick ut {deadline}. Frågan tar inte emot fler svar.",
     "per_capsulam.answered": "Du har redan svarat. Ett svar kan inte ändras.",

@@ -20,7 +20,8 @@ from app.association.register.domain.rulings import MatterRuling, ruling_to_json
 from app.association.register.services.readers import Exposure, Rows
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
-from app.decisions.matters.services import between, gate
+from app.decisions.matters.queries.recusals import list_recusals
+from app.decisions.matters.services import between, gate, recusals
 from app.decisions.per_capsulam import documents, domain, models, notifications, queries
 from app.decisions.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState, format_label
 from app.documents import kinds
@@ -179,7 +180,7 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
 
 
 def list_blockers(session: Session, question: models.PerCapsulamDecision) -> list[str]:
-    """List the reasons that block sending a draft, other than recusal."""
+    """List the reasons that block sending a draft, other than the missing assurance that nobody is recused."""
     return _list_blocking_reasons(session, question, queries.load_asking_facts(session, question, nobody_recused=True))
 
 
@@ -189,6 +190,12 @@ def _list_blocking_reasons(session: Session, question: models.PerCapsulamDecisio
     reasons = [
         format_error(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
         for code in domain.per_capsulam_machine.blocking_reasons(PcState.DRAFT, PcEvent.SEND, facts)
+    ]
+    regular_ids = {seat.person_id for seat in queries.list_regulars(session, question.body_id)}
+    reasons += [
+        format_error(DomainError("per_capsulam.recorded_recusal", recorded=recusal.sentence))
+        for recusal in list_recusals(session, [question.case_id])
+        if recusal.person_id in regular_ids
     ]
     obstacle = _describe_obstacle(session, question)
     return [*reasons, obstacle] if obstacle else reasons
@@ -284,6 +291,8 @@ def record_answer(
     voter = _require_pending_voter(session, question, actor)
     if form is FormAnswer.YES and matter is None:
         raise DomainError("per_capsulam.no_matter", field="matter")
+    if form is FormAnswer.YES:
+        recusals.require_impartial(session, [question.case_id], voter.person_id, field="form")
     sha256 = question.frozen_sha256 or ""
     wording = f"Jag lämnar mitt svar på fråga {question.id} per capsulam"
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=wording, **credentials)
@@ -540,6 +549,7 @@ def call_in_substitute(session: Session, *, actor: Actor, decision_id: int, vote
     seat = next((substitute for substitute in places.substitutes if substitute.person_id == person_id), None)
     if seat is None:
         raise DomainError("per_capsulam.no_substitute", field="person_id")
+    recusals.require_impartial(session, [question.case_id], person_id, field="person_id")
     if missing := queries.find_missing_prerequisite(session, seat):
         raise DomainError("per_capsulam.substitute_lacks", field="person_id", name=seat.name, what=missing)
     _add_and_ask_voter(session, actor, question, seat, departed_voter)

@@ -28,7 +28,7 @@ from app.funding.agreements.forms import (
     find_part,
 )
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import drafts, in_force
+from app.funding.agreements.queries import drafts, in_force, signatory
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
@@ -375,7 +375,12 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     handed_in = _get_agreement_or_404(application).signed_file
     if handed_in:
         form.file.description = "Lämna tomt om den inlämnade filen har båda parters underskrifter."
-    return form.render("funding/agreements/agreement_sign.html", application=application, handed_in=handed_in)
+    recused = signatory.describe_recused_signatory(
+        db.session(), application, _get_agreement_or_404(application).our_signatory
+    )
+    return form.render(
+        "funding/agreements/agreement_sign.html", application=application, handed_in=handed_in, recused=recused
+    )
 
 
 def _sign_and_notify_owner(

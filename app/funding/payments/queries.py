@@ -12,6 +12,7 @@ from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import SeatRow
 from app.association.register.models import RecordFile
+from app.decisions.matters.queries.recusals import list_recusals
 from app.documents.files.models import FileVersion
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
@@ -415,7 +416,19 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
     writers = _get_writer_ids(session, payment_request)
     handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
     helpers = frozenset[int]().union(*handlers.values())
-    return RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers)
+    recused = _get_recused_ids(session, payment_request)
+    return RequestParticipants(
+        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers, recused
+    )
+
+
+def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
+    """Return who is recused in the case of the initiative, or of a change to it, while a step awaits."""
+    if payment_request.state not in domain.NEXT_STEP:
+        return frozenset()
+    initiative = payment_request.initiative
+    case_ids = [initiative.case_id, *(extension.application.case_id for extension in initiative.extensions)]
+    return frozenset(recusal.person_id for recusal in list_recusals(session, case_ids))
 
 
 def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
@@ -440,8 +453,10 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
     )
     writers = _get_writer_ids(session, payment_request) if step is domain.RequestEvent.APPROVE else frozenset()
 
+    recused = _get_recused_ids(session, payment_request)
+
     def can_take_step(person_id: int) -> bool:
-        facts = RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id)
+        facts = RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id, recused=recused)
         return not domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
 
     return _list_eligible_approvers(session, can_take_step)

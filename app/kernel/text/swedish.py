@@ -1,5 +1,6 @@
 """Format dates, times, lists and counts in Swedish, for pages, documents and logs. Pure."""
 
+import re
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
 from functools import lru_cache
@@ -49,3 +50,8 @@ def pluralize(number: int, singular: str, plural: str) -> str:
 def capfirst(text: str) -> str:
     """Upper-case the first letter. Unlike ``str.capitalize``, leaves the rest unchanged."""
     return text[:1].upper() + text[1:]
+
+
+def mentions_name(text: str, name: str) -> bool:
+    """Tell whether a text has a whole name: "Ann Berg" is not in "Mariann Bergström"."""
+    return re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", " ".join(text.split()), re.IGNORECASE) is not None

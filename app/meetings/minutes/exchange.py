@@ -60,6 +60,7 @@ _DELIBERATION: Parts = {
         },
     ),
     "not_taking_part": FilePart(model=models.NonParticipation, parent="paragraph_id", order=("attendance_id",)),
+    "elections": FilePart(model=models.OfficeElection, parent="paragraph_id"),
     "dissents": FilePart(model=models.Dissent, parent="paragraph_id"),
     "statements": FilePart(model=models.Statement, parent="paragraph_id", place="position"),
 }
@@ -222,6 +223,7 @@ MEETING = Format(
         "paragraph.names_sides": 4,
         "motion.is_fallback": 4,
         "annex.paragraph_id": 4,
+        "elections": 5,
         "meeting.is_remote": 5,
         "invitee.office": 5,
         "minutes.is_link_unused": 5,

@@ -22,6 +22,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
@@ -266,6 +267,22 @@ class DecisionClause(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
     position: Mapped[int]
     text: Mapped[str] = mapped_column(info=holds.minuted("Att-sats i protokollet"))
+
+
+class OfficeElection(Base):
+    """The ledamot and the office that an att-sats was written from. It counts only while the § has those words."""
+
+    __tablename__ = "office_election"
+    __table_args__ = (enum_check("office", Office), UniqueConstraint("paragraph_id", "clause_digest"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"))
+    attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id", ondelete="CASCADE"))
+    office: Mapped[Office]
+    first_day: Mapped[date | None]  # None: the day of the meeting, unless ``has_worded_term``
+    last_day: Mapped[date | None]
+    has_worded_term: Mapped[bool] = mapped_column(default=False)  # the time is given in words alone
+    clause_digest: Mapped[str] = mapped_column(info=holds.NO_TEXT)
 
 
 class QuotedParagraph(Base):

@@ -216,6 +216,10 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource("correction_signature", "person_id", {"signed_at": "Undertecknade en rättelse"}),
         PersonalDataSource("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
         PersonalDataSource("signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}),
+        PersonalDataSource(
+            "office_election", "attendance_id", {"first_day": "Vald från och med"}, _AT_PARAGRAPH, alone="Vald"
+        ),
+        PersonalDataSource("recusal_release", "person_id", {"reason": "Jäv som inte gäller", "noted_at": "Antecknat"}),
         PersonalDataSource("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),
         PersonalDataSource(
             "per_capsulam_voter", "person_id", {"name": "Tillfrågad", "role": "Roll"}, ("per_capsulam_decision",)

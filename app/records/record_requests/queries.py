@@ -6,7 +6,6 @@ from datetime import timedelta
 from sqlalchemy import ColumnElement, Select, or_, select
 from sqlalchemy.orm import Session, contains_eager, selectinload
 
-from app.association.organisation import queries as organisation
 from app.association.register import queries as register
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated import queries as delegated
@@ -77,16 +76,6 @@ def list_approval_ids(session: Session, record_id: int | None, file_version_id: 
         for approval_id in facts.get("approval_ids", ())
         if record_id in facts["record_ids"] or file_version_id in facts["file_version_ids"]
     ]
-
-
-def list_deciders(session: Session) -> dict[int, str]:
-    """Map person id to label for the possible delegates: the office and board members."""
-    today = clock.today()
-    board = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=today)
-    deciders: dict[int, str] = {}
-    for seat in (*organisation.list_office_seats(session, today), *board):
-        deciders.setdefault(seat.person_id, f"{seat.name}, {seat.role_word}")
-    return deciders
 
 
 def find_last_court(session: Session) -> str:

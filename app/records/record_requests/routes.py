@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
 from app.association.register.domain import DIRECTION_WORDS, CaseDeadline, CasePanel
+from app.decisions.delegated.queries import map_deciders
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import audit_log, db, secrecy
@@ -163,7 +164,7 @@ def decide(record_request_id: int) -> ViewResponse:
         court=request.court or queries.find_last_court(session),
     )
     form.ground.flags.optional = False
-    form.decided_by_id.choices = {str(key): name for key, name in queries.list_deciders(session).items()}
+    form.decided_by_id.choices = {str(key): name for key, name in map_deciders(session, form.decided_on.data).items()}
     form.decision_key.choices = {decision.key: decision.label for decision in decisions} | {
         forms.NEW_DELEGATION: "Nytt delegationsbeslut"
     }

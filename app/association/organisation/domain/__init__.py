@@ -420,6 +420,8 @@ SENTENCES = {
     "association.seats_day": "Välj en dag från {low} till {high}.",
     "association.seats_too_few": "Fler ledamöter än så har uppdrag {day}. Rätta antalet, dagen eller uppdragen.",
     "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",
+    "association.not_regular": "Personen är inte ledamot i styrelsen {day}. Välj en ledamot eller en annan dag.",
+    "association.not_holder": "Personen är inte vice ordförande {day}. Välj vem som ersätts.",
     "association.seat_used": (
         "{name} har redan kallats, deltagit eller arbetat med stöd av uppdraget. Avsluta det med "
         "en sista dag i stället."

@@ -390,6 +390,7 @@ class RecusalHint:
     person_id: int
     name: str
     reason: str
+    is_recorded: bool = False  # earlier in the case, and not only suspected
 
 
 @dataclass(frozen=True, slots=True)

@@ -125,9 +125,14 @@ def load_sidebar(session: Session, case_id: int | None, actor: Actor) -> domain.
         return domain.MatterSidebar()
     panels = matter_panels(session, case_id, actor)
     return domain.MatterSidebar(
-        panels=tuple(panel for panel in panels if panel.links),
-        hints=tuple(hint for answer in recusal_hints(session, case_id) for hint in answer),
+        panels=tuple(panel for panel in panels if panel.links), hints=list_recusal_hints(session, case_id)
     )
+
+
+def list_recusal_hints(session: Session, case_id: int) -> tuple[domain.RecusalHint, ...]:
+    """Return one hint for each person. A recorded recusal comes before a suspected one."""
+    hints = [hint for answer in recusal_hints(session, case_id) for hint in answer]
+    return tuple({hint.person_id: hint for hint in sorted(hints, key=lambda hint: hint.is_recorded)}.values())
 
 
 _record_audit = audit_log.Recorder("registry")

@@ -8,7 +8,7 @@ from flask import render_template, request
 from werkzeug.datastructures import MultiDict
 
 from app.association.register.domain.rulings import MatterRuling, TermType, Verdict
-from app.decisions.matters.services.between import Review, find_undecided_matter, review_ruling
+from app.decisions.matters.services.between import Review, find_undecided_matter, list_case_warnings, review_ruling
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -59,10 +59,24 @@ def is_complete(form: Form) -> bool:
     return not getattr(form, "is_ruling_new", False)
 
 
+def hold_for_warnings(form: Form) -> bool:
+    """Hold back a decision whose page was shown before its case was chosen, if that case has warnings."""
+    shown_id = request.form.get("warned_case_id", type=int)
+    is_held = shown_id is not None and shown_id != form.case_id.data and bool(_list_warnings(form))
+    form.is_held_for_warnings = is_held
+    return is_held
+
+
+def _list_warnings(form: Form) -> list[str]:
+    return list_case_warnings(db.session(), form.case_id.data) if form.case_id.data else []
+
+
 def render_form(form: Form, template: str, **context: Any) -> ViewResponse:
     """Render the form with its review. One that is held back for its next step is not answered as done."""
     context["review"] = review_form(form)
-    if is_complete(form) and not getattr(form, "is_held_for_frame", False):
+    context["case_warnings"] = _list_warnings(form)
+    is_held = getattr(form, "is_held_for_frame", False) or getattr(form, "is_held_for_warnings", False)
+    if is_complete(form) and not is_held:
         return form.render(template, **context)
     return render_template(template, form=form, **context), HTTPStatus.UNPROCESSABLE_ENTITY
 

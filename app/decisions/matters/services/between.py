@@ -7,9 +7,15 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
+from app.association.register.services import list_recusal_hints
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import format_day
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.frame_warnings import describe_excesses
+
+_POSTPONED_WORDS = {Outcome.TABLED: "bordlade", Outcome.REFERRED_BACK: "återremitterade"}
 
 
 class Review(NamedTuple):
@@ -32,6 +38,30 @@ def review_ruling(matter: RuledMatter | None, ruling: MatterRuling | None) -> Re
 def find_undecided_matter(session: Session, case_id: int | None) -> Matter | None:
     matter = find_matter(session, case_id) if case_id else None
     return matter if matter and matter.is_undecided else None
+
+
+def list_case_warnings(session: Session, case_id: int) -> list[str]:
+    """Say what somebody who decides between meetings must know: a postponement by the board, and who may be recused."""
+    hints = [
+        f"{hint.name} {'är' if hint.is_recorded else 'kan vara'} jävig: {hint.reason}."
+        for hint in list_recusal_hints(session, case_id)
+    ]
+    return [*_describe_postponement(session, case_id), *hints]
+
+
+def _describe_postponement(session: Session, case_id: int) -> list[str]:
+    """Describe the last § on the case, signed or not, if it postponed the matter."""
+    treatments = [*minutes.list_signed_treatments(session, case_id), *minutes.list_open_treatments(session, case_id)]
+    treated = [(row.meeting, row.paragraph) for row in treatments if row.paragraph]
+    if not treated:
+        return []
+    meeting, paragraph = max(reversed(treated), key=lambda pair: pair[0].held_on)
+    if paragraph.outcome not in _POSTPONED_WORDS:
+        return []
+    until = f", till den {format_day(paragraph.tabled_until)}" if paragraph.tabled_until else ""
+    return [
+        f"{meeting.body.name} {_POSTPONED_WORDS[paragraph.outcome]} ärendet den {format_day(meeting.held_on)}{until}."
+    ]
 
 
 def get_matter(session: Session, case_id: int | None) -> Matter:

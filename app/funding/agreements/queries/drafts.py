@@ -9,19 +9,18 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
-from app.association.organisation.queries import list_office_seats
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
 from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import in_force
+from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import GRANTED, budget
 from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid, sum_by_year
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
-from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 
@@ -71,7 +70,7 @@ def get_draft_terms(session: Session, application: Application, agreement: Agree
     return replace(
         terms,
         terms=remove_copy(terms.terms, get_conditions(session, application)),
-        our_signatory=terms.our_signatory or _get_usual_signatory(session),
+        our_signatory=terms.our_signatory or signatory_queries.propose_signatory(session, application),
     )
 
 
@@ -82,15 +81,6 @@ def get_conditions(session: Session, application: Application) -> Conditions:
         return Conditions()
     decision, paragraph = effect
     return Conditions(ruling_queries.read_ruling(decision).conditions, format_genitive(paragraph.body_name))
-
-
-def _get_usual_signatory(session: Session) -> str:
-    """Return who signed the association's last agreement, or else its director."""
-    if last_signatory := queries.get_last_signatory(session):
-        return last_signatory
-    seats = list_office_seats(session, clock.today())
-    director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
-    return f"{director.name}, {director.title or director.role_word}" if director else ""
 
 
 def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
@@ -123,7 +113,7 @@ def build_default_terms(session: Session, application: Application) -> Terms:
         payments=domain.build_default_payments(by_year, starts_on),
         terms=form.terms or domain.USUAL_TERMS,
         owner_signatory=signatory_text,
-        our_signatory=_get_usual_signatory(session),
+        our_signatory=signatory_queries.propose_signatory(session, application),
     )
 
 
@@ -142,7 +132,7 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
         payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
         terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
-        our_signatory=old_terms.our_signatory or _get_usual_signatory(session),
+        our_signatory=signatory_queries.propose_signatory(session, application, old_terms.our_signatory),
     )
 
 
@@ -201,6 +191,7 @@ def list_open_points(session: Session, application: Application, terms: Terms) -
         *check_not_below_paid(session, application),
         *_check_lines_match_decision(session, application, terms),
         *_check_reports_follow_revision(session, application, terms),
+        *signatory_queries.check_signatory(session, application, terms.our_signatory),
     ]
     return decision_errors + domain.check_terms(
         terms,

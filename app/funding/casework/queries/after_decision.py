@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, literal_column, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.funding.agreements.domain import AgreementState
@@ -19,6 +19,7 @@ from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
+_RULING, _LETTER, _AGREEMENT = range(3)  # what an application waits for
 _IS_REVISION = ApplicationDecision.cause != ""
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 _IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
@@ -48,7 +49,8 @@ class WaitingAfterRow:
     meeting_day: date | None  # None if it was not decided at a meeting in Klubba
 
 
-def _fetch_waiting_rows(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
+def _fetch_waiting_rows(session: Session, step: int) -> list[WaitingAfterRow]:
+    rows = db.memoize(session, "waiting after decision", lambda: db.fetch_rows(session, _select_all_waiting()).all())
     return [
         WaitingAfterRow(
             row.id,
@@ -58,13 +60,28 @@ def _fetch_waiting_rows(session: Session, statement: db.BoundStatement) -> list[
             bool(row.is_handed_in),
             row.meeting_day,
         )
-        for row in db.fetch_rows(session, statement)
+        for row in rows
+        if row.step == step
     ]
+
+
+@db.prepared
+def _select_all_waiting() -> db.Statement:
+    """Select for all three steps at once, since a page that asks for one asks for the others."""
+    selects = {
+        _RULING: _select_awaiting_stated_decision(),
+        _LETTER: _select_awaiting_letter(),
+        _AGREEMENT: _select_awaiting_agreement(),
+    }
+    waiting = union_all(
+        *(rows.add_columns(literal_column(str(step)).label("step")) for step, rows in selects.items())
+    ).subquery()
+    return select(waiting).order_by(waiting.c.recorded_id, waiting.c.id)
 
 
 def _select_waiting_columns(
     statement: Select[*tuple[Any, ...]], since: ColumnElement[Any] = _IN_EFFECT_SINCE
-) -> db.Statement:
+) -> Select[*tuple[Any, ...]]:
     return statement.with_only_columns(
         Application.id,
         Application.name,
@@ -72,16 +89,16 @@ def _select_waiting_columns(
         since.label("recorded_at"),
         _IS_HANDED_IN.label("is_handed_in"),
         _select_meeting_day().label("meeting_day"),
-    ).order_by(RecordedDecision.id, Application.id)
+        RecordedDecision.id.label("recorded_id"),
+    )
 
 
 def list_awaiting_stated_decision(session: Session) -> list[WaitingAfterRow]:
     """List applications with an attested § whose decision the office has not entered."""
-    return _fetch_waiting_rows(session, _select_awaiting_stated_decision())
+    return _fetch_waiting_rows(session, _RULING)
 
 
-@db.prepared
-def _select_awaiting_stated_decision() -> db.Statement:
+def _select_awaiting_stated_decision() -> Select[*tuple[Any, ...]]:
     return _select_waiting_columns(
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
@@ -97,11 +114,10 @@ def list_awaiting_letter(session: Session) -> list[WaitingAfterRow]:
 
     Tabling needs no letter, unless it replaces another decision. Only the latest decision can get a letter.
     """
-    return _fetch_waiting_rows(session, _select_awaiting_letter())
+    return _fetch_waiting_rows(session, _LETTER)
 
 
-@db.prepared
-def _select_awaiting_letter() -> db.Statement:
+def _select_awaiting_letter() -> Select[*tuple[Any, ...]]:
     has_letter = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
     later = aliased(ApplicationDecision)
     is_overtaken = exists().where(
@@ -119,11 +135,10 @@ def _select_awaiting_letter() -> db.Statement:
 
 def list_awaiting_agreement(session: Session) -> list[WaitingAfterRow]:
     """Return the granted applications whose agreement has not been sent for signature, or is handed in."""
-    return _fetch_waiting_rows(session, _select_awaiting_agreement())
+    return _fetch_waiting_rows(session, _AGREEMENT)
 
 
-@db.prepared
-def _select_awaiting_agreement() -> db.Statement:
+def _select_awaiting_agreement() -> Select[*tuple[Any, ...]]:
     return _select_waiting_columns(
         _select_with_effective_decision().where(
             Application.state == domain.ApplicationState.DECIDED,

@@ -16,7 +16,7 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries import drafts, signatory
 from app.funding.applications import domain, notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
@@ -27,7 +27,7 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
-from app.kernel.database import editing
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.text.sensitive import scan_data
@@ -120,6 +120,13 @@ def _describe_recipients(session: Session, application: Application) -> str:
     return sentence
 
 
+def _describe_offered(session: Session, row: Row, application: Application) -> Row:
+    agreement = db.require(agreement_queries.find_agreement(session, application.id))
+    if recused := signatory.describe_recused_signatory(session, application, agreement.our_signatory):
+        return replace(row, state="Behöver ändras", note=f"{recused} Återkalla den och ange en annan företrädare.")
+    return replace(row, state="Väntar på underskrift", mark="current", is_done=True)
+
+
 def _build_agreement_row(session: Session, actor: Actor, application: Application, letter: Row | None) -> Row | None:
     readiness = drafts.find_readiness(session, application)
     if readiness is None:
@@ -129,8 +136,8 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
     row = Row(f"agreement-{application.id}", Topic.AGREEMENT, title, actions=[Action("Läs överenskommelsen", href)])
     if readiness.state is not AgreementState.DRAFT:
         is_signed = readiness.state is AgreementState.SIGNED
-        state, mark = ("Undertecknad", "done") if is_signed else ("Väntar på underskrift", "current")
-        return replace(row, state=state, mark=mark, is_done=True)
+        signed = replace(row, state="Undertecknad", mark="done", is_done=True)
+        return signed if is_signed else _describe_offered(session, row, application)
     waiting = replace(row, state="Inte skickad", actions=[Action("Öppna överenskommelsen", href)])
     if readiness.open_points:
         return replace(waiting, note=" ".join(map(format_error, readiness.open_points)))
@@ -145,6 +152,11 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
         agreements.prepare_and_offer(session, actor=actor, application_id=application.id)
 
     note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
+    if recusals := signatory.list_application_recusals(session, application):
+        terms = drafts.get_draft_terms(session, application, agreement_queries.find_agreement(session, application.id))
+        note += (
+            f" {' '.join(recusal.sentence for recusal in recusals)} För förbundet undertecknar {terms.our_signatory}."
+        )
     if unnumbered := [party["namn"] for party in (context["forbund"], context["huvudman"]) if not party["orgnr"]]:
         note += f" Organisationsnummer saknas för {join_words(unnumbered)} och behöver fyllas i för hand."
     return replace(

@@ -73,6 +73,7 @@ class RequestParticipants:
     unconfirmed: Mapping[int, Collection[int]] = field(default_factory=dict)
     # Those who gave out or changed the login of a writer on the owner's side.
     helpers: frozenset[int] = frozenset()
+    recused: frozenset[int] = frozenset()  # in the case of the grant
 
     @property
     def may_confirm_account(self) -> bool:
@@ -90,6 +91,10 @@ def _guard_not_owner(participants: RequestParticipants) -> str | None:
     return "payment.own" if participants.person_id in participants.owner_side else None
 
 
+def _guard_not_recused(participants: RequestParticipants) -> str | None:
+    return "payment.recused" if participants.person_id in participants.recused else None
+
+
 def _guard_second_person(participants: RequestParticipants) -> str | None:
     """Keep anyone who wrote, sent or checked a request from approving it (rule PAY)."""
     is_same_person = participants.person_id in {*participants.writers, participants.checked_by}
@@ -102,9 +107,12 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] =
     [
         Transition(_S.DRAFT, _E.SEND, _S.SENT),
         Transition(_S.RETURNED, _E.SEND, _S.SENT),
-        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_guard_not_owner, _guard_confirmed_login)),
+        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_guard_not_owner, _guard_not_recused, _guard_confirmed_login)),
         Transition(
-            _S.CHECKED, _E.APPROVE, _S.APPROVED, (_guard_not_owner, _guard_confirmed_login, _guard_second_person)
+            _S.CHECKED,
+            _E.APPROVE,
+            _S.APPROVED,
+            (_guard_not_owner, _guard_not_recused, _guard_confirmed_login, _guard_second_person),
         ),
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
@@ -186,6 +194,10 @@ def require_no_personal_numbers(**texts: str) -> None:
 
 
 SENTENCES = {
+    "payment.recused": (
+        "Du är antecknad som jävig i insatsens ärende. Någon annan granskar och attesterar. "
+        "Gäller jävet inte längre registrerar kansliet det under Jäv i ärendet."
+    ),
     "payment.own": "Du företräder insatsägaren. Någon annan granskar och attesterar.",
     "payment.same_person": ("Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."),
     "payment.report_due": ("Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."),

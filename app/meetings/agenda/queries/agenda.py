@@ -17,7 +17,7 @@ from app.kernel.database import audit_log, db, secrecy
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, NOT_OVER, ItemDetails, ItemKind, MeetingState, StandingPart
 from app.meetings.agenda.domain.agenda import Origin, compute_item_labels
 from app.meetings.agenda.domain.references import parse_references
 from app.meetings.agenda.models import (
@@ -454,3 +454,15 @@ def _to_meetings_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
         )
         for meeting in meetings
     )
+
+
+def list_unsigned_election_texts(session: Session, meeting: Meeting) -> list[str]:
+    """Return the headings and offices of the elections at this and earlier meetings that are not yet signed."""
+    states = [*sorted(NOT_OVER), MeetingState.MINUTES_DRAFTING, MeetingState.FROZEN]
+    rows = session.execute(
+        select(AgendaItem.heading, AgendaItem.election_of)
+        .join(AgendaItem.meeting)
+        .where(Meeting.body_id == meeting.body_id, Meeting.held_on <= meeting.held_on, Meeting.state.in_(states))
+        .where(AgendaItem.kind == ItemKind.ELECTION, AgendaItem.standing == StandingPart.NONE)
+    )
+    return [text for row in rows for text in row]

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts_queries
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MEETS, BodyKind
+from app.association.organisation.domain.offices import Office
 from app.association.register import services as register
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
@@ -41,7 +42,7 @@ from app.meetings.agenda.queries.holders import map_holders
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
 from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
-from app.meetings.agenda.services import carrying, planning, restoring, summoning, telling, waiting
+from app.meetings.agenda.services import carrying, planning, restoring, summoning, telling, vacant_offices, waiting
 from app.meetings.legacy_minutes import routes as legacy_routes
 
 _MEETING_PATH = "/<day:day>"
@@ -243,7 +244,20 @@ _WAITING = "/<day:day>/dagordning/vantar"
 def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     """Build the agenda page's rows for waiting matters, then for cases ready for the board."""
     rows = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
-    return [*(_build_waiting_row(matter, meeting.day) for matter in rows), *_list_ready_case_rows(session, meeting)]
+    elections = [
+        {
+            "act": f"elect:{office}",
+            "heading": vacant_offices.format_heading(office),
+            "notes": [f"Styrelsen saknar {office.word}"],
+            "due": True,
+        }
+        for office in vacant_offices.list_offices_to_elect(session, meeting)
+    ]
+    return [
+        *elections,
+        *(_build_waiting_row(matter, meeting.day) for matter in rows),
+        *_list_ready_case_rows(session, meeting),
+    ]
 
 
 def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
@@ -284,13 +298,16 @@ def _list_ready_case_rows(session: Session, meeting: Meeting) -> list[dict[str, 
 @routes.pages.post(_WAITING)
 @requires(PLAN_MEETINGS)
 def take_up(day: date) -> ViewResponse:
-    """Put a waiting matter ("take:5") or a case that is ready ("case:7") on the agenda."""
+    """Put a waiting matter ("take:5"), a case that is ready ("case:7") or an election ("elect:chair") on the agenda."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     action, _, number = request.form.get("do", "").partition(":")
-    if action not in {"take", "case"} or not number.isdigit():
+    is_election = action == "elect" and number in set(Office)
+    if not is_election and (action not in {"take", "case"} or not number.isdigit()):
         raise NotFound
     with db.transaction() as session:
-        if action == "take":
+        if is_election:
+            vacant_offices.take_up_election(session, actor=require_actor(), meeting=meeting, office=Office(number))
+        elif action == "take":
             waiting.take_up_matter(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
         elif not any(register.matter_called(session, require_actor(), int(number), meeting.id)):
             raise NotFound

@@ -165,6 +165,7 @@ SENTENCES = {
     "break.overlaps": "Sammanträdet är redan ajournerat under en del av den tiden.",
     "minutes.has_break": "Paragrafen har en ajournering. Ta bort den först.",
     "election.nobody": "Skriv namnet på den som utses.",
+    "election.not_regular": "Välj en av styrelsens ledamöter.",
     "election.no_office": "Skriv vad personen utses till, till exempel vice ordförande.",
     "election.backwards": "Slutdatumet ligger före startdatumet. Rätta datumen.",
     "election.no_first": "Ange också från vilken dag.",

@@ -13,6 +13,7 @@ from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
+from app.association.organisation.domain.offices import Office
 from app.kernel.core import clock
 from app.kernel.database import db, editing
 from app.kernel.http import forms, ui
@@ -586,12 +587,21 @@ class AdjournmentForm(AtParagraphForm):
 
 
 class ElectionForm(AtParagraphForm):
-    """Who is elected, to what, for which term."""
+    """Who is elected, to what, for which term: a ledamot to one of the board's offices, or else in words."""
 
-    people = LongTextField(
-        "Utsedd person", "Skriv namnet på den som utses.", plain="list", limit=2000, description="Ett namn per rad."
+    board_office = RadioField(
+        "Valet gäller",
+        choices={**{str(office): f"Styrelsens {office.word}" for office in Office}, "": "Något annat"},
+        default="",
     )
-    office = TextField("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
+    attendance_id = SelectField("Ledamot", coerce=forms.coerce_id, default=0, validate_choice=False)
+    people = LongTextField("Utsedd person", plain="list", limit=2000, description="Ett namn per rad.")
+    office = TextField("Till")
     first = DateField("Från och med")
     last = DateField("Till och med")
     term = TextField("Eller tiden med egna ord", description="Till exempel: för mandatperioden 2019–2022.")
+
+    def offer(self, eligible: Mapping[int, str]) -> None:
+        self.attendance_id.choices = {"0": "Välj en ledamot"} | {str(key): name for key, name in eligible.items()}
+        self.people.flags.optional = False
+        self.office.flags.optional = False

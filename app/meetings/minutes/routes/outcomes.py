@@ -7,7 +7,9 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from flask import flash, request, url_for
+from sqlalchemy.orm import Session
 
+from app.association.organisation.domain.offices import Office, list_named_offices
 from app.association.register.domain import RecusalHint
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -35,7 +37,7 @@ from app.meetings.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.sheet import render_in_paragraph
-from app.meetings.minutes.services import changes, freezing, outcomes
+from app.meetings.minutes.services import changes, elections, freezing, outcomes
 from app.meetings.minutes.services import session as session_services
 
 if TYPE_CHECKING:
@@ -167,17 +169,30 @@ def election(day: date, place: int) -> ViewResponse:
     paragraph = _get_target_paragraph(facts, place)
     item = queries.get_paragraph(db.session(), paragraph.id).agenda_item
     prefill = {"office": item.election_of, "term": item.election_term} if item else {}
+    eligible = {person.id: person.with_where for person in elections.list_eligible(meeting, facts)}
+    named = list_named_offices(prefill.get("office") or paragraph.heading)
+    if eligible and len(named) == 1 and request.method == "GET":
+        prefill["board_office"] = str(named.pop())
     form = ElectionForm(data=prefill, paragraph=paragraph.id)
-    if form.validate_on_submit():
-        with form.catch_domain_errors(), db.transaction() as session:
-            names = (form.people.data or "").splitlines()
-            clause = election_clause(names, **form.service_kwargs_except("paragraph", "people"))
-            services.add_clause(
-                session, actor=require_actor(), meeting=meeting, paragraph_id=paragraph.id, clause=clause
-            )
-        if not form.summary_errors:
-            return routes.redirect_to_paragraph("Valet är antecknat i beslutet.", day, paragraph.place)
-    return render_in_paragraph("meetings/minutes/election.html", form, meeting, facts, paragraph)
+    form.offer(eligible)
+    if form.validate_on_submit() and form.run_service(_record_election, meeting, paragraph.id, form):
+        return routes.redirect_to_paragraph("Valet är antecknat i beslutet.", day, paragraph.place)
+    return render_in_paragraph(
+        "meetings/minutes/election.html", form, meeting, facts, paragraph, has_offices=bool(eligible)
+    )
+
+
+def _record_election(session: Session, meeting: Meeting, paragraph_id: int, form: ElectionForm) -> None:
+    where: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph_id}
+    period: dict[str, Any] = {"first": form.first.data, "last": form.last.data, "term": form.term.data or ""}
+    names = (form.people.data or "").splitlines()
+    if form.board_office.data and (form.attendance_id.data or not names):
+        office = Office(form.board_office.data)
+        elections.record_office_election(
+            session, **where, attendance_id=form.attendance_id.data, office=office, **period
+        )
+    else:
+        services.add_clause(session, **where, clause=election_clause(names, office=form.office.data or "", **period))
 
 
 @routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
@@ -294,14 +309,15 @@ def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) ->
 
 def _build_hint_row(facts: MinutesFacts, place: int, hint: RecusalHint) -> dict[str, str]:
     person = next((p for p in facts.attendees if p.person_id == hint.person_id), None)
+    ground = None if hint.is_recorded else hint.reason
     href = person and url_for(
-        "minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id, grund=hint.reason
+        "minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id, grund=ground
     )
     return {
         "name": hint.name,
         "note": hint.reason,
-        "state": "Kan vara jävig",
-        "kind": "coming",
+        "state": "Tidigare jävig" if hint.is_recorded else "Kan vara jävig",
+        "kind": "warning" if hint.is_recorded else "coming",
         "href": href or "",
         "link": "Anteckna",
     }

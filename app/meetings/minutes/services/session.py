@@ -23,6 +23,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences, sittings
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.duties import changes_settled_duties
+from app.meetings.minutes.domain.elections import read_elections
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, Break, MinutesFacts
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
@@ -158,9 +159,26 @@ def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:
 
 def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> bool:
     """Return whether the roster's members differ from the seats of the meeting's day."""
-    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
+    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)} | _map_kept_capacities(
+        seats, facts
+    )
     return capacities_by_person != {
         p.person_id: p.capacity for p in facts.attendees if p.capacity not in NON_MEMBER_CAPACITIES
+    }
+
+
+def _map_kept_capacities(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> dict[int, Capacity]:
+    """Map the ledamöter to the roles that they came with, if this meeting's own election may have changed the seats."""
+    signed_clauses = [
+        clause for paragraph in facts.paragraphs if paragraph.immediate_version for clause in paragraph.clauses
+    ]
+    if not any(any(read_elections(clause)) for clause in signed_clauses):
+        return {}
+    regular_ids = {seat.person_id for seat in seats if _CAPACITIES[seat.role] is not Capacity.SUBSTITUTE}
+    return {
+        person.person_id: person.capacity
+        for person in facts.attendees
+        if person.seated and person.person_id in regular_ids
     }
 
 
@@ -175,6 +193,8 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
     require_writable(session, meeting)
     seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seated_by_person = {seat.person_id: _build_member_attendance(seat) for seat in reversed(seats)}
+    for person_id, capacity in _map_kept_capacities(seats, queries.load_minutes(session, meeting.id)).items():
+        seated_by_person[person_id].capacity = capacity
     rows = writing.list_attendances(session, meeting.id)
     substitutions = [(row.id, row.replaces_id) for row in rows]
     substitutions += [(c.attendance_id, c.replaces_id) for c in writing.list_attendance_changes(session, meeting.id)]

@@ -1,25 +1,10 @@
-"""Who has been recorded as recused in a case (rules K12, K13)."""
+"""The members that are recused in the preparation of an application (rules K12, K13)."""
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.applications.domain import OpinionState
 from app.funding.applications.models import Opinion, Preparation
-from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.presence import is_recused_in_any_part
-from app.meetings.minutes.models import Paragraph
-
-
-def list_recused_person_ids(session: Session, case_id: int) -> set[int]:
-    """Return those whom any minutes have as recused at a § about the case."""
-    meeting_ids = session.scalars(select(Paragraph.meeting_id).filter_by(case_id=case_id).distinct()).all()
-    return {
-        attendee.person_id
-        for facts in (minutes.load_minutes(session, meeting_id) for meeting_id in meeting_ids)
-        for paragraph in facts.paragraphs
-        for attendee in facts.attendees
-        if paragraph.case_id == case_id and is_recused_in_any_part(attendee, paragraph.place)
-    }
 
 
 def list_recused_member_ids(session: Session, application_id: int) -> set[int]:

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register
 from app.association.register.services import recusal_hints
+from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.applications import notifications
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState
@@ -105,7 +106,7 @@ def _list_applicants(session: Session, application: Application) -> list[Address
 def _list_deciding_groups(session: Session, case: Case, application: Application | None) -> list[Group]:
     """List the preparing group and the board. A recorded recusal bars a person, and a suspected one is pointed out."""
     round_ = preparation.find_latest_round(session, application.id) if application else None
-    recused_ids = recusals.list_recused_person_ids(session, case.id)
+    recused_ids = {recusal.person_id for recusal in list_recusals(session, [case.id])}
     recused_members = recusals.list_recused_member_ids(session, application.id) if application else set()
     is_secret = application is not None and preparation.is_confidential(session, application)
     hints = {hint.person_id: hint.reason for answer in recusal_hints(session, case.id) for hint in answer}

@@ -99,10 +99,11 @@ def test_the_same_decision_is_registered_once(decide):
         decide()
 
 
-def test_somebody_without_a_seat_decides_under_the_name_alone(db_session, decide):
+def test_somebody_without_a_seat_cannot_decide(db_session, decide):
     guest = make.create_guest(db_session)
 
-    assert decide(decided_by_id=guest.id).decided_by == "Gun Gäst"
+    with pytest.raises(DomainError, match=r"delegation\.no_mandate"):
+        decide(decided_by_id=guest.id)
 
 
 def test_a_registered_decision_is_never_changed(db_session, decide):

@@ -1,0 +1,73 @@
+"""The offices that the board fills from among its ledamöter (FinsamL 17 §). Pure."""
+
+import re
+from collections.abc import Sequence
+from datetime import date, timedelta
+from enum import StrEnum
+from typing import NamedTuple, TypeVar
+
+from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
+from app.association.organisation.domain.seats import SeatFacts
+from app.kernel.core.actor import Role
+
+S = TypeVar("S", bound=SeatFacts)
+
+ONE_DAY = timedelta(days=1)
+
+
+class Office(StrEnum):
+    CHAIR = "chair"
+    VICE_CHAIR = "vice_chair"
+
+    @property
+    def role(self) -> Role:
+        return Role(self.value)
+
+    @property
+    def word(self) -> str:
+        return ROLE_WORDS[self.role]
+
+
+class Period(NamedTuple):
+    first_day: date
+    last_day: date  # date.max when it has no end
+
+
+_OFFICE = re.compile(r"(?i)\b(?P<vice>vice )?ordförande\b(?! (?:i|för|vid) (?!styrelsen|förbundet|mandat|\d))")
+
+
+def list_named_offices(text: str) -> set[Office]:
+    """Return the board's offices that a heading such as "Val av ordförande och vice ordförande" names."""
+    return {Office.VICE_CHAIR if match["vice"] else Office.CHAIR for match in _OFFICE.finditer(text)}
+
+
+def covers(seat: SeatFacts, day: date) -> bool:
+    return seat.valid_from <= day <= (seat.valid_to or date.max)
+
+
+def list_holders(seats: Sequence[S], office: Office, day: date) -> list[S]:
+    return [seat for seat in seats if seat.role is office.role and covers(seat, day)]
+
+
+def list_unbroken_seats(seats: Sequence[S], person_id: int, day: date, term_end: date) -> list[S]:
+    """Return a ledamot's seat on a day, and those that follow it without a gap in the same term of office."""
+    own = [seat for seat in seats if seat.person_id == person_id and seat.role in REGULAR_SEATS]
+    unbroken = [seat for seat in own if covers(seat, day)]
+    for seat in sorted(own, key=lambda seat: seat.valid_from):
+        if unbroken and unbroken[-1].valid_to == seat.valid_from - ONE_DAY and seat.valid_from <= term_end:
+            unbroken.append(seat)
+    return unbroken
+
+
+def split_seat(seat: SeatFacts, role: Role, period: Period) -> list[tuple[Role, Period]]:
+    """Return the parts of a seat that has another role during a period. Together they cover the same days."""
+    end = seat.valid_to or date.max
+    inner = Period(max(seat.valid_from, period.first_day), min(end, period.last_day))
+    if seat.role is role or inner.last_day < inner.first_day:
+        return [(seat.role, Period(seat.valid_from, end))]
+    parts = [(role, inner)]
+    if seat.valid_from < inner.first_day:
+        parts.insert(0, (seat.role, Period(seat.valid_from, inner.first_day - ONE_DAY)))
+    if inner.last_day < end:
+        parts.append((Role.REGULAR, Period(inner.last_day + ONE_DAY, end)))
+    return parts

@@ -1,0 +1,40 @@
+"""The office's reading of a signed election."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from wtforms import RadioField, SelectField
+
+from app.association.organisation.domain import REGULAR_SEATS
+from app.association.organisation.domain.offices import Office, list_holders
+from app.association.organisation.domain.seats import SeatFacts
+from app.kernel.http import forms
+
+_NOBODY = "0"
+
+
+class EnterForm(forms.Form):
+    person_id = SelectField("Ledamot", coerce=forms.coerce_id)
+    office = forms.EnumRadioField("Vald till", {office: office.word.capitalize() for office in Office}, "Välj uppdrag.")
+    first_day = forms.DateField("Från och med", "Ange från vilken dag valet gäller.")
+    last_day = forms.DateField("Till och med", description="Lämna tomt för resten av mandatperioden.")
+    replaces_id = RadioField("Vem ersätts som vice ordförande?", validate_choice=False)
+
+    def offer(self, seats: Sequence[SeatFacts]) -> None:
+        """Offer the ledamöter and the vice chairs from the first day on."""
+        day = self.first_day.data or self.first_day.object_data
+        regulars = (seat for seat in seats if seat.role in REGULAR_SEATS and (seat.valid_to or day) >= day)
+        self.person_id.choices = {_NOBODY: "Välj en ledamot"} | {str(seat.person_id): seat.name for seat in regulars}
+        vice_chairs = {str(seat.person_id): seat.name for seat in list_holders(seats, Office.VICE_CHAIR, day)}
+        self.replaces_id.choices = vice_chairs | {_NOBODY: "Ingen"} if vice_chairs else {}
+
+    def validate_replaces_id(self, field: Any) -> None:
+        if self.office.data is Office.VICE_CHAIR and field.choices and field.data not in field.choices:
+            raise forms.ValidationError("Välj vem som ersätts, eller Ingen om styrelsen ska ha två vice ordförande.")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        chosen = self.replaces_id.data
+        replaces_id = int(chosen) if chosen in self.replaces_id.choices else 0
+        is_other = replaces_id not in {0, self.person_id.data}
+        return self.service_kwargs_except("replaces_id") | {"replaces_id": replaces_id if is_other else None}

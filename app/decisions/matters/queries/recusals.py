@@ -1,0 +1,114 @@
+"""Who has been recorded as recused in a case (rules K12, K13)."""
+
+from collections.abc import Collection, Sequence
+from datetime import date, datetime
+from typing import NamedTuple
+
+from sqlalchemy import and_, false, null, or_, select, type_coerce
+from sqlalchemy.orm import Session, aliased
+
+from app.association.accounts.models import Person
+from app.decisions.matters.models import RecusalRelease
+from app.decisions.per_capsulam.domain import FormAnswer
+from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.terms import ChangeKind, Ruling
+from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
+
+
+class Recusal(NamedTuple):
+    """A jäv that minutes or an answer per capsulam have recorded."""
+
+    case_id: int
+    person_id: int
+    name: str
+    recorded_on: date
+
+    @property
+    def sentence(self) -> str:
+        return f"{self.name} antecknades som jävig i ärendet den {format_day(self.recorded_on)}."
+
+
+class _Entry(NamedTuple):
+    case_id: int
+    person_id: int
+    name: str
+    held_on: date | None
+    answered_at: datetime | None
+    is_dismissed: bool  # the body has tried the question and found no jäv
+
+    @property
+    def day(self) -> date:
+        return self.held_on or clock.local_date(db.require(self.answered_at))
+
+
+def list_recusals(session: Session, case_ids: Collection[int | None], on: date | None = None) -> list[Recusal]:
+    """List the recusals that hold in these cases: today, or ``on`` the day of an earlier act.
+
+    A person's latest entry counts, so a body that later finds no jäv ends it. So does the office's release.
+    """
+    ids = sorted(filter(None, case_ids))
+    entries = db.fetch_all(session, _Entry, _select_entries(case_ids=ids)) if ids else []
+    latest = {
+        (entry.case_id, entry.person_id): entry
+        for entry in sorted(entries, key=lambda entry: (entry.day, not entry.is_dismissed, entry.name))
+        if on is None or entry.day <= on
+    }
+    recusals = [Recusal(*entry[:3], entry.day) for entry in latest.values() if not entry.is_dismissed]
+    releases = list_releases(session, ids) if recusals else ()
+    return [recusal for recusal in recusals if not any(_ends(release, recusal, on) for release in releases)]
+
+
+def _ends(release: RecusalRelease, recusal: Recusal, on: date | None) -> bool:
+    is_same = (release.case_id, release.person_id) == (recusal.case_id, recusal.person_id)
+    has_ceased = on is None or release.ceased_on is None or release.ceased_on <= on
+    return is_same and recusal.recorded_on <= release.recorded_through and has_ceased
+
+
+def list_releases(session: Session, case_ids: Collection[int]) -> Sequence[RecusalRelease]:
+    statement = select(RecusalRelease).where(RecusalRelease.case_id.in_(case_ids))
+    return session.scalars(statement.order_by(RecusalRelease.id)).all()
+
+
+@db.prepared
+def _select_entries(*, case_ids: Sequence[int]) -> db.Statement:
+    first = aliased(Paragraph)
+    last = aliased(Paragraph)
+    covers = and_(first.position <= Paragraph.position, or_(last.id.is_(None), Paragraph.position <= last.position))
+    minuted = (
+        select(
+            Paragraph.case_id,
+            Attendance.person_id,
+            Person.name.label("name"),
+            Meeting.held_on,
+            type_coerce(null(), PerCapsulamAnswer.answered_at.type).label("answered_at"),
+            (AttendanceChange.ruling == Ruling.NOT_RECUSED).label("is_dismissed"),
+        )
+        .select_from(Paragraph)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .join(Attendance, Attendance.meeting_id == Paragraph.meeting_id)
+        .join(Person, Person.id == Attendance.person_id)
+        .join(AttendanceChange, AttendanceChange.attendance_id == Attendance.id)
+        .join(first, first.id == AttendanceChange.from_paragraph_id)
+        .outerjoin(last, last.id == AttendanceChange.to_paragraph_id)
+        .where(Paragraph.case_id.in_(case_ids), AttendanceChange.kind == ChangeKind.RECUSED, covers)
+    )
+    answered = (
+        select(
+            PerCapsulamDecision.case_id,
+            PerCapsulamVoter.person_id,
+            Person.name,
+            null(),
+            PerCapsulamAnswer.answered_at,
+            false(),
+        )
+        .select_from(PerCapsulamAnswer)
+        .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamAnswer.decision_id)
+        .join(PerCapsulamVoter, PerCapsulamVoter.id == PerCapsulamAnswer.voter_id)
+        .join(Person, Person.id == PerCapsulamVoter.person_id)
+        .where(PerCapsulamDecision.case_id.in_(case_ids), PerCapsulamAnswer.form == FormAnswer.RECUSED)
+    )
+    return minuted.union_all(answered)

@@ -1,0 +1,86 @@
+"""Who signs an agreement for the association. The field is typed, so a person is known by her whole name in it."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain.offices import covers, list_named_offices
+from app.association.organisation.queries import SeatRow
+from app.decisions.matters.queries.recusals import Recusal, list_recusals
+from app.funding.agreements import queries
+from app.funding.applications.models import Application
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import mentions_name
+
+_SIGNING_ROLES = (Role.CHAIR, Role.VICE_CHAIR, Role.DIRECTOR)
+
+
+def list_application_recusals(session: Session, application: Application) -> list[Recusal]:
+    """List the recusals in the case of an application, and in that of the grant that it changes or continues."""
+    earlier = application.extends
+    return list_recusals(session, [application.case_id, earlier.case_id if earlier else None])
+
+
+def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:
+    """Propose who holds the office of the ``earlier`` signatory, or of the last one, or else the director.
+
+    A vice chair stands in for a chair who is recused or lacking. For anybody else, nobody is proposed.
+    """
+    text = earlier or queries.get_last_signatory(session)
+    seats = _list_signing_seats(session)
+    recusals = list_application_recusals(session, application)
+    role = _find_role(text, seats) if text else Role.DIRECTOR
+    if role is None:
+        return "" if any(mentions_name(text, recusal.name) for recusal in recusals) else text
+    recused_ids = {recusal.person_id for recusal in recusals}
+    roles = (role, Role.VICE_CHAIR) if role is Role.CHAIR else (role,)
+    free = [
+        seat
+        for seat in seats
+        if seat.role in roles and covers(seat, clock.today()) and seat.person_id not in recused_ids
+    ]
+    if any(seat.role is role and mentions_name(text, seat.name) for seat in free):
+        return text
+    return _format_signatory(free[0]) if free else ""
+
+
+def check_signatory(session: Session, application: Application, text: str) -> list[DomainError]:
+    """Refuse a signatory who is recused, or who is named by an office that she has left."""
+    if recused := describe_recused_signatory(session, application, text):
+        return [DomainError("recusal.recorded", field="our_signatory", recorded=recused)]
+    for office in list_named_offices(text):
+        held = [
+            seat for seat in _list_signing_seats(session) if seat.role is office.role and mentions_name(text, seat.name)
+        ]
+        if held and all(seat.valid_to and seat.valid_to < clock.today() for seat in held):
+            return [
+                DomainError("agreement.former_signatory", field="our_signatory", name=held[0].name, office=office.word)
+            ]
+    return []
+
+
+def describe_recused_signatory(session: Session, application: Application, text: str) -> str:
+    recusals = list_application_recusals(session, application)
+    return " ".join(recusal.sentence for recusal in recusals if mentions_name(text, recusal.name))
+
+
+def _list_signing_seats(session: Session) -> list[SeatRow]:
+    """List the seats, at any time, of chairs, vice chairs and directors, in that order."""
+    board = organisation.list_body_seats(session, body_id=organisation.get_board(session).id)
+    return [seat for seat in (*board, *organisation.list_seats_outside_bodies(session)) if seat.role in _SIGNING_ROLES]
+
+
+def _find_role(text: str, seats: Sequence[SeatRow]) -> Role | None:
+    """Return the office in which a named person signed: the one that the text gives, or else her latest."""
+    own = [seat for seat in seats if seat.valid_from <= clock.today() and mentions_name(text, seat.name)]
+    named = {office.role for office in list_named_offices(text)}
+    seat = max(own, key=lambda seat: (seat.role in named, seat.valid_from), default=None)
+    return seat.role if seat else None
+
+
+def _format_signatory(seat: SeatRow) -> str:
+    title = seat.title if seat.role is Role.DIRECTOR else ""
+    return f"{seat.name}, {title or seat.role_word}"

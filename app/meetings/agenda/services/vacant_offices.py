@@ -1,0 +1,54 @@
+"""The election that waits while the board has no chair or vice chair (FinsamL 17 §). It is computed, never stored."""
+
+from itertools import takewhile
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.offices import Office, list_named_offices
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.services import agenda
+
+_FIRST_PARTS = (StandingPart.OPENING, StandingPart.ATTESTERS, StandingPart.AGENDA, StandingPart.PREVIOUS_MINUTES)
+
+
+def format_heading(office: Office) -> str:
+    return f"Val av {office.word}"
+
+
+def list_offices_to_elect(session: Session, meeting: Meeting) -> list[Office]:
+    """List the offices that nobody holds on the meeting's day, unless the election is on its way already."""
+    if meeting.body.kind is not BodyKind.BOARD:
+        return []
+    roles = {seat.role for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)}
+    vacant = [office for office in Office if roles and office.role not in roles]
+    if not vacant:
+        return []
+    waiting = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
+    texts = [matter.heading for matter in waiting if matter.kind is ItemKind.ELECTION]
+    texts += item_queries.list_unsigned_election_texts(session, meeting)
+    planned = {office for text in texts for office in list_named_offices(text)}
+    return [office for office in vacant if office not in planned]
+
+
+def take_up_election(session: Session, *, actor: Actor, meeting: Meeting, office: Office) -> None:
+    """Put the election ahead of the other matters, so that the elected can lead them."""
+    queries.lock_meeting(session, meeting.id)
+    if office not in list_offices_to_elect(session, meeting):
+        raise DomainError("waiting.gone")
+    items = item_queries.list_item_entities(session, meeting.id)
+    leading = list(
+        takewhile(lambda item: item.standing in _FIRST_PARTS or item.election_of == Office.CHAIR.word, items)
+    )
+    details = ItemDetails(election_of=office.word)
+    election = agenda.add_item(
+        session, actor=actor, meeting=meeting, heading=format_heading(office), kind=ItemKind.ELECTION, details=details
+    )
+    order = [item.id for item in (*leading, election, *items[len(leading) :])]
+    agenda.order_items(session, actor=actor, meeting=meeting, order=order)
