@@ -25,6 +25,7 @@ from app.funding.applying.services.invitations import delete_old_invitations, li
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries.holders import other_holders
+from app.meetings.agenda.queries.sent import withdrawn_cases
 from app.meetings.agenda.services.telling import others_told
 
 
@@ -40,6 +41,7 @@ def init_app(app: Flask) -> None:
     register.matter_called.subscribe(declines.put_decline_on_agenda)
     other_holders.subscribe(board_day.list_holders)
     others_told.subscribe(board_day.on_told)
+    withdrawn_cases.subscribe(board_day.list_withdrawn_cases)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -17,9 +18,11 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, stream_stored
+from app.kernel.text.swedish import join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import PaperPanel
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
+from app.meetings.agenda.queries.sent import list_settled_items
 from app.meetings.packets import domain, queries, services
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services.withdrawing import is_closed
@@ -72,6 +75,7 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
         size=format_size(finished_packet.file_version.size) if finished_packet and finished_packet.file_version else "",
         old=finished_packet is not None and finished_packet.fingerprint != contents.fingerprint(),
         closed=closed,
+        settled=list_settled_items(session, meeting),
         refusal=error_message,
     )
     return page, 422 if error_message else 200
@@ -114,7 +118,10 @@ def build_packet_panel(session: Session, meeting: Meeting, actor: Actor) -> Pape
     if newest_packet is None:
         return PaperPanel("Handlingspaket", (), "Skapa hela handlingspaketet som PDF", packet_url)
     is_outdated = newest_packet.fingerprint != services.build_contents(session, meeting).fingerprint()
-    return PaperPanel("Handlingspaket", (_build_packet_link(newest_packet, packet_url, is_outdated=is_outdated),))
+    link = _build_packet_link(newest_packet, packet_url, is_outdated=is_outdated)
+    if labels := [item.label for item in list_settled_items(session, meeting)]:
+        link = replace(link, note=f"{link.note}. Ärende {join_words(labels)} har utgått".removeprefix(". "))
+    return PaperPanel("Handlingspaket", (link,))
 
 
 def _build_packet_link(newest_packet: Packet, href: str, *, is_outdated: bool) -> PanelLink:

@@ -314,6 +314,11 @@ SENTENCES = {
     "application.reason_missing": "Skriv skälet. Det antecknas i ärendets logg.",
     "application.reopen_past": "Datumet {day} har passerat. Ange en dag från och med i dag.",
     "application.only_drafts": ("Ansökan är redan inskickad. Be i stället om komplettering, så kan den sökande ändra."),
+    "application.board_has_treated_it": (
+        "Protokollet visar att styrelsen har behandlat ansökan, eller så är det låst. Återtogs ansökan före beslutet "
+        "rättar du paragrafen först. Annars står beslutet kvar, och du registrerar efter justeringen att "
+        "sökanden avstår."
+    ),
     "application.board_treats_it": (
         "Styrelsen behandlar ansökan på sitt sammanträde, och då kan den inte återtas här. Kontakta kansliet."
     ),

@@ -197,6 +197,6 @@ def withdraw(application: Application, access: Access) -> ViewResponse:
     form = ReportedWithdrawalForm() if is_reported and not is_old_post else WithdrawForm()
     if form.run_on_submit(services.withdraw_application, application_id=application.id):
         return routes.redirect_to_page("applications.workspace", application.id, "Ansökan är återtagen.")
-    too_late_error = services.check_withdrawal_allowed(db.session(), application)
+    too_late_error = services.check_withdrawal_allowed(db.session(), require_actor(), application)
     template = "funding/applying/withdraw.html"
     return form.render(template, application=application, too_late=too_late_error and format_error(too_late_error))

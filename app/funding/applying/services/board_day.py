@@ -1,8 +1,11 @@
-"""Applicants who have seen the day of the meeting that is to consider their application."""
+"""What a summoned meeting and the applicants before it must learn of each other."""
+
+from collections.abc import Collection
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.association.register.models import Case
 from app.funding.applications import notifications
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
@@ -31,6 +34,11 @@ def list_holders(session: Session, meeting: Meeting) -> list[Holder]:
         )
         for application in _list_applications(session, meeting)
     ]
+
+
+def list_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> list[str]:
+    withdrawn_ids = select(Application.case_id).where(Application.state == ApplicationState.WITHDRAWN)
+    return list(session.scalars(select(Case.number).where(Case.number.in_(case_numbers), Case.id.in_(withdrawn_ids))))
 
 
 def on_told(session: Session, _actor: Actor | None, meeting: Meeting, channel: Channel) -> None:

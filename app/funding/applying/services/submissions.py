@@ -23,6 +23,7 @@ from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.domain.refusals import FormProblem, build_error
 from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
 from app.funding.applications.models import Application, EarlierCall, Submission
+from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.services import (
     advance_application,
     notify_office,
@@ -45,6 +46,7 @@ from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
+from app.meetings.minutes.services import leaving_out
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -436,17 +438,18 @@ def withdraw_application(
     agenda. The writers get a receipt, and a group that was preparing it is notified.
 
     Raises:
-        DomainError: ``application.board_treats_it`` from the day of the meeting; what the
-            application's machine says no to.
+        DomainError: from :func:`check_withdrawal_allowed`; what the application's machine says no to.
     """
     application = application_queries.get_application_for_update(session, application_id)
     reason = reason.strip()
     if reported:
         _validate_report(application, reported)
-    if error := check_withdrawal_allowed(session, application):
+    if error := check_withdrawal_allowed(session, actor, application, reported.received_on if reported else None):
         raise error
-    if application.state is ApplicationState.ON_AGENDA:
-        agenda_services.take_case_off_agenda(session, actor, application_queries.get_case_id(application))
+    if application.case_id is not None and application.state in application_domain.UNDECIDED:
+        if actor.may(HANDLE_APPLICATION) and leaving_out.can_record_withdrawal(session, application.case_id):
+            leaving_out.record_withdrawal(session, actor=actor, case_id=application.case_id)
+        agenda_services.take_case_off_agenda(session, actor, application.case_id)
     if completion := application_queries.find_open_completion_request(session, application.id):
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
@@ -472,8 +475,18 @@ def withdraw_application(
         release_group(session, preparation, f"{application.organisation} har återtagit ansökan.")
 
 
-def check_withdrawal_allowed(session: Session, application: Application) -> DomainError | None:
-    """Return the error that blocks withdrawal from the board's meeting day on, or None."""
+def check_withdrawal_allowed(
+    session: Session, actor: Actor, application: Application, received_on: date | None = None
+) -> DomainError | None:
+    """Return what blocks a withdrawal, or None.
+
+    From the meeting's day only the office can record one, since it knows whether the board has decided.
+    """
     on_agenda = application.state is ApplicationState.ON_AGENDA
     board_day = ruling_queries.find_board_day(session, application.id) if on_agenda else None
-    return DomainError("application.board_treats_it") if board_day and board_day <= clock.today() else None
+    if board_day is None or board_day > clock.today():
+        return None
+    if not actor.may(HANDLE_APPLICATION):
+        return DomainError("application.board_treats_it")
+    is_untreated = leaving_out.can_record_withdrawal(session, application_queries.get_case_id(application), received_on)
+    return None if is_untreated else DomainError("application.board_has_treated_it")

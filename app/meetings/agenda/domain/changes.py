@@ -127,6 +127,14 @@ def _describe_annex_changes(old: Context, new: Context) -> Iterable[str]:
         yield "Bilagorna utan ärende är ändrade."
 
 
+def mark_items(context: Context, marks: Mapping[int, str]) -> dict[str, Any]:
+    """Return a summons with these sentences, by item id, under the items' headings."""
+    items = [
+        {**item, "andrad": marks[item["id"]]} if item["id"] in marks else item for item in context.get("arenden", ())
+    ]
+    return {**context, "arenden": items}
+
+
 def mark_changes_since_read(last_read: Context, current: Context) -> Context:
     """Mark the items that changed since the summons that the user last read (rule SUM)."""
     marks = mark_changes(last_read, current)

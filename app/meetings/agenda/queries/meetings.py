@@ -98,7 +98,12 @@ class ItemRow(NamedTuple):
     at: str = ""  # "ca kl. 10.15", as a summons says it
     references: tuple[Reference, ...] = ()
     ruled: int = 0  # how many of the first att-satser come from a proposed ruling
-    settled: str = ""  # of an item in a summons: the decision that has taken it off the agenda since
+    settled: str = ""  # of an item in a summons: the decision or withdrawal that has taken it off the agenda since
+    is_withdrawn: bool = False
+
+    @property
+    def settled_word(self) -> str:
+        return "Återtagen, utgår" if self.is_withdrawn else "Redan avgjort"
 
     @property
     def numbering(self) -> Numbering:

@@ -16,7 +16,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
 from app.meetings.agenda.domain.changes import COLUMNS
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
@@ -30,6 +30,11 @@ _IS_SENT = AgendaItem.sent_as != ""
 
 settled_between_meetings: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
 """Answers, by case number, with a sentence on each of these cases that was settled between meetings."""
+
+withdrawn_cases: Hook[[Session, Collection[str]], Collection[str]] = Hook()
+"""Answers with those of these case numbers whose applications have been withdrawn."""
+
+WITHDRAWN_SENTENCE = "Sökanden har återtagit ansökan."
 
 
 def format_time_and_place(meeting: Meeting) -> dict[str, str]:
@@ -64,22 +69,58 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
     # Pages show the current day, so do not put another day's hours beside it.
     told_time = get_announced_time(session, meeting, sent.time)
     shown_time = told_time if told_time.get("dag") == current_time["dag"] else current_time
-    items = _mark_settled(session, meeting, sent.items) if sent.kept_count < len(sent.items) else sent.items
+    items = _mark_settled(session, meeting, sent)
     if meeting.state in AGENDA_OPEN:
         return Papers(items, sent.annexes, shown_time, sent)
     late_items = tuple(item for item in load_agenda(session, meeting.id, ()) if item.added_late)
     return Papers((*items, *late_items), sent.annexes, shown_time, sent)
 
 
-def _mark_settled(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> tuple[ItemRow, ...]:
-    """Mark the sent items that have left the agenda, and whose cases were settled between meetings."""
-    kept_ids = set(session.scalars(select(AgendaItem.id).filter_by(meeting_id=meeting.id).where(_IS_SENT)))
-    numbers = {item.case_number for item in items if item.id not in kept_ids and item.case_number}
-    answers = settled_between_meetings(session, numbers) if numbers else []
+def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple[ItemRow, ...]:
+    """Mark the sent items whose cases have been withdrawn, or settled between meetings."""
+    gone = _list_gone(session, meeting, sent.items) if sent.kept_count < len(sent.items) else []
+    # An application that is withdrawn during the meeting keeps its item.
+    asked = sent.items if meeting.state is MeetingState.IN_SESSION else gone
+    numbers = {item.case_number for item in asked if item.case_number}
+    withdrawn = {number for answer in withdrawn_cases(session, numbers) for number in answer} if numbers else set()
+    has_ruling = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting.id, AgendaItem.ruling.is_not(None))
+    ruled_ids = set(session.scalars(has_ruling)) if withdrawn else set()
+    gone_numbers = {item.case_number for item in gone if item.case_number}
+    answers = settled_between_meetings(session, gone_numbers) if gone_numbers else []
     sentences = {number: sentence for answer in answers for number, sentence in answer.items()}
-    return tuple(
-        item if item.id in kept_ids else item._replace(settled=sentences.get(item.case_number, "")) for item in items
-    )
+
+    def mark(item: ItemRow) -> ItemRow:
+        if item.case_number in withdrawn and (item in gone or item.id in ruled_ids):
+            return item._replace(settled=WITHDRAWN_SENTENCE, is_withdrawn=True)
+        return item._replace(settled=sentences.get(item.case_number, "")) if item in gone else item
+
+    return tuple(map(mark, sent.items))
+
+
+def _list_gone(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[ItemRow]:
+    """List the sent items that have left the agenda. An imported summons has the ids of another installation."""
+    kept = session.execute(
+        select(AgendaItem.id, AgendaItem.sent_as).filter_by(meeting_id=meeting.id).where(_IS_SENT)
+    ).all()
+    if meeting.is_imported:
+        return [item for item in items if item.label not in {row.sent_as for row in kept}]
+    return [item for item in items if item.id not in {row.id for row in kept}]
+
+
+def list_items_taken_off(session: Session, meeting: Meeting) -> list[ItemRow]:
+    """List the last summons's items that are not on the agenda, not even as a new item about the same case."""
+    sent = find_sent_papers(session, meeting)
+    if sent is None or sent.kept_count >= len(sent.items):
+        return []
+    numbers = {item.case_number for item in load_agenda(session, meeting.id, ()) if item.case_number}
+    gone = _list_gone(session, meeting, _mark_settled(session, meeting, sent))
+    return [item for item in gone if item.case_number not in numbers]
+
+
+def list_settled_items(session: Session, meeting: Meeting) -> list[ItemRow]:
+    """List the last summons's items that have been withdrawn or settled since."""
+    sent = find_sent_papers(session, meeting)
+    return [item for item in _mark_settled(session, meeting, sent) if item.settled] if sent else []
 
 
 def find_sent_papers(session: Session, meeting: Meeting, version: int | None = None) -> SentPapers | None:

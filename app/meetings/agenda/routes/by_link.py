@@ -9,13 +9,15 @@ from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse, download_stored, show_inline
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, redact_summons
+from app.meetings.agenda.domain.changes import mark_items
 from app.meetings.agenda.domain.withdrawing import hide_withdrawn_titles
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, agenda
 from app.meetings.agenda.queries.by_link import compute_link_expiry, compute_withheld
-from app.meetings.agenda.queries.sent import find_sent_papers, is_moved
+from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
+from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.routes.replying import list_reply_links
 from app.meetings.agenda.services import by_link, summoning
@@ -71,13 +73,17 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
     meeting, summons, person_id = _resolve_link(meeting_id, token)
     withheld_parts, annexes = _split_withheld(meeting, summons)
     withdrawn = db.or_404(find_sent_papers(db.session(), meeting, summons.version)).withdrawn
+    time = get_announced_time(db.session(), meeting, summons.data["tid"])
+    settled = {item.id: f"{item.settled_word}. {item.settled}" for item in list_settled_items(db.session(), meeting)}
+    context = mark_items(summons.data, settled) | {"tid": time}
     url_values: dict[str, Any] = {"meeting_id": meeting_id, "token": token}
     return render_template(
         "meetings/agenda/by_link.html",
         meeting=meeting,
         cancelled=meeting.state is MeetingState.CANCELLED,
-        moved=is_moved(meeting, summons),
-        d=hide_withdrawn_titles(redact_summons(summons.data, withheld_parts), {row.number for row in withdrawn}),
+        moved=time["dag"] != format_day_with_weekday(meeting.held_on),
+        is_changed=time != summons.data["tid"],
+        d=hide_withdrawn_titles(redact_summons(context, withheld_parts), {row.number for row in withdrawn}),
         closed=withheld_parts,
         files=annexes,
         links={

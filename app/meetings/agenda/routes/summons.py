@@ -33,7 +33,8 @@ from app.meetings.agenda.queries.addresses import find_summoned_meeting
 from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
 from app.meetings.agenda.queries.meetings import RecipientRow
-from app.meetings.agenda.queries.sent import find_sent_papers
+from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
+from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts
 from app.meetings.agenda.services import by_link, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
@@ -297,11 +298,16 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
     record_opened(summons_row.id)
     context = changes.mark_changes_since_read(last_read.data, summons_row.data) if last_read else summons_row.data
     withdrawn = sent_contents.withdrawn if sent_contents else ()
+    settled = {item.id: f"{item.settled_word}. {item.settled}" for item in list_settled_items(db.session(), meeting)}
+    context = changes.mark_items(context, settled)
+    sent_time = summons_row.data.get("tid", {})
+    told_time = get_announced_time(db.session(), meeting, sent_time) if sent_time else sent_time
     return render_template(
         "meetings/agenda/summons_read.html",
         meeting=meeting,
         packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
         summons=summons_row,
+        told_time=told_time if told_time != sent_time else None,
         context=hide_withdrawn_titles(context, {annex_row.number for annex_row in withdrawn}),
         office=require_actor().may(PLAN_MEETINGS, meeting),
         news=changes.describe_changes(last_read.data, summons_row.data) if last_read else (),

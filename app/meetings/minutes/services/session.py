@@ -36,6 +36,7 @@ from app.meetings.minutes.services.access import (
 )
 from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, prefill_from_replies, seat_in_own_vacancies
 from app.meetings.minutes.services.decisions import list_typed_clauses, replace_typed_clauses
+from app.meetings.minutes.services.leaving_out import note_items_taken_off
 from app.meetings.minutes.services.rulings import find_matter
 
 if TYPE_CHECKING:
@@ -77,7 +78,9 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
     session.add(minutes)
     roster = build_initial_roster(session, meeting)
     session.add_all(roster)
-    session.add_all(_build_initial_paragraphs(session, meeting))
+    paragraphs = _build_initial_paragraphs(session, meeting)
+    note_items_taken_off(session, meeting, paragraphs)
+    session.add_all(paragraphs)
     session.flush()
     if coming := {
         row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id

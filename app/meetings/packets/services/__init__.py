@@ -16,6 +16,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, bell, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.packets import queries
 from app.meetings.packets.domain import FRONT, Contents, PacketChapter, Paper
 from app.meetings.packets.models import Packet
@@ -43,7 +44,7 @@ def build_contents(session: Session, meeting: Meeting) -> Contents:
         summons_sha256 = summons.file_version.sha256
     else:
         summons_sha256 = hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
-    time = context.get("tid", {})
+    time = get_announced_time(session, meeting, context.get("tid", {}))
     return Contents(
         association=str(context.get("forbund", {}).get("namn", "")),
         heading=str(context.get("rubrik", "")).replace("Kallelse", FRONT, 1),

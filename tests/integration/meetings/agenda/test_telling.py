@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 
@@ -18,6 +18,7 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services.session import open_meeting
 from tests.factories import board
 from tests.factories import meetings as make
+from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY
 
 APRIL = "/sammantraden/2017-04-07"
@@ -36,6 +37,7 @@ def due(app, db_session, director):
     """Return a function that maps the office's tasks on meetings to their last days."""
 
     def map_tasks():
+        db_session.commit()
         db_session.expire_all()
         with app.test_request_context():
             return {task.text: task.due for task in list_summons_tasks(db_session, director, real_clock.today())}
@@ -76,6 +78,21 @@ def test_a_move_is_told_in_the_same_press_without_the_agenda(
     assert list(due()) == ["Skicka en reviderad kallelse till sammanträdet fre 7 apr 2017"]
     assert list_answers(db_session, summoned) == []
     give_answer(db_session, actor=None, meeting=summoned, person_id=world.chair.person_id, answer=ReplyAnswer.ATTENDS)
+
+
+@pytest.mark.parametrize("is_drafting", [False, True])
+def test_before_the_summons_a_move_tells_nobody_and_moves_the_last_day(
+    office, db_session, director, meeting, outbox, due, is_drafting
+):
+    if is_drafting:
+        agenda.add_item(db_session, actor=director, meeting=meeting, heading="Lokaler")
+    (last_day,) = due().values()
+    fields = office.get(f"{DAY}/andra").form()
+
+    office.post(f"{DAY}/andra", data=fields | {"held_on": "2017-02-17"})
+
+    assert ("tell" in fields, len(outbox())) == (False, 0)
+    assert due() == {"Skicka kallelsen till sammanträdet fre 17 feb 2017": last_day - timedelta(days=7)}
 
 
 def test_an_untold_move_is_a_task_for_today_until_it_is_told(office, summoned, outbox, due):
@@ -151,7 +168,7 @@ def test_a_new_place_keeps_the_answers_and_is_shown_once_told(office, as_user, d
 
 
 def test_a_day_within_the_notice_period_must_be_confirmed(office, db_session, summoned, outbox):
-    tomorrow = date.fromordinal(real_clock.today().toordinal() + 1)
+    tomorrow = real_clock.today() + timedelta(days=1)
     count = len(outbox())
 
     refused = change(office, held_on=tomorrow.isoformat())
@@ -189,7 +206,9 @@ def test_a_reinstated_meeting_is_told_or_a_task_for_today(office, summoned, outb
 
 
 def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session, world, meeting, outbox, due):
-    application = board.create_ready_application(db_session, world)
+    applicant = create_person(db_session, "Fatima Hadad")
+    applicant.email = "fatima@medlefors.example"
+    application = board.create_ready_application(db_session, world, applicant=applicant)
     board.place_on_agenda(db_session, world, application, meeting)
     make.send_summons(db_session, world, meeting)
 
@@ -202,7 +221,6 @@ def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session
     db_session.expire_all()
     make.send_summons(db_session, world, meeting)
     assert list(due()) == ["Meddela att sammanträdet fre 7 apr 2017 är flyttat"]  # a summons does not reach her
-    db_session.commit()
 
     office.post(f"{APRIL}/meddela", data=office.get(f"{APRIL}/meddela").form())
     office.post(f"{APRIL}/stall-in", data=office.get(f"{APRIL}/stall-in").form() | {"reason": "Snöoväder"})

@@ -1,0 +1,68 @@
+"""Minutes say why a summoned item was not treated, instead of leaving it out in silence."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.queries.sent import WITHDRAWN_SENTENCE, list_items_taken_off
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.facts import WRITING_STATES
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import frozen, whole
+from app.meetings.minutes.services.outcomes import set_outcome
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.agenda.queries import ItemRow
+
+
+def note_items_taken_off(session: Session, meeting: Meeting, paragraphs: Sequence[Paragraph]) -> None:
+    """Note the items of the last summons that are not on the agenda, in the § on the agenda or else the first."""
+    if not paragraphs:
+        return
+    paragraph = next((row for row in paragraphs if row.standing is StandingPart.AGENDA), paragraphs[0])
+    for item in list_items_taken_off(session, meeting):
+        paragraph.notes = paragraph.notes.append({"stycke": _describe_taken_off(item)})
+
+
+def _describe_taken_off(item: ItemRow) -> str:
+    """Name the item by its numbers alone, so that a mark on it, now or later, need not cover the § (rule O3)."""
+    name = f"Ärende {item.label} i kallelsen"
+    if item.case_number:
+        name += f", dnr {item.case_number},"
+    return f"{name} behandlas inte. {item.settled or 'Det togs från dagordningen före sammanträdet.'}"
+
+
+def can_record_withdrawal(session: Session, case_id: int, received_on: date | None = None) -> bool:
+    """Return whether a case is still before a meeting, and was withdrawn before any § shows that it was treated."""
+    treatments = queries.list_open_treatments(session, case_id)
+    return bool(treatments) and all(
+        treatment.meeting.state in WRITING_STATES
+        and (received_on is None or received_on <= treatment.meeting.hours.last_day)
+        and paragraph.outcome in {Outcome.NONE, Outcome.WITHDRAWN}
+        and not whole.has_any_act(session, paragraph.id)
+        and not frozen.has_immediate_version(session, paragraph.id)
+        for treatment in treatments
+        if (paragraph := treatment.paragraph) and treatment.ruling
+    )
+
+
+def record_withdrawal(session: Session, *, actor: Actor, case_id: int) -> None:
+    """Let the open §§ that were to decide an application say that it is withdrawn."""
+    for treatment in queries.list_open_treatments(session, case_id):
+        if treatment.paragraph and treatment.ruling:
+            paragraph = set_outcome(
+                session,
+                actor=actor,
+                meeting=treatment.meeting,
+                paragraph_id=treatment.paragraph.id,
+                outcome=Outcome.WITHDRAWN,
+            )
+            paragraph.notes = paragraph.notes.append({"stycke": WITHDRAWN_SENTENCE})
