@@ -1,0 +1,64 @@
+"""What becomes of an application at a meeting that does not go as planned."""
+
+from __future__ import annotations
+
+from datetime import time, timedelta
+
+from app.decisions.matters.services.audit import list_findings
+from app.funding.applications.domain import ApplicationState
+from app.funding.rulings.queries.agenda import list_placements
+from app.funding.rulings.queries.extracts import list_decision_letters
+from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.minutes.domain.terms import ChangeKind
+from app.meetings.minutes.services import adjourning, changes, not_held, redating, taking_back, untreated
+from app.meetings.minutes.services.session import set_times
+from tests.factories import cycle
+
+
+def act(sitting, service, **values):
+    return service(sitting.session, actor=cycle.office(sitting.world), meeting=sitting.meeting, **values)
+
+
+def go_to_after(sitting, clock, days: int) -> None:
+    clock.stop(sitting.meeting.hours.ends + timedelta(days=days))
+
+
+def test_application_stays_on_the_agenda_through_a_new_day_and_taking_back(sitting, application, clock) -> None:
+    go_to_after(sitting, clock, 2)
+    act(sitting, redating.correct_day, held_on=sitting.meeting.held_on + timedelta(days=1))
+    act(sitting, taking_back.take_back_opening)
+    assert application.state is ApplicationState.ON_AGENDA
+    assert len(list_placements(sitting.session, sitting.meeting.id)) == 1
+
+
+def test_application_waits_while_the_meeting_is_not_held(sitting, application, clock) -> None:
+    go_to_after(sitting, clock, 1)
+    act(sitting, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME)
+    assert application.state is ApplicationState.READY
+    act(sitting, not_held.undo_not_held)
+    assert application.state is ApplicationState.ON_AGENDA
+
+
+def test_untreated_application_is_not_granted_and_waits(sitting, application) -> None:
+    span = {"from_paragraph_id": sitting.paragraph.id, "to_paragraph_id": None}
+    for person in sitting.facts.attendees:
+        if person.seated and not (person.chairs or person.attests):
+            act(sitting, changes.add_change, attendance_id=person.id, kind=ChangeKind.ABSENT, **span)
+    act(sitting, untreated.leave_untreated, from_paragraph_id=sitting.paragraph.id)
+    cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
+    assert (application.state, application.decided_on) == (ApplicationState.READY, None)
+    assert list_findings(sitting.session) == []
+
+
+def test_application_is_decided_on_the_day_of_resumption(sitting, application, clock) -> None:
+    first_day = sitting.meeting.held_on
+    resumed = first_day + timedelta(days=7)
+    go_to_after(sitting, clock, 8)
+    times = {"starts_on": first_day, "starts_at": time(12), "resumes_on": resumed, "resumes_at": time(9)}
+    act(sitting, adjourning.adjourn_to_day, first_paragraph_id=sitting.paragraph.id, **times)
+    assert "freeze.closed_before_resumed" in {problem.code for problem in sitting.list_problems()}
+    act(sitting, set_times, opened_at=None, closed_at=time(10), closed_on=resumed, place="")
+    cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
+    assert application.decided_on == resumed
+    assert [letter.held_on for letter in list_decision_letters(sitting.session, [application.case_id])] == [first_day]
+    assert list_findings(sitting.session) == []
