@@ -247,7 +247,8 @@ def revive_meeting(
     """Take a meeting out of the cancelled state; return the headings of items taken up elsewhere meanwhile."""
     queries.lock_meeting(session, meeting.id)
     require_no_overlap(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
-    told.remember_known(session, meeting)
+    if not meeting.not_held_cause:  # nobody was told of that
+        told.remember_known(session, meeting)
     moved_item_ids = {
         item.id
         for item in agenda.list_item_entities(session, meeting.id)
@@ -256,6 +257,7 @@ def revive_meeting(
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         transition_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
     meeting.cancelled_because = ""
+    meeting.not_held_cause = None
     return _reclaim_items(session, actor, meeting, moved_item_ids)
 
 

@@ -79,6 +79,9 @@ def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
         resumed = format_moment(last.resumes_on, last.ends_at)
         sentence = f"Sammanträdet återupptas {resumed} men avslutas tidigare. Rätta när det avslutades."
         yield Problem("freeze.closed_before_resumed", None, sentence, field="closed_at")
+    if facts.attestation_on and facts.attestation_on < last.resumes_on:
+        sentence = f"Justeringen är satt till den {format_day(facts.attestation_on)}, innan sammanträdet återupptas."
+        yield Problem("freeze.early_attestation", None, sentence, weight=Severity.WARNING, field="attestation_on")
     for day_break in facts.day_breaks:
         if facts.table.present(day_break.place) == facts.table.present(max(day_break.place - 1, 1)):
             day = format_day(day_break.resumes_on)

@@ -107,7 +107,6 @@ def undo_not_held(session: Session, *, actor: Actor | None, meeting: Meeting) ->
     delete_roster(session, meeting)
     is_summoned = taking_back.has_standing_summons(session, meeting)
     event = MeetingEvent.UNDO_NOT_HELD if is_summoned else MeetingEvent.REINSTATE
-    meeting.not_held_cause = None
     if meeting.calendar_sequence:
         meeting.calendar_sequence += 1
     sentence = "ångrade registreringen av att sammanträdet inte kunde hållas"

@@ -10,7 +10,7 @@ from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.queries.extracts import list_decision_letters
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.minutes.domain.terms import ChangeKind
-from app.meetings.minutes.services import adjourning, changes, not_held, redating, taking_back, untreated
+from app.meetings.minutes.services import adjourning, changes, freezing, not_held, redating, taking_back, untreated
 from app.meetings.minutes.services.session import set_times
 from tests.factories import cycle
 
@@ -25,7 +25,7 @@ def go_to_after(sitting, clock, days: int) -> None:
 
 def test_application_stays_on_the_agenda_through_a_new_day_and_taking_back(sitting, application, clock) -> None:
     go_to_after(sitting, clock, 2)
-    act(sitting, redating.correct_day, held_on=sitting.meeting.held_on + timedelta(days=1))
+    act(sitting, redating.correct_day, held_on=sitting.meeting.held_on - timedelta(days=1))
     act(sitting, taking_back.take_back_opening)
     assert application.state is ApplicationState.ON_AGENDA
     assert len(list_placements(sitting.session, sitting.meeting.id)) == 1
@@ -34,7 +34,7 @@ def test_application_stays_on_the_agenda_through_a_new_day_and_taking_back(sitti
 def test_application_waits_while_the_meeting_is_not_held(sitting, application, clock) -> None:
     go_to_after(sitting, clock, 1)
     act(sitting, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME)
-    assert application.state is ApplicationState.READY
+    assert application.state is ApplicationState.READY_FOR_BOARD
     act(sitting, not_held.undo_not_held)
     assert application.state is ApplicationState.ON_AGENDA
 
@@ -46,7 +46,7 @@ def test_untreated_application_is_not_granted_and_waits(sitting, application) ->
             act(sitting, changes.add_change, attendance_id=person.id, kind=ChangeKind.ABSENT, **span)
     act(sitting, untreated.leave_untreated, from_paragraph_id=sitting.paragraph.id)
     cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
-    assert (application.state, application.decided_on) == (ApplicationState.READY, None)
+    assert (application.state, application.decided_on) == (ApplicationState.READY_FOR_BOARD, None)
     assert list_findings(sitting.session) == []
 
 
@@ -56,7 +56,8 @@ def test_application_is_decided_on_the_day_of_resumption(sitting, application, c
     go_to_after(sitting, clock, 8)
     times = {"starts_on": first_day, "starts_at": time(12), "resumes_on": resumed, "resumes_at": time(9)}
     act(sitting, adjourning.adjourn_to_day, first_paragraph_id=sitting.paragraph.id, **times)
-    assert "freeze.closed_before_resumed" in {problem.code for problem in sitting.list_problems()}
+    codes = {problem.code for problem in freezing.list_freezing_problems(sitting.session, sitting.facts)}
+    assert {"freeze.closed_before_resumed", "freeze.early_attestation"} <= codes
     act(sitting, set_times, opened_at=None, closed_at=time(10), closed_on=resumed, place="")
     cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
     assert application.decided_on == resumed

@@ -169,6 +169,8 @@ FIRST = [
     Visit(OFFICE, ITEM, values={"background": "En deltagare, {}, är sjukskriven och har klagat på insatsen."}),
     Visit(OFFICE, ITEM, values={"background": "{}", "heading": "{}"}),  # the first is now an earlier wording
     Visit(OFFICE, meeting("drafting", "/dagordning"), links="/stryk$"),
+    states.add_past_meeting,
+    Visit(OFFICE, "/sammantraden/2016-07-15/kunde-inte-hallas", values={"cause": "other", "note": "{}"}),
     Visit(OFFICE, meeting("summoned")),
     Visit(CHAIR, meeting("summoned", "/las-handlingar")),
     Visit(OFFICE, meeting("summoned", "/tillkannagivande")),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, time
 from types import SimpleNamespace
 
 from sqlalchemy import select, text
@@ -25,6 +25,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.services import create_meeting
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.writing import save_paragraph
@@ -170,3 +171,10 @@ def mark_reported_initiatives(session: Session) -> None:
 def add_committee(session: Session) -> None:
     body_id = insert_row(session, "body", name="Arbetsutskottet", kind="committee")
     copy_row(session, "seat", session.scalar(text("SELECT max(id) FROM seat WHERE role = 'regular'")), body_id=body_id)
+
+
+def add_past_meeting(session: Session) -> None:
+    """Plan a meeting whose day has passed, so that none of the demonstration's is recorded as not held."""
+    body_id = session.scalars(text("SELECT id FROM body WHERE kind = 'board'")).one()
+    hours = {"held_on": date(2016, 7, 15), "starts_at": time(9), "ends_at": time(12)}
+    create_meeting(session, actor=None, body_id=body_id, place="Kansliet", **hours)
