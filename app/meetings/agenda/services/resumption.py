@@ -21,9 +21,9 @@ def tell_of_resumption(session: Session, *, actor: Actor | None, meeting: Meetin
     """E-mail the new day to everybody who is called and has an address."""
     email = render_email(
         "meetings/agenda/email/resumed.txt",
-        body_genitive=format_genitive(meeting.body.name),
+        meeting=f"{format_genitive(meeting.body.name)} sammanträde",
         first_day=format_day_with_weekday(meeting.held_on),
-        when=f"{format_day_with_weekday(day)} kl. {format_time(at)}",
+        resumed_at=f"{format_day_with_weekday(day)} kl. {format_time(at)}",
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )
     sender = organisation_queries.get_association(session).name

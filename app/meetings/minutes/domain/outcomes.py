@@ -20,6 +20,7 @@ OUTCOME_WORDS = {
     Outcome.WITHDRAWN: "Utgår",
     Outcome.FILED: "Läggs till handlingarna",
     Outcome.NOTED: "Informationen antecknas",
+    Outcome.UNTREATED: "Behandlas inte",
 }
 # What a body without quorum may still do with a matter (rule F13).
 _WITHOUT_QUORUM = frozenset({Outcome.NONE, Outcome.TABLED, Outcome.NOTED})
@@ -31,7 +32,8 @@ OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by
 
 def list_allowed_outcomes(*, has_quorum: bool) -> tuple[Outcome, ...]:
     """Return the outcomes to choose from; without a quorum only non-decisions (rule F13)."""
-    return tuple(outcome for outcome in OUTCOME_WORDS if has_quorum or outcome in _WITHOUT_QUORUM)
+    offered = (outcome for outcome in OUTCOME_WORDS if outcome is not Outcome.UNTREATED)  # it has a page of its own
+    return tuple(outcome for outcome in offered if has_quorum or outcome in _WITHOUT_QUORUM)
 
 
 def is_dealt_with(paragraph: ParagraphFacts) -> bool:

@@ -8,7 +8,6 @@ from wtforms.validators import InputRequired
 from app.kernel.http import forms
 from app.kernel.http.fields import coerce_id
 from app.meetings.agenda.domain.not_held import CAUSE_WORDS
-from app.meetings.agenda.forms import CarryField
 from app.meetings.minutes.domain.facts import ParagraphFacts
 
 
@@ -26,10 +25,13 @@ class DayForm(forms.ConfirmForm):
 class NotHeldForm(forms.ConfirmForm):
     """Why a meeting could not be held, and who came."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
+
     cause = forms.EnumRadioField("Skäl", CAUSE_WORDS, "Välj varför sammanträdet inte kunde hållas.")
     came_ids = forms.MultiCheckboxField("Närvarande", coerce=coerce_id)
-    note = forms.LongTextField("Anteckning", limit=2000, description="De kallade kan läsa anteckningen.")
-    carry = CarryField()
+    note = forms.LongTextField(
+        "Anteckning", plain="reason", limit=2000, description="De kallade kan läsa anteckningen."
+    )
 
 
 class UntreatedForm(forms.Form):

@@ -20,7 +20,6 @@ from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.routes import get_authorized_meeting
-from app.meetings.agenda.services import carrying
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain import outcomes, sittings
 from app.meetings.minutes.domain.facts import WRITING_STATES, ParagraphFacts
@@ -101,7 +100,6 @@ def record_not_held(day: date) -> ViewResponse:
     names = {person.id: person.name for person in accounts_queries.list_people(session)}
     expected = not_held.list_expected(session, meeting)
     form.came_ids.choices = [(row.person_id, names.get(row.person_id) or row.person.name) for row in expected]
-    form.carry.offer(carrying.list_own_items(session, meeting))
     if form.run_on_submit(not_held.record_not_held, meeting=meeting):
         message = "Det är registrerat att sammanträdet inte kunde hållas. Ärendena väntar på ett annat sammanträde."
         return flash_and_redirect(message, "meetings.workspace", day=day)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -45,11 +45,10 @@ def record_not_held(
     cause: NotHeldCause,
     came_ids: Iterable[int] = (),
     note: str = "",
-    carry: Collection[int] | None = None,
 ) -> None:
     """Record why the meeting could not be held and who came, and return its matters. Nothing is sent.
 
-    ``came_ids`` are people's ids. ``carry`` are the meeting's own items that are to wait; None is all.
+    ``came_ids`` are people's ids.
 
     Raises:
         DomainError: from :func:`find_obstacle`; on ``note`` or ``came_ids``.
@@ -84,7 +83,7 @@ def record_not_held(
     if meeting.calendar_sequence:
         meeting.calendar_sequence += 1
     session.add_all(comers)
-    item_ids = [item.id for item in carrying.list_own_items(session, meeting)] if carry is None else carry
+    item_ids = [item.id for item in carrying.list_own_items(session, meeting)]
     carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=item_ids)
     for case_id in sorted(case_ids):
         agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)

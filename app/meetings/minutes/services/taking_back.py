@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from sqlalchemy import delete, select, update
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
@@ -137,9 +137,13 @@ def _delete_acts(session: Session, paragraph_ids: Sequence[int]) -> None:
         for act in session.scalars(select(table).where(table.paragraph_id.in_(paragraph_ids))).all():
             session.delete(act)
         session.flush()
-    is_here = models.Motion.paragraph_id.in_(paragraph_ids)
-    session.execute(update(models.Motion).where(is_here).values(target_id=None))
-    session.execute(delete(models.Motion).where(is_here))
+    motions = session.scalars(select(models.Motion).where(models.Motion.paragraph_id.in_(paragraph_ids))).all()
+    for motion in motions:
+        motion.target_id = None
+    session.flush()
+    for motion in motions:
+        session.delete(motion)
+    session.flush()
 
 
 def has_standing_summons(session: Session, meeting: Meeting) -> bool:

@@ -50,7 +50,7 @@ def test_each_outcome_has_its_usual_clause(ending, clause):
 
 def test_rule_f13_without_quorum_a_matter_is_tabled_or_noted_and_nothing_else():
     assert set(list_allowed_outcomes(has_quorum=False)) == {Outcome.NONE, Outcome.TABLED, Outcome.NOTED}
-    assert list_allowed_outcomes(has_quorum=True) == tuple(OUTCOME_WORDS)
+    assert (*list_allowed_outcomes(has_quorum=True), Outcome.UNTREATED) == tuple(OUTCOME_WORDS)
     assert set(OUTCOME_WORDS) == set(Outcome)
 
 
