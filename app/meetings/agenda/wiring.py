@@ -36,7 +36,7 @@ from app.meetings.agenda.routes import (  # add pages
     workspace,
 )
 from app.meetings.agenda.routes.summons import find_stopped_summons_url
-from app.meetings.agenda.services import attachments, handover, reminders, replying, returned_links, summoning
+from app.meetings.agenda.services import attachments, handover, inviting, reminders, replying, returned_links, summoning
 from app.meetings.agenda.services.withdrawing import list_exposures
 
 
@@ -61,6 +61,7 @@ def init_app(app: Flask) -> None:
     saved_mail.destinations.subscribe(attachments.list_items)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     outgoing_files.subscribe(select_annex_file_ids)
+    summoning.summons_sent.subscribe(inviting.on_summons_sent)
     seat_used.subscribe(sending.was_summoned_during_seat)
     hooks.tasks.subscribe(tasks.list_summons_tasks)
     hooks.tasks.subscribe(agenda.list_author_tasks)

@@ -121,7 +121,14 @@ MEETING = Format(
         },
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
-        parts={"invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id"))},
+        parts={
+            "invitees": FilePart(
+                model=Invitee,
+                parent="meeting_id",
+                order=("part", "person_id"),
+                omitted={"office": Omitted("an office of the installation that wrote the file")},
+            )
+        },
     ),
     parts={
         "agenda": FilePart(
@@ -225,7 +232,6 @@ MEETING = Format(
         "annex.paragraph_id": 4,
         "elections": 5,
         "meeting.is_remote": 5,
-        "invitee.office": 5,
         "minutes.is_link_unused": 5,
         "minutes.has_unexplained_duties": 5,
         "attendance.signing_stand_in_id": 5,

@@ -6,6 +6,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import InviteeOffice, InviteePart
 from app.meetings.agenda.models import Invitee, Meeting, UninvitedOfficial
 from app.meetings.agenda.queries import sending
@@ -33,6 +34,20 @@ def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[
     current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
     if current == parts_by_person:
         return False
+    _write_rows(session, meeting, current, parts_by_person)
+    return True
+
+
+def on_summons_sent(session: Session, _actor: Actor | None, meeting: Meeting) -> None:
+    """Store those who were summoned by office, since the meeting's export and their personal data read the rows."""
+    current = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
+    if current != {row.person_id: row.part for row in sending.list_invitee_entities(session, meeting.id)}:
+        _write_rows(session, meeting, current, current)
+
+
+def _write_rows(
+    session: Session, meeting: Meeting, current: Mapping[int, InviteePart], parts_by_person: Mapping[int, InviteePart]
+) -> None:
     offices = _map_offices(session, meeting)
     rows = {row.person_id: row for row in sending.list_invitee_entities(session, meeting.id)}
     for person_id in rows.keys() - parts_by_person.keys():
@@ -46,4 +61,3 @@ def store_invitees(session: Session, meeting: Meeting, parts_by_person: Mapping[
     session.execute(delete(UninvitedOfficial).filter_by(meeting_id=meeting.id))
     for person_id in sorted(offices.keys() - parts_by_person.keys()):
         session.add(UninvitedOfficial(meeting_id=meeting.id, person_id=person_id))
-    return True

@@ -27,7 +27,8 @@ def tell_of_resumption(session: Session, *, actor: Actor | None, meeting: Meetin
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )
     sender = organisation_queries.get_association(session).name
-    people = [person for person in sending.load_convened(session, meeting).everybody if person.email]
+    called = sending.load_convened(session, meeting).everybody
+    people = [person for person in called if organisation_queries.may_email(session, person.email)]
     for person in people:
         queue_rendered(
             session,

@@ -95,4 +95,6 @@ def test_a_sent_summons_needs_revising_and_the_notice_can_be_left_out(
 
     recipients = {message.recipient for message in outbox()[sent_count:]}
     assert nora.email in recipients
+    stored_ids = {row.person_id for row in sending.list_invitee_entities(db_session, meeting.id)}
+    assert stored_ids == {nora.id, world.administrator.person_id}
     assert (world.director.email in recipients) is not leaves_out
