@@ -133,7 +133,6 @@ def test_a_waiting_matter_is_secret_with_whatever_it_comes_from(app):
 
     assert list_foreign_keys(of="waiting_matter") - linked == {
         "waiting_matter.agenda_item_id",  # where it went
-        "waiting_matter.earlier_item_id",  # secret with its §
         "waiting_matter.minutes_version_id",  # named by day and §§, never quoted
     }, "link the new origin to WaitingMatter.id with secrecy.link"
 
@@ -150,7 +149,8 @@ def test_whatever_queues_a_matter_names_its_origin():
 
     assert len(calls) > 1
     assert {path for path, keywords in calls if "origin" not in keywords} == {
-        "funding/preparation/services/handover.py"  # a group's name and a day; its report is an annex
+        "funding/preparation/services/handover.py",  # a group's name and a day; its report is an annex
+        "meetings/agenda/services/carrying.py",  # linked to its item through earlier_item_id
     }, "pass origin=, so that the matter is secret with what it is made from"
 
 

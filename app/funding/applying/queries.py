@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Seat
+from app.association.register.models import Case
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import find_last_reminder_time
 from app.funding.agreements.domain import AgreementState
@@ -30,6 +31,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes import queries as minutes
 
 
@@ -280,3 +283,17 @@ def list_recent_inviters(session: Session) -> Sequence[int]:
 def find_reminder_time(session: Session, completion: models.CompletionRequest) -> datetime | None:
     """Return when the applicant was last reminded of a request for completion."""
     return find_last_reminder_time(session, Key(completion.__tablename__, completion.id))
+
+
+def list_applications_before(session: Session, meeting: Meeting) -> list[Application]:
+    """List the applications that are before the meeting, or wait again since it was cancelled."""
+    is_cancelled = meeting.state is MeetingState.CANCELLED
+    state = ApplicationState.READY_FOR_BOARD if is_cancelled else ApplicationState.ON_AGENDA
+    case_ids = select(AgendaItem.case_id).where(AgendaItem.meeting_id == meeting.id, AgendaItem.ruling.is_not(None))
+    statement = select(Application).where(Application.case_id.in_(case_ids), Application.state == state)
+    return list(session.scalars(statement.order_by(Application.id)))
+
+
+def list_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> list[str]:
+    withdrawn_ids = select(Application.case_id).where(Application.state == ApplicationState.WITHDRAWN)
+    return list(session.scalars(select(Case.number).where(Case.number.in_(case_numbers), Case.id.in_(withdrawn_ids))))

@@ -7,6 +7,7 @@ from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
+from app.funding.applying import queries
 from app.funding.applying.domain import checks
 from app.funding.applying.domain import completions as completion_rules
 from app.funding.applying.domain import invitations as invitation_rules
@@ -41,7 +42,7 @@ def init_app(app: Flask) -> None:
     register.matter_called.subscribe(declines.put_decline_on_agenda)
     other_holders.subscribe(board_day.list_holders)
     others_told.subscribe(board_day.on_told)
-    withdrawn_cases.subscribe(board_day.list_withdrawn_cases)
+    withdrawn_cases.subscribe(queries.list_withdrawn_cases)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

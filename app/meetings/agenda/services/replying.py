@@ -190,6 +190,8 @@ def _update_substitutes(
     session: Session, meeting: Meeting, *, build_link: ReplyUrlBuilder | None, changed_reply: Reply | None = None
 ) -> None:
     """Ask and release substitutes according to the replies, and notify them (rule SUB)."""
+    if list_outdated_reply_ids(session, meeting.id):  # nobody has answered for the new time
+        return
     rows = list_reply_entities(session, meeting.id)
     seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     summoned = build_summoned_from_seats(seats, rows)
