@@ -15,7 +15,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 
 
-class Offer(NamedTuple):
+class SteppingIn(NamedTuple):
     """A seat that has been given a last day, and who is next in turn for it."""
 
     seat: SeatRow
@@ -34,16 +34,16 @@ def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> Sea
     return next(iter(_list_entitled(session, seat_id, last_day)), None)
 
 
-def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[Offer]:
+def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[SteppingIn]:
     """List the resignations in this term that nobody has stepped in for. ``seats`` are all the board's."""
     register = queries.get_board_register(session)
     term_start = register.find_term_start(today)
     ended = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to >= term_start]
-    offers: dict[int | None, Offer] = {}  # one for each member at a time
+    offers: dict[int | None, SteppingIn] = {}  # one for each member at a time
     for last_day, seat in sorted(ended, key=lambda pair: pair[0]):
         entitled = list_entitled_substitutes(seat, last_day, seats, register)
         if substitute := next((row for row in entitled if (row.valid_to or today) >= today), None):
-            offers.setdefault(seat.member_organisation_id, Offer(seat, substitute, last_day + ONE_DAY))
+            offers.setdefault(seat.member_organisation_id, SteppingIn(seat, substitute, last_day + ONE_DAY))
     return list(offers.values())
 
 
