@@ -35,6 +35,9 @@ STATUTES = (
             "10 §": "Each member has a ledamot and an ersättare. The board decides, and may delegate a group of "
             "matters, with three exceptions. Delegated decisions are reported to it.",
             "13 §": "A term is four years, unless the charter makes it shorter.",
+            "15 §": "When a ledamot resigns, an ersättare of the same member steps in for the rest of the term, in "
+            "the order that was set at the election.",
+            "17 §": "The board elects a chair and one or two vice chairs among its ledamöter.",
             "19 §": "Applies parts of kommunallagen to the board. The justering is announced at every member kommun "
             "and region. The budget meeting is public.",
             "19 a §": "The board may allow remote attendance by video, or for special reasons by sound only.",

@@ -86,6 +86,7 @@ def start_new_term(director: Person, chair: Person) -> None:
     (seat,) = director.page.tree.xpath("//select[option[@selected]='Alvik, Bengt']/@name")
     prefix = seat.removesuffix("person")
     newcomer = {"person": "Vakant", "given_name": given_name, "family_name": family_name, "email": chair.email}
+    newcomer["role"] = "Ordförande"  # the form suggests no chair
     director.press("Granska ändringarna", {prefix + name: value for name, value in newcomer.items()})
     director.press("Spara mandatperioden")
     director.start("Förbundet", "Personer", "Bjud in alla").press("Bjud in de markerade", people=chair.name)

@@ -82,11 +82,14 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
     note_items_taken_off(session, meeting, paragraphs)
     session.add_all(paragraphs)
     session.flush()
-    if coming := {
-        row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id
-    }:
-        seat_in_own_vacancies(session, meeting, coming)
+    _seat_coming_substitutes(session, meeting, roster)
     return minutes
+
+
+def _seat_coming_substitutes(session: Session, meeting: Meeting, roster: Sequence[Attendance]) -> None:
+    coming = {row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id}
+    if coming:
+        seat_in_own_vacancies(session, meeting, coming)
 
 
 def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
@@ -146,8 +149,10 @@ def delete_roster(session: Session, meeting: Meeting) -> None:
 def rebuild_roster(session: Session, meeting: Meeting) -> None:
     """Replace an untouched roster with the one that the seats of the meeting's day give."""
     delete_roster(session, meeting)
-    session.add_all(build_initial_roster(session, meeting))
+    roster = build_initial_roster(session, meeting)
+    session.add_all(roster)
     session.flush()
+    _seat_coming_substitutes(session, meeting, roster)
 
 
 def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:

@@ -8,6 +8,8 @@ from sqlalchemy import update
 from app.association.organisation.models import Seat
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.decisions.matters.services import audit
+from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.services import replying
 from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.services import attendance, freezing
 from app.meetings.minutes.services.attendance import RosterMark
@@ -54,6 +56,23 @@ def test_rule_sub_only_the_members_own_substitute_takes_the_vacant_seat_by_comin
     assert f"{own.person.name} ({world.members[3].name}) tjänstgör på vakant plats." in presence_sentences(facts, 1)
 
     assert mark(db_session, meeting, own, present=False).table.quorum(1).serving == 3
+
+
+def test_rule_sub_a_substitute_who_has_accepted_serves_from_the_opening(db_session, world, clock):
+    clock.stop("2016-11-10T12:00")
+    db_session.execute(
+        update(Seat).filter_by(person_id=world.board_users[4].person_id).values(valid_to=date(2016, 10, 31))
+    )
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    person_id = world.board_users[9].person_id
+    reply = replying.give_answer(
+        db_session, actor=None, meeting=meeting, person_id=person_id, answer=ReplyAnswer.ATTENDS
+    )
+    assert reply.serves_vacancy
+
+    cycle.open_with_duties(db_session, world, meeting)
+
+    assert cycle.load_minutes_facts(db_session, meeting).table.quorum(1).text == "5 av 5, beslutsför"
 
 
 def test_the_audit_counts_a_substitute_who_served_in_a_vacant_seat(db_session, world, meeting):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy.orm import Session
 
+from app.association.organisation.services.board_size import confirm_board_seats
 from app.kernel.core.actor import Role
 from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
@@ -26,6 +27,7 @@ def test_failed_check_is_shown_first_and_only_to_the_office(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     create_member_boards(db_session, world)
+    confirm_board_seats(db_session, actor=None, seats=5)
     heartbeat.save_report(db_session, [HEALTHY, STOPPED])
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words
