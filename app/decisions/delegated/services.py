@@ -17,6 +17,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.offices import covers
+from app.association.organisation.queries import may_email
 from app.association.organisation.services import get_association_name
 from app.association.register import queries as register
 from app.association.register import services as register_services
@@ -185,7 +186,7 @@ def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
 def _tell_decider(session: Session, actor: Actor | None, decision: DelegatedDecision) -> None:
     """E-mail the one in whose name somebody else has registered a decision."""
     person = decision.person
-    if actor is None or actor.person_id == person.id or not person.email:
+    if actor is None or actor.person_id == person.id or not may_email(session, person.email):
         return
     queue_rendered(
         session,

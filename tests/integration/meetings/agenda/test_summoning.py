@@ -19,7 +19,7 @@ from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
-from app.meetings.agenda.models import Invitee, Summons
+from app.meetings.agenda.models import Summons
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import planning, summoning
@@ -274,8 +274,7 @@ def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
 def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(db_session, world, director, meeting):
     for item in item_queries.list_item_entities(db_session, meeting.id):
         remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
-    for invitee in db_session.scalars(select(Invitee)):
-        db_session.delete(invitee)
+    planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[])
     meeting.held_on = date(2030, 1, 1)  # nobody has a seat then
 
     with pytest.raises(DomainError) as refusal:
