@@ -175,7 +175,7 @@ class TestSignedIn:
         member = as_user(world.chair)
 
         words = member.get("/sammantraden/2017-03-03").words
-        assert "Sammanträdet flyttas. Du får en ny kallelse att svara på." in words
+        assert "Sammanträdet flyttas. Du får besked och svarar då på nytt." in words
 
 
 class TestOffice:
