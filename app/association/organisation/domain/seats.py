@@ -227,8 +227,10 @@ def find_next_vacancy(members: Sequence[int], seats: Collection[SeatFacts]) -> t
 
 
 def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
-    """Whether it has the same role and member, and starts by the day after ``last_day``."""
+    """Whether it has the same role and member, or is the same ledamot's, and starts by the day after ``last_day``."""
     is_same_place = (candidate.role, candidate.member_organisation_id) == (seat.role, seat.member_organisation_id)
+    if candidate.person_id == seat.person_id and {candidate.role, seat.role} <= set(domain.REGULAR_SEATS):
+        is_same_place = True  # an election changes her role
     return is_same_place and candidate.valid_from <= last_day + timedelta(days=1)
 
 

@@ -170,7 +170,7 @@ def election(day: date, place: int) -> ViewResponse:
     item = queries.get_paragraph(db.session(), paragraph.id).agenda_item
     prefill = {"office": item.election_of, "term": item.election_term} if item else {}
     eligible = {person.id: person.with_where for person in elections.list_eligible(meeting, facts)}
-    named = list_named_offices(prefill.get("office") or paragraph.heading)
+    named = list_named_offices(prefill.get("office", ""))
     if eligible and len(named) == 1 and request.method == "GET":
         prefill["board_office"] = str(named.pop())
     form = ElectionForm(data=prefill, paragraph=paragraph.id)

@@ -8,9 +8,12 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.board_size import count_board_seats
 from app.association.organisation.domain.offices import Office
+from app.association.organisation.domain.seats import group_ending_seats
 from app.association.organisation.models import Seat
 from app.association.organisation.services.offices import give_office
+from app.association.organisation.services.stepping_in import list_offers
 from app.decisions.elections import routes
 from app.funding.agreements.queries import signatory
 from app.funding.applications.models import Application
@@ -206,6 +209,19 @@ def test_a_correction_of_the_name_is_offered_anew(db_session, world, browser):
 
     assert list_seats(db_session, world, "Mats Lundvall")[-1] == (HELD, END, Role.CHAIR)
     assert {role for _, _, role in list_seats(db_session, world, MIA)} == {Role.REGULAR}
+
+
+def test_a_coming_change_of_role_is_no_resignation(db_session, world):
+    person_id = world.board_users[3].person_id
+    give_office(
+        db_session, actor=cycle.office(world), person_id=person_id, office=Office.CHAIR, first_day=date(2017, 3, 15)
+    )
+
+    seats = organisation.list_body_seats(db_session, body_id=world.board.id)
+
+    assert group_ending_seats(seats, HELD) == {}
+    assert list_offers(db_session, seats, HELD) == []
+    assert count_board_seats(db_session, date(2017, 3, 15)).seats == 5
 
 
 def test_only_a_ledamot_gets_an_office_and_there_is_no_third_vice_chair(db_session, world):

@@ -156,10 +156,11 @@ def test_a_ruling_that_was_entered_for_another_case_is_asked_for_again(world, pl
 
 def test_only_the_board_and_the_office_can_be_delegates(db_session, world, placed, office):
     application, _ = placed
-    form = choose_case(office, DELEGATION, application.case_id, world.group_users[0].person_id)
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
 
-    assert says(office.post(DELEGATION, data=form | grant(22_500)), "authority.not_a_delegate")
+    page = office.post(DELEGATION, data=form | grant(22_500) | {"decided_by_id": world.group_users[0].person_id})
 
+    assert (page.status_code, page.tree.xpath('//select[@aria-invalid="true"]/@name')) == (422, ["decided_by_id"])
     assert (count_rows(db_session, DelegatedDecision), application.granted_ore) == (0, None)
 
 
