@@ -42,7 +42,7 @@ def adjourn_to_day(
     """Record that a § and the later ones are dealt with on a later day.
 
     ``tell`` e-mails a day that lies ahead to those who are called, and ``is_known`` says that they know it
-    already. ``replaces_id`` is the adjournment that this one corrects.
+    already. ``replaces_id`` is the adjournment that this one corrects, as it does one at the same §.
 
     Raises:
         DomainError: on the field that is wrong; ``immediate.would_change``; ``minutes.not_open``.
@@ -52,7 +52,7 @@ def adjourn_to_day(
     if not 0 < (resumes_on - starts_on).days <= _MAX_DAYS:
         raise DomainError("break.not_later_day", field="resumes_on")
     for replaced in writing.list_adjournments(session, meeting.id):
-        if replaced.id == replaces_id and replaced.resumes_on:
+        if replaced.resumes_on and (replaced.id == replaces_id or replaced.paragraph_id == first_paragraph_id):
             if replaced.is_known and (replaced.resumes_on, replaced.ends_at) == (resumes_on, resumes_at):
                 is_known = True
             delete_adjournment(session, meeting, replaced)

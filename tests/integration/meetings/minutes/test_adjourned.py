@@ -80,8 +80,8 @@ def test_called_are_told_once_or_a_task_is_due(sitting, db_session, world, clien
     assert client.post(url, data=client.get(url).form()).location == f"{DAY}/protokoll/skriv"
 
     db_session.expire_all()
-    (row,) = list_day_adjournments(db_session, [sitting.meeting.id])
-    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, tell=True, replaces_id=row.id))
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, tell=True))  # as a second click
+    assert len(list_day_adjournments(db_session, [sitting.meeting.id])) == 1
     messages = messages_about(db_session, subject_type="meeting", subject_id=sitting.meeting.id)
     assert {message.heading for message in messages} == {
         "Styrelsens sammanträde återupptas fredag den 9 december 2016 kl. 12.00"
