@@ -8,7 +8,6 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.board_size import count_board_seats
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.domain.seats import group_ending_seats
 from app.association.organisation.models import Seat
@@ -221,7 +220,7 @@ def test_a_coming_change_of_role_is_no_resignation(db_session, world):
 
     assert group_ending_seats(seats, HELD) == {}
     assert list_offers(db_session, seats, HELD) == []
-    assert count_board_seats(db_session, date(2017, 3, 15)).seats == 5
+    assert organisation.get_board_register(db_session).count_seats(date(2017, 3, 15)).seats == 5
 
 
 def test_only_a_ledamot_gets_an_office_and_there_is_no_third_vice_chair(db_session, world):
