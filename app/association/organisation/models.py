@@ -111,7 +111,7 @@ class Departure(Base):
     keeps_duties: Mapped[bool] = mapped_column(default=False)  # so she has not left, even without a seat
     closes_account: Mapped[bool] = mapped_column(default=False)
     is_pending: Mapped[bool] = mapped_column(default=True)  # until it is carried out, after the last day
-    # Each changed seat's id, its last day before and after as ISO dates, and whether it was added.
+    # Each changed seat's id, its last day before and after as ISO dates, and whether it was added; or a removed seat.
     seat_changes: Mapped[list[dict[str, Any]]] = mapped_column(JSON, default=list, info=holds.NO_TEXT)
 
     person: Mapped[Person] = relationship()

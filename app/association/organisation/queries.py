@@ -565,3 +565,7 @@ def select_names_with_last_day(person_ids: sa.CompoundSelect[Any]) -> Statement:
         .where(Person.id.in_(person_ids))
         .order_by(Person.sort_key, Person.id)
     )
+
+
+def lock_person(session: Session, person_id: int) -> None:
+    session.execute(select(Person.id).where(Person.id == person_id).with_for_update())

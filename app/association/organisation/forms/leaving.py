@@ -55,6 +55,9 @@ class HandoverForm(ConfirmForm):
             if row.substitute:
                 is_ticked = row.runs_on and ends_all
                 fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=is_ticked)
+        for seat in plan.later_seats:
+            label = f"Ta bort uppdraget som {describe_seat(seat)} från {seat.valid_from}"
+            fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)
         for duty, _ in plan.open_duties:
             if duty.slot:
                 fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key))
@@ -65,7 +68,7 @@ class HandoverForm(ConfirmForm):
                 choices={"yes": "Ja, stäng kontot", "no": "Nej, låt det vara öppet"},
                 default=closes,
             )
-        shown = (plan.seats, [(duty.key, links) for duty, links in plan.open_duties])
+        shown = (plan.seats, plan.later_seats, [(duty.key, links) for duty, links in plan.open_duties])
         return cls.with_fields(fields, version=editing.content_version(shown))
 
     def _is_ticked(self, name: str) -> bool:
@@ -73,8 +76,9 @@ class HandoverForm(ConfirmForm):
 
     def to_choices(self) -> Choices:
         seats = self.plan.seats
+        seat_ids = [*(row.seat.id for row in seats), *(seat.id for seat in self.plan.later_seats)]
         return Choices(
-            ending_seat_ids={row.seat.id for row in seats if self._is_ticked(f"seat-{row.seat.id}")},
+            ending_seat_ids={seat_id for seat_id in seat_ids if self._is_ticked(f"seat-{seat_id}")},
             substitute_seat_ids={
                 row.seat.id: row.substitute.id
                 for row in seats

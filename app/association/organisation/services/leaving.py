@@ -17,7 +17,7 @@ from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import duties, stepping_in, terms
 from app.association.organisation.services.duties import Duty, OpenDuty
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 
@@ -112,7 +112,7 @@ def record_departure(session: Session, *, actor: Actor, person_id: int, last_day
         DomainError: on a duty's key, on ``closes_account``, or as when a seat is edited.
     """
     person = accounts.get_person_entity(session, person_id)
-    session.refresh(person, with_for_update=True)  # two presses are taken one after the other
+    queries.lock_person(session, person_id)  # two presses are taken one after the other
     earlier = queries.list_departures(session, person_id)
     departure = next((row for row in earlier if row.last_day == last_day), None)
     if departure is None:
@@ -144,7 +144,10 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
     """End the chosen seats and let substitutes step in, noting what each seat was."""
     last_day = departure.last_day
     before = _map_last_days(session)
+    removals = []
     for seat in queries.list_person_seats(session, departure.person.id):
+        if seat.valid_from > last_day and seat.id in choices.ending_seat_ids:
+            removals.append(_remove_later_seat(session, actor, seat.id))
         runs_on = seat.valid_from <= last_day < (seat.valid_to or date.max)
         if runs_on and seat.id in choices.ending_seat_ids:
             terms.end_seat(session, actor, seat.id, last_day)
@@ -158,7 +161,27 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
         for seat_id, after in sorted(_map_last_days(session).items())
         if seat_id not in before or before[seat_id] != after
     ]
-    departure.seat_changes = [*departure.seat_changes, *changes]
+    departure.seat_changes = [*departure.seat_changes, *changes, *removals]
+
+
+def _remove_later_seat(session: Session, actor: Actor, seat_id: int) -> dict[str, Any]:
+    """Remove a seat that begins after her last day, and return what restores it, less its typed text."""
+    seat = queries.get_row(session, Seat, seat_id)
+    values = {name: getattr(seat, name) for name in ("role", "body_id", "member_organisation_id", "order_of_call")}
+    values |= {"valid_from": seat.valid_from.isoformat(), "valid_to": seat.valid_to and seat.valid_to.isoformat()}
+    if seat.valid_from <= clock.today():
+        services.remove_seat(session, actor=actor, seat_id=seat_id)  # it refuses one that she has used
+    else:
+        sentence = f"tog bort uppdraget för {seat.person.name} som skulle ha börjat {seat.valid_from}"
+        _record_audit(session, actor, seat.person, "seat_removed", sentence)
+        session.delete(seat)
+    return {"is_added": False, "removed": values}
+
+
+def _add_removed_seat(session: Session, actor: Actor, person_id: int, stored: Mapping[str, Any]) -> None:
+    days = {name: _parse_day(stored[name]) for name in ("valid_from", "valid_to")}
+    values: dict[str, Any] = {**stored, **days, "role": Role(stored["role"])}
+    services.add_seat(session, actor=actor, values=services.SeatValues(person_id=person_id, **values))
 
 
 def _add_handover(
@@ -259,7 +282,10 @@ def take_back_departure(session: Session, *, actor: Actor, person_id: int, depar
     departures = queries.list_departures(session, person_id)
     departure = db.or_404(next((row for row in departures if row.id == departure_id), None))
     for change in sorted(departure.seat_changes, key=lambda change: not change["is_added"]):  # make room first
-        _restore_seat(session, actor, change)
+        if "removed" in change:
+            _add_removed_seat(session, actor, person_id, change["removed"])
+        else:
+            _restore_seat(session, actor, change)
     duties_by_key = {duty.key: duty for duty in duties.list_duties()}
     for handover in reversed(departure.handovers):
         for moved in handover.moved:

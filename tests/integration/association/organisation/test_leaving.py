@@ -222,3 +222,14 @@ def test_the_chosen_convener_wins_over_the_next_holder_of_the_office(db_session,
     press(clerk, build_path(world.director, PAST), closes_account="no", convener=str(world.chair.person_id))
 
     assert meeting.convener_id == world.chair.person_id
+
+
+def test_a_seat_in_the_next_term_is_removed_and_restored(db_session, world, clerk):
+    user = world.group_users[0]
+    create_seat(db_session, user.person, Role.AUDITOR, valid_from=date(2017, 4, 1), valid_to=date(2021, 3, 31))
+
+    press(clerk, build_path(user, PAST), closes_account="yes")
+    assert list_seats(db_session, user) == [(Role.MEMBER, date(2017, 2, 10))]
+
+    take_back(clerk, user)
+    assert list_seats(db_session, user) == [(Role.MEMBER, None), (Role.AUDITOR, date(2021, 3, 31))]
