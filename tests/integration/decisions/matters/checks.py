@@ -34,8 +34,10 @@ from app.meetings.minutes.services import attestation
 from tests.integration.decisions.matters.model import (
     POSTPONED,
     PROPOSAL,
+    QUORUM,
     REJECTED,
     REJECTION,
+    SEATS,
     Grant,
     Settlement,
     find_in_effect,
@@ -86,6 +88,19 @@ def check_stored(office):
     for paragraph in office.paragraphs:
         if not (paragraph.is_open or paragraph.is_text):
             yield from _check_locked(office, paragraph)
+    yield from _check_seats(office)
+
+
+def _check_seats(office):
+    """The minutes count five seats and those who sit in them, and nothing is settled by fewer than three."""
+    for paragraph in office.paragraphs:
+        serving = len(office.list_serving(paragraph.meeting))
+        if paragraph.is_open and paragraph.meeting.decides:
+            counted = office.read_paragraph(paragraph)[0].table.quorum(paragraph.place)
+            if (counted.serving, counted.seats) != (serving, SEATS):
+                yield "I20", f"{serving} of {SEATS} serve, and the minutes say {counted.text}"
+        elif isinstance(paragraph.verdict, Grant) and serving < QUORUM:
+            yield "I20", f"{serving} of {SEATS} have settled a matter"
 
 
 def check_ledger(office):
@@ -302,7 +317,7 @@ def check_documents(office):
         if isinstance(paragraph, Settlement):
             yield from _check_settlement(office, case, paragraph, public)
             continue
-        day = paragraph.meeting.day
+        day = paragraph.meeting.decided_on
         number = office.session.get_one(Paragraph, paragraph.id).number
         dated, cited = f"(?:{day}|{normalize_spaces(format_day(day))})", rf"§ {number}\b"
         patterns = {

@@ -17,6 +17,7 @@ class Grant(NamedTuple):
 
 REJECTED, POSTPONED = Grant(0, 0), "postponed"
 PROPOSAL, REJECTION, TODAY = "proposal", "rejection", "today"  # a motion's side is its id
+SEATS, QUORUM = 5, 3
 Side = int | str
 Verdict = Grant | str | None
 
@@ -74,6 +75,30 @@ class Answer:
     loser: Side
 
 
+@dataclass
+class Tenure:
+    """A person's time as ledamot or substitute for one of the board's seats."""
+
+    seat: int
+    person_id: int
+    is_substitute: bool
+    first_day: date = date.min
+    last_day: date = date.max
+
+
+def map_holders(tenures: list[Tenure], day: date, *, substitutes: bool = False) -> dict[int, int]:
+    """Map each seat that has a ledamot, or else a substitute, on a day to that person."""
+    valid = (each for each in tenures if each.is_substitute == substitutes and each.first_day <= day <= each.last_day)
+    return dict(sorted((each.seat, each.person_id) for each in valid))
+
+
+def list_serving(tenures: list[Tenure], day: date, present: set[int]) -> list[int]:
+    """List who sits in each seat: its ledamot, or else its substitute. An empty seat still counts among the five."""
+    candidates = (map_holders(tenures, day), map_holders(tenures, day, substitutes=True))
+    sitting = ([each[seat] for each in candidates if each.get(seat) in present] for seat in range(SEATS))
+    return [people[0] for people in sitting if people]
+
+
 @dataclass(eq=False)
 class Meeting:
     id: int
@@ -87,6 +112,14 @@ class Meeting:
     sent: set[Case] = field(default_factory=set)  # the cases that its summons has
     withdrawals: int = 0
     is_public: bool = False
+    present: set[int] = field(default_factory=set)
+    signers: list[int] = field(default_factory=list)  # chair, secretary and justerare, or who signs instead
+    resumed_on: date | None = None  # the day of its cases, after an adjournment
+    was_not_held: bool = False
+
+    @property
+    def decided_on(self) -> date:
+        return self.resumed_on or self.day
 
     def follow(self, case: Case) -> None:
         """An application's item has the office's latest proposal until a summons has sent it."""
@@ -105,6 +138,7 @@ class Paragraph:
     instead: Grant | None = None  # entered after the proposal fell
     is_tabled: bool = False
     is_dropped: bool = False
+    is_untreated: bool = False  # for lack of a quorum
     is_text: bool = False  # signed without a ruling, which two people have stated
     corrected: Grant | None = None
     at_once: str = ""  # "locked" or "signed", by itself
@@ -157,13 +191,14 @@ class Paragraph:
         if self.find_winner() == REJECTION:
             self.instead = grant
         else:
-            self.entered, self.is_tabled, self.is_dropped = grant, False, False
+            self.entered = grant
+            self.is_tabled = self.is_dropped = self.is_untreated = False
 
     @property
     def verdict(self) -> Verdict:
         """What the § must say if it is locked."""
         winner = self.find_winner()
-        if self.is_dropped or not self.meeting.decides:
+        if self.is_dropped or self.is_untreated or not self.meeting.decides:
             return None
         if self.is_tabled:
             return POSTPONED
@@ -184,7 +219,7 @@ def is_overturned_by_fall(paragraphs: list[Paragraph], paragraph: Paragraph) -> 
 def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph | Settlement, Grant] | None:
     """Return the latest signed § or other decision that settles a case, and its amounts after rättelser."""
     settling = [p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)]
-    latest = max(settling, key=lambda p: (p.meeting.day, p.place), default=None)
+    latest = max(settling, key=lambda p: (p.meeting.decided_on, p.place), default=None)
     if case.settlement and (latest is None or latest in case.settlement.overtakes):
         return case.settlement, case.settlement.grant
     return latest and (latest, latest.corrected or latest.verdict)

@@ -56,6 +56,12 @@ class Office:
         self.actor, self.visitor = cycle.office(self.world), new_client()
         self.cases = [model.Case(application.id, application.case_id)]
         self.meetings, self.paragraphs = [], []
+        self.users = {user.person_id: user for user in (self.world.director, *self.world.board_users)}
+        self.tenures = [
+            model.Tenure(turn % model.SEATS, user.person_id, is_substitute=turn >= model.SEATS)
+            for turn, user in enumerate(self.world.board_users)
+        ]
+        self.departures = []  # with the tenures as they were before each
         self.requested = {}  # öre by request
         self.entered_payments = {}  # öre by id of the earlier payments and repayments that stand
         self.reported_ore, self.accepted_ore = {}, {}  # used so far, by the number of the report
@@ -118,6 +124,9 @@ class Office:
 
     def get_writer(self, writer):
         return self.get_browser((self.world.director, self.world.administrator)[writer])
+
+    def list_serving(self, meeting):
+        return model.list_serving(self.tenures, meeting.decided_on, meeting.present)
 
     def find_initiative(self):
         first = self.cases[0]

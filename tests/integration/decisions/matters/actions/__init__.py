@@ -4,6 +4,7 @@ from tests.integration.decisions.matters.actions import (  # noqa: F401
     authorities,
     bookkeeping,
     deciding,
+    mishaps,
     paying,
     preparing,
     publishing,

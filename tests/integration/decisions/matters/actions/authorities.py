@@ -12,7 +12,7 @@ from app.association.register.models import RecordFile
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.per_capsulam import services as per_capsulam
-from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
+from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.domain.plan import BudgetState
@@ -26,7 +26,7 @@ from tests.factories.people import PASSWORD, actor_for
 from tests.integration.decisions.matters.actions.preparing import list_budget
 from tests.integration.decisions.matters.actions.registry import BEFORE_OPENING, PERCENTS, action, cases, is_pending
 from tests.integration.decisions.matters.checks import BUDGET_YEAR
-from tests.integration.decisions.matters.model import BrokenInvariant, Settlement, find_in_effect
+from tests.integration.decisions.matters.model import QUORUM, BrokenInvariant, Settlement, find_in_effect, map_holders
 from tests.support.second_factor import build_signing_credentials
 
 
@@ -74,11 +74,12 @@ def ask_per_capsulam(office, case, percent):
 
 @action(20, lambda office: office.questions, ayes=(3, 5, 2))
 def answer_per_capsulam(office, asked, ayes):
-    """All five answer, whatever has happened to the matter since they were asked."""
+    """Everybody who has a seat answers, whatever has happened to the matter since they were asked."""
     session, (question_id, case, grant) = office.session, asked
     question = session.get_one(PerCapsulamDecision, question_id)
-    asked_ids = {voter.person_id for voter in question.voters}
-    for seat, user in enumerate(user for user in office.world.board_users if user.person_id in asked_ids):
+    holders = [office.users[each] for each in map_holders(office.tenures, clock.today()).values()]
+    per_capsulam.watch_deadlines(session)  # asks those who have come since
+    for seat, user in enumerate(holders if question.state is PcState.ASKED else ()):
         per_capsulam.record_answer(
             session,
             actor=actor_for(user),
@@ -88,7 +89,9 @@ def answer_per_capsulam(office, asked, ayes):
             **build_signing_credentials(session, user, PASSWORD),
         )
     office.questions.remove(asked)
-    if ayes >= 3 and question.number:
+    if question.number and len(holders) < QUORUM:
+        raise BrokenInvariant([("I20", f"{len(holders)} decided per capsulam")])
+    if question.number and 2 * ayes >= len(holders):  # the chair, who is first, breaks a tie
         settle(office, case, grant, question, "Styrelsen")
 
 
@@ -126,6 +129,8 @@ def _list_plain_paragraphs(office):
         for p in office.paragraphs
         if p.is_open and p.proposed and not p.case.is_budget and is_pending(office, p.case)
         if not (p.motions or p.assignments or p.is_tabled or p.is_dropped)
+        if len(office.list_serving(p.meeting)) >= QUORUM and not p.meeting.resumed_on
+        if p.meeting.signers == [user.person_id for user in cycle.signers(office.world)]
         if sum(other.meeting is p.meeting for other in office.paragraphs) == 1
     ]
 

@@ -72,7 +72,8 @@ def take_back_assignment(office, paragraph):
 @action(30, open_paragraphs(lambda p: len(p.motions) < 3), kind=MOTIONS, percent=PERCENTS[1:])
 def move(office, paragraph, kind, percent):
     facts, row = office.read_paragraph(paragraph)
-    mover = facts.table.servers(row.place)[1 + len(paragraph.motions)]
+    servers = facts.table.servers(row.place)
+    mover = servers[(1 + len(paragraph.motions)) % len(servers)]
     motion, verdict = MotionFacts(0, MotionKind(kind.split()[0]), (mover.id,)), None
     if kind == "amendment":
         verdict, ruling = office.build_ruling(paragraph.case, percent)
@@ -157,7 +158,7 @@ def find(office, paragraph, second_wins):
     again=BOOLEANS,
 )
 def vote(office, paragraph, second_wins, yes_wins, again):
-    """Vote 3–2, with the winner as the ja or the nej side."""
+    """Vote three against the rest, with the winner as the ja or the nej side."""
     sides = _find_sides(office, paragraph, again=again)[:: -1 if second_wins else 1]
     if not sides:
         return

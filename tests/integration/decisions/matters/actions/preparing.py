@@ -18,9 +18,9 @@ from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 from app.meetings.agenda.queries import agenda as agenda_queries
-from app.meetings.agenda.services import agenda, planning, restoring, summoning, waiting
+from app.meetings.agenda.services import agenda, planning, restoring, summoning, telling, waiting
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.services import decisions
+from app.meetings.minutes.services import attendance, decisions, not_held
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
@@ -167,14 +167,16 @@ def send(office, meeting):
     meeting.sent = {case for sent_in, case, _ in _list_items(office) if sent_in is meeting}
 
 
-@action(3, meetings_in(*BEFORE_OPENING), days=(5, -3))
-def move_meeting(office, meeting, days):
+@action(3, meetings_in(*BEFORE_OPENING), days=(5, -3), tell=BOOLEANS)
+def move_meeting(office, meeting, days, tell):
     row, day = office.get_meeting(meeting), meeting.day + timedelta(days=days)
     if day > clock.today() and day not in {other.day for other in office.meetings}:
         same = {name: getattr(row, name) for name in ("starts_at", "ends_at", "place")}
         planning.edit_meeting(
             office.session, version=row.version_id, held_on=day, **same, **office.about_meeting(meeting)
         )
+        if tell:
+            telling.tell_holders(office.session, late_accepted=True, **office.about_meeting(meeting))
         meeting.day = day
 
 
@@ -185,8 +187,11 @@ def cancel_meeting(office, meeting):
 
 @action(4, meetings_in("cancelled"))
 def reinstate_meeting(office, meeting):
-    planning.reinstate_meeting(office.session, **office.about_meeting(meeting))
-    meeting.sent.clear()
+    reinstate = not_held.undo_not_held if meeting.was_not_held else planning.reinstate_meeting
+    reinstate(office.session, **office.about_meeting(meeting))
+    meeting.was_not_held = False
+    if office.get_meeting(meeting).state != "summoned":
+        meeting.sent.clear()
     for case in meeting.proposals:
         meeting.follow(case)
 
@@ -221,24 +226,17 @@ def put_back_item(office, meeting):
         meeting.follow(case)
 
 
-@action(30, meetings_in("summoned"))
-def hold(office, meeting):
-    """Open the meeting and get through its standing items."""
-    session, world, at = office.session, office.world, office.about_meeting(meeting)
+@action(30, meetings_in("summoned"), away=(0, 0, 0, 0, 1, 2, 3), substitutes_come=(False, True))
+def hold(office, meeting, away, substitutes_come):
+    """Open the meeting and get through its standing items. The last ``away`` of the ledamöter stay at home."""
+    session, at = office.session, office.about_meeting(meeting)
     office.test_clock.stop(f"{max(meeting.day, clock.today())}T17:00")
     open_meeting(session, **at)
-    people = {p.person_id: p.id for p in minutes.load_minutes(session, meeting.id).attendees}
-    chair, secretary, attester = (people[user.person_id] for user in cycle.signers(world))
-    set_duties(
-        session,
-        chair_id=chair,
-        secretary_id=secretary,
-        attester_ids=[attester],
-        attestation_place="Kansliet i Älvby",
-        attestation_on=meeting.day,
-        attestation_time=time(16),
-        **at,
-    )
+    holders = list(model.map_holders(office.tenures, meeting.day).values())
+    coming = set(holders[: max(1, len(holders) - away)] if meeting.decides else holders)
+    if substitutes_come:
+        coming |= set(model.map_holders(office.tenures, meeting.day, substitutes=True).values())
+    mark_present(office, meeting, coming)
     close_meeting(session, closed_at=time(14), **at)
     by_id = {case.case_id: case for case in office.cases}
     for row in minutes.load_minutes(session, meeting.id).paragraphs:
@@ -247,3 +245,28 @@ def hold(office, meeting):
             office.paragraphs.append(model.Paragraph(row.id, row.place, meeting, case, proposed, entered=proposed))
         elif row.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not row.clauses:
             decisions.add_clause(session, paragraph_id=row.id, clause="godkänna det", **at)
+
+
+def mark_present(office, meeting, coming):
+    """Tick who came, and choose a justerare among those who serve, if anybody but the chair does."""
+    world, at = office.world, office.about_meeting(meeting)
+    chair, secretary, usual = (user.person_id for user in cycle.signers(world))
+    rows = {row.person_id: row for row in minutes.load_minutes(office.session, meeting.id).attendees}
+    members = rows.keys() & {tenure.person_id for tenure in office.tenures}
+    marks = [attendance.RosterMark(rows[each].id, present=each in coming) for each in sorted(members)]
+    attendance.mark_presence(office.session, marks=marks, **at)
+    present = coming & members
+    serving = model.list_serving(office.tenures, meeting.day, present)
+    attesters = [usual] if usual in serving else serving[1:2]
+    set_duties(
+        office.session,
+        chair_id=rows[chair].id,
+        secretary_id=rows[secretary].id,
+        attester_ids=[rows[each].id for each in attesters],
+        attestation_place="Kansliet i Älvby",
+        attestation_on=meeting.day + timedelta(days=2),
+        attestation_time=time(16),
+        is_slip=True,
+        **at,
+    )
+    meeting.present, meeting.signers = present, [chair, secretary, *attesters]

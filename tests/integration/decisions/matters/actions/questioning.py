@@ -33,6 +33,7 @@ from tests.integration.decisions.matters.actions.deciding import (
     find,
     undo,
 )
+from tests.integration.decisions.matters.actions.mishaps import give_up
 from tests.integration.decisions.matters.actions.preparing import list_budget
 from tests.integration.decisions.matters.actions.registry import (
     BOOLEANS,
@@ -272,6 +273,9 @@ ADVICE = {
 @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
 def mend_and_lock(office, meeting, yes):
     """Follow the lock's advice, one problem at a time. That must be possible, and must end (I15)."""
+    if meeting.decides and len(office.list_serving(meeting)) < model.QUORUM:
+        give_up(office, meeting)
+        return
     by_place = {p.place: p for p in office.paragraphs if p.meeting is meeting and p.is_open}
     followed = []
     while True:

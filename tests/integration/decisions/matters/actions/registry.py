@@ -61,7 +61,7 @@ def paragraphs(where):
 
 
 def open_paragraphs(where=lambda _paragraph: True):
-    return paragraphs(lambda p: p.is_open and p.meeting.decides and where(p))
+    return paragraphs(lambda p: p.is_open and p.meeting.decides and not p.is_untreated and where(p))
 
 
 def cases(where):

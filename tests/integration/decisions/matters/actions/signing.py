@@ -6,7 +6,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing
-from tests.factories import cycle, immediately
+from tests.factories import immediately
 from tests.factories.decisions import countersign_correction, propose_correction
 from tests.integration.decisions.matters import model
 from tests.integration.decisions.matters.actions.deciding import confirm
@@ -42,8 +42,8 @@ def unlock(office, meeting):
 def _sign(office, meeting, paragraph_id=None):
     version = minutes.find_current_version(office.session, meeting.id, paragraph_id)
     try:
-        for user in cycle.signers(office.world):
-            immediately.sign(office.session, version, user)
+        for person_id in meeting.signers:
+            immediately.sign(office.session, version, office.users[person_id])
     except DomainError as error:
         raise AssertionError("what is locked cannot be signed") from error
 
