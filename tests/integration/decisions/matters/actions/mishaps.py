@@ -34,7 +34,7 @@ def _list_staying(office, *, substitutes):
     return [each for each in open_ended if each.seat and each.is_substitute == substitutes]
 
 
-@action(5, lambda office: _list_staying(office, substitutes=False), steps_in=(False, False, True))
+@action(2, lambda office: _list_staying(office, substitutes=False), steps_in=(False, False, True))
 def resign(office, tenure, steps_in):
     """Her last day is yesterday, unless the board has met today."""
     session, today = office.session, clock.today()
@@ -62,7 +62,7 @@ def _list_mistaken_departures(office):
     return [each for each in office.departures[-1:] if all(day <= each[2] for day in _list_held_days(office))]
 
 
-@action(2, _list_mistaken_departures)
+@action(1, _list_mistaken_departures)
 def take_back_resignation(office, departure):
     departure_id, person_id, _, tenures = departure
     leaving.take_back_departure(office.session, actor=office.actor, person_id=person_id, departure_id=departure_id)
@@ -85,8 +85,8 @@ def appoint(office, seat):
     office.departures.clear()
 
 
-@action(1, lambda office: [office])
-def confirm_seats(office, _office):
+@action(1, lambda office: office.departures[:1])
+def confirm_seats(office, _departure):
     """The office takes the number that is proposed, whatever it is."""
     proposed = organisation.count_board_seats(office.session, clock.today()).seats
     confirm_board_seats(office.session, actor=office.actor, seats=proposed)
@@ -171,7 +171,7 @@ def _find_first_case(office, meeting):
     return next((paragraph for paragraph in office.paragraphs if paragraph.meeting is meeting), None)
 
 
-@action(2, _list_adjournable)
+@action(3, _list_adjournable)
 def adjourn(office, meeting):
     """The cases are decided on the next morning."""
     office.test_clock.stop(f"{max(meeting.day + DAY, clock.today())}T17:00")

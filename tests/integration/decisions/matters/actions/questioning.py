@@ -284,6 +284,7 @@ def mend_and_lock(office, meeting, yes):
         problems = sorted(problems, key=lambda each: "mot det förra" not in each.sentence)  # it bars editing the motion
         problem = next((each for each in problems if each.position in by_place), None)
         if problem is None:
+            office.refusals.update(("problem left", each.code) for each in problems)
             break
         followed.append(problem.sentence)
         office.refusals["problem", problem.code] += 1
