@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from typing import Any
 
 import docx
 
@@ -90,3 +91,24 @@ def start_new_term(director: Person, chair: Person) -> None:
     director.press("Granska ändringarna", {prefix + name: value for name, value in newcomer.items()})
     director.press("Spara mandatperioden")
     director.start("Förbundet", "Personer", "Bjud in alla").press("Bjud in de markerade", people=chair.name)
+
+
+def confirm_seats(director: Person, count: int) -> None:
+    director.start("Förbundet").press(f"Bekräfta {count} platser")
+
+
+def employ(director: Person, successor: Person, first_day: str) -> None:
+    given_name, family_name = successor.name.split()
+    director.start("Förbundet", "Personer", "Lägg till en person")
+    director.press("Lägg till personen", given_name=given_name, family_name=family_name, email=successor.email)
+    director.start("Förbundet").follow("Visa alla", within="Kansli och revisorer").follow("Lägg till uppdrag")
+    director.press("Lägg till uppdraget", person_id=f".*{family_name}", role="Förbundschef", valid_from=first_day)
+    director.start("Förbundet", "Personer", "Bjud in alla").press("Bjud in de markerade", people=successor.name)
+
+
+def record_leaving(director: Person, person: Person, last_day: str, **choices: Any) -> None:
+    """Take what *Någon slutar* proposes, but for the choices with these labels, and close the account."""
+    director.start("Förbundet", "Personer", f".*{person.name.split()[1]}", "Någon slutar")
+    director.press("Fortsätt", last_day=last_day)
+    fields = {director.find_field(label): value for label, value in choices.items()}
+    director.press("Lämna över", fields, closes_account="Ja")

@@ -88,3 +88,12 @@ def hold_group_meeting(director: Person, positions: dict[Application, tuple[int,
         fields[director.find_field(f"Belopp 2027, {application.name}")] = kronor
         fields[director.find_field(f"Skäl, {application.name}")] = reason
     director.press("Lägg rapporten och förslage[nt] på dagordningen", fields)
+
+
+def change(director: Person, title: str, **fields: str) -> None:
+    """Change a call, and tell those who hold the old version."""
+    director.start("Ansökningar", "Utlysningar", title, "Ändra utlysningen").press("Spara utlysningen", fields)
+
+
+def withdraw(applicant: Person, application: Application) -> None:
+    applicant.start("Ansökningar").follow(f".*{application.name}", "Återta ansökan").press("Återta ansökan")

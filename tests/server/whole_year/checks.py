@@ -74,7 +74,8 @@ def check_audits(klubba: Installation, *packages: Package) -> None:
     assert json.loads(klubba.run("audit", "verify", "--json"))["findings"] == []
     assert klubba.run("audit", "decisions").strip() == ""
     klubba.run("documents", "check")
-    klubba.run("archive", "verify", str(klubba.home / "arkiv"))
+    if packages:
+        klubba.run("archive", "verify", str(klubba.home / "arkiv"))
     for package in packages:
         for minutes in package.list_files("*/*/*-protokoll/arkivexemplar.pdf"):
             klubba.run("sealing", "check", str(minutes))

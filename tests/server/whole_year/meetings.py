@@ -35,6 +35,28 @@ class Meeting:
         for member in coming:
             member.open_mail("/sammantraden/svar/").press("Jag kommer")
 
+    def move_to(self, day: str) -> None:
+        """Change the day, and tell those who know the old one."""
+        self.open_page("Ändra tid och plats").press("Spara", held_on=day)
+        self.day = day
+
+    def record_not_held(self, *came: Person) -> None:
+        self.director.klubba.go_to(f"{self.day}T09:30")
+        self.open_page("Registrera att sammanträdet inte kunde hållas")
+        self.director.press("Registrera att", cause="För få kom", came_ids=[person.name for person in came])
+
+    def take_back_opening(self) -> None:
+        self.open_page("Ångra öppnandet").press("Ångra öppnandet")
+
+    def elect(self, heading: str, member: Person, office: str) -> None:
+        self.open_paragraph(heading, "Anteckna valet").press(
+            "Anteckna valet", board_office=office, attendance_id=member.name
+        )
+
+    def replace_signer(self, signer: Person, stand_in: Person) -> None:
+        self.open_page("Läs och justera protokollet", f"{signer.name} kan inte justera")
+        self.director.press("Byt och lås på nytt", stand_in_id=stand_in.name, reason="Har förhinder")
+
     def announce_as_public(self) -> None:
         self.open_page("Tillkännagivande")
         for _ in REGISTRARS:
@@ -44,6 +66,9 @@ class Meeting:
         self.director.klubba.go_to(f"{self.day}T09:00")
         self.director.start("Öppna sammanträdet").press("Öppna sammanträdet")
         self.director.press("Spara justeraren", attester=attester.name)
+
+    def mark_present(self, *people: Person) -> None:
+        self.open_page("Protokoll$").press("Spara närvaron", present=[person.name for person in people])
 
     def open_paragraph(self, heading: str, *links: str) -> Person:
         return self.open_page("Protokoll$", rf"Öppna § \d+ .*{heading}", *links)

@@ -10,7 +10,6 @@ from tests.server.whole_year import annual_report, association, books, budgets, 
 from tests.server.whole_year.archive import Package
 from tests.server.whole_year.budgets import OWN_PROJECT
 from tests.server.whole_year.calls import Application
-from tests.server.whole_year.installation import start_empty
 from tests.server.whole_year.meetings import Meeting
 from tests.server.whole_year.person import Person
 
@@ -21,13 +20,6 @@ BRIDGE = Application("Bron", "Brobyggarna AB", "2027-06-01", 400_000, f"Zelda {P
 OBJECTION = "Behovet är inte visat."
 DISCLOSURE = "Underskottet är planerat och täcks av det egna kapitalet."
 UNALLOCATED = "Inte fördelat på någon insats"
-
-
-@pytest.fixture
-def klubba(tmp_path, clock):
-    clock.stop("2027-01-11T09:00")
-    with start_empty(tmp_path, clock) as installation:
-        yield installation
 
 
 @pytest.mark.libreoffice

@@ -163,8 +163,10 @@ def correct_day(office, meeting):
 
 
 def _list_adjournable(office):
+    """The model has one attendance for a meeting, so the same people must have the seats on both days."""
     with_cases = [meeting for meeting in _list_plain_sittings(office) if _find_first_case(office, meeting)]
-    return [meeting for meeting in with_cases if _is_free(office, meeting.day + DAY)]
+    last_days = {tenure.last_day for tenure in office.tenures}
+    return [meeting for meeting in with_cases if _is_free(office, meeting.day + DAY) and meeting.day not in last_days]
 
 
 def _find_first_case(office, meeting):
