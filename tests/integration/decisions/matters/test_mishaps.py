@@ -21,6 +21,7 @@ SCRIPTS = {
     "abandoned by mistake": [*HELD, "abandon", "reinstate_meeting", "hold"],
     "left untreated": [*TWO_OF_FIVE, "leave_untreated_and_lock", "sign", "place", "send", "hold"],
     "opened by mistake": [*HELD, "move", "take_back_opening", "hold", "correct_day"],
+    "withdrawn at the table": [*HELD, "withdraw_application", *SIGNED, "resume_application", *HELD],
     "adjourned": [*HELD, "adjourn", "lock", "replace_attester", "unlock"],
 }
 
@@ -49,8 +50,9 @@ def test_two_of_five_cannot_lock_a_grant(office):
 
 
 def test_the_model_notices_a_board_that_forgets_its_vacant_seats(office, monkeypatch):
+    play(office, TWO_OF_FIVE)
     monkeypatch.setattr(BoardRegister, "count_seats", lambda _register, _day: BoardSize(0, is_confirmed=True))
-    play(office, [*TWO_OF_FIVE, "lock"])
+    play(office, ["lock"])
 
     with pytest.raises(BrokenInvariant) as broken:
         office.check()

@@ -8,6 +8,9 @@ from datetime import date, time, timedelta
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import leaving, stepping_in
 from app.association.organisation.services.board_size import confirm_board_seats
+from app.funding.applications.domain import ApplicationState
+from app.funding.applying.services import submissions
+from app.funding.casework.services import intake
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -15,9 +18,17 @@ from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import SignerAbsence
 from app.meetings.minutes.services import adjourning, not_held, redating, stand_ins, taking_back, untreated
+from app.meetings.minutes.services.session import set_times
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.decisions.matters.actions.preparing import mark_present
-from tests.integration.decisions.matters.actions.registry import BEFORE_OPENING, WRITING, action, meetings_in
+from tests.integration.decisions.matters.actions.registry import (
+    BEFORE_OPENING,
+    WRITING,
+    action,
+    cases,
+    is_pending,
+    meetings_in,
+)
 from tests.integration.decisions.matters.actions.signing import lock
 from tests.integration.decisions.matters.model import QUORUM, SEATS, BrokenInvariant, Tenure, map_holders
 
@@ -90,6 +101,23 @@ def confirm_seats(office, _departure):
     """The office takes the number that is proposed, whatever it is."""
     proposed = organisation.count_board_seats(office.session, clock.today()).seats
     confirm_board_seats(office.session, actor=office.actor, seats=proposed)
+
+
+def _is_withdrawn(office, case):
+    return office.get_application(case).state is ApplicationState.WITHDRAWN
+
+
+@action(1, cases(lambda office, case: is_pending(office, case) and not _is_withdrawn(office, case)))
+def withdraw_application(office, case):
+    submissions.withdraw_application(office.session, **office.about_application(case))
+    for paragraph in office.paragraphs:
+        if paragraph.case is case and paragraph.is_open and (paragraph.proposed or paragraph.entered):
+            paragraph.is_tabled, paragraph.is_dropped = False, True
+
+
+@action(15, cases(_is_withdrawn))
+def resume_application(office, case):
+    intake.resume_application(office.session, **office.about_application(case))
 
 
 def _forget_minutes(office, meeting):
@@ -186,6 +214,8 @@ def adjourn(office, meeting):
         resumes_at=time(9),
         **office.about_meeting(meeting),
     )
+    times = {"opened_at": time(9), "closed_at": time(14), "closed_on": meeting.day + DAY}
+    set_times(office.session, place="Kansliet", **times, **office.about_meeting(meeting))
     meeting.resumed_on = meeting.day + DAY
 
 
