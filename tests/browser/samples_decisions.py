@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from datetime import date
 from typing import Any
 
 from sqlalchemy import select
@@ -51,5 +52,6 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "registry.numbered": _sample_case_numbers,
     "matters.ruling": _sample_rulings,
     "findings.review": _sample_findings,
-    "elections.enter": lambda _session: [],  # the demonstration has no election that waits
+    # Without an election that waits, the address leads to the page after the meeting.
+    "elections.enter": lambda _session: [{"day": date(2016, 11, 18), "key": "0"}],
 }
