@@ -23,7 +23,8 @@ def list_anchors(page: Path) -> set[str]:
 
 def list_broken_links(page: Path, base: Path) -> list[str]:
     broken = []
-    for link in LINK.findall(FENCE.sub("", page.read_text("utf-8"))):
+    text = FENCE.sub("", page.read_text("utf-8"))
+    for link in LINK.findall(text) + re.findall(r"^\[[^]]+\]: (?!https?:)(\S+)$", text, re.MULTILINE):
         path, _, anchor = unquote(link).partition("#")
         target = base / path if path else page
         if not target.exists() or (anchor and anchor not in list_anchors(target)):
