@@ -187,10 +187,9 @@ def reschedule_round(
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if due_on != round_.due_on or (due_on and meets_on and due_on > meets_on):  # one that has passed may stay
         domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
-    earlier_day = round_.by_when
+    is_new_day = due_on is not None and due_on != round_.due_on
     notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
-    is_new_day = round_.by_when != earlier_day and (round_.by_when or clock.today()) >= clock.today()
     if tell and is_new_day and not round_.meeting_only:
         requests.request_opinions(session, [round_])
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
