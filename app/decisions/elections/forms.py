@@ -35,6 +35,6 @@ class EnterForm(forms.Form):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         chosen = self.replaces_id.data
-        replaces_id = int(chosen) if chosen in self.replaces_id.choices else 0
+        replaces_id = int(chosen) if chosen in (self.replaces_id.choices or ()) else 0
         is_other = replaces_id not in {0, self.person_id.data}
         return self.service_kwargs_except("replaces_id") | {"replaces_id": replaces_id if is_other else None}

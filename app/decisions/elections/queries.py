@@ -118,9 +118,8 @@ def _read_clause(clause: str, rows: Sequence[_Row], seats: Sequence[SeatRow]) ->
     if stored:
         found.append((stored.person_id, stored.office, stored.first_day, stored.last_day))
     for reading in () if stored else read_elections(clause):
-        person_ids = sorted(
-            {seat.person_id for seat in seats if seat.role in REGULAR_SEATS and mentions_name(reading.names, seat.name)}
-        )
+        named = (seat for seat in seats if seat.role in REGULAR_SEATS and mentions_name(reading.names, seat.name))
+        person_ids: Sequence[int | None] = sorted({seat.person_id for seat in named})
         found += [
             (person_id, reading.office, reading.first_day, reading.last_day) for person_id in person_ids or [None]
         ]

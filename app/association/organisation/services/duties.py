@@ -38,11 +38,11 @@ class SoleHolder:
     column: InstrumentedAttribute[int | None]
 
     def get(self, session: Session, row_id: int, person_id: int) -> str | None:
-        row = session.get(self.column.class_, row_id)
+        row = session.get(self.column.parent.mapper, row_id)
         return HELD if getattr(row, self.column.key) == person_id else None
 
     def put(self, session: Session, _actor: Actor | None, row_id: int, person_id: int, part: str | None, /) -> None:
-        row = session.get(self.column.class_, row_id)
+        row = session.get(self.column.parent.mapper, row_id)
         if getattr(row, self.column.key) in {None, person_id}:
             setattr(row, self.column.key, person_id if part else None)
 

@@ -45,9 +45,8 @@ def list_violations(session: Session) -> list[Violation]:
             violations += check_matter(matter)
     for meeting_id in queries.list_locked_meetings(session):
         violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
-    for sentence, case_id in quorum.list_per_capsulam_without_quorum(session):
-        violations.append(Violation(quorum.INVARIANT, sentence, case_id))
-    return violations
+    without_quorum = quorum.list_per_capsulam_without_quorum(session)
+    return violations + [Violation(quorum.INVARIANT, sentence, case_id) for sentence, case_id in without_quorum]
 
 
 def check_matter(matter: Matter) -> Iterator[Violation]:
