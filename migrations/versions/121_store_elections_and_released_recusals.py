@@ -1,4 +1,4 @@
-"""store elections and released recusals.
+"""Store elections and released recusals.
 
 Revision: 121, after 120
 """
