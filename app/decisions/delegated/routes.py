@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
+from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.routes import between
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -136,7 +137,7 @@ def build_notification_panel(session: Session, meeting: Meeting, actor: Actor) -
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the decisions outside meetings in a case, for the case's page."""
-    if not actor.may(domain.READ_DELEGATED):
+    if not (actor.may(domain.READ_DELEGATED) and get_contents(session, case.id).has_delegated):
         return CasePanel()
     links = tuple(
         PanelLink(

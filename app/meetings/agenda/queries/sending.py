@@ -63,6 +63,12 @@ class InvitedRow(NamedTuple):
 
 def load_convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
+    return db.memoize(
+        session, f"convened to {meeting.id} on {meeting.held_on}", lambda: _load_convened(session, meeting)
+    )
+
+
+def _load_convened(session: Session, meeting: Meeting) -> Convened:
     seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seen_ids: set[int] = set()
     regulars = tuple(_iter_seated_convenees(seats, seen_ids, regular=True))

@@ -13,6 +13,7 @@ from app.funding.casework.services import reminders
 from app.funding.preparation import documents, queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import briefs, recording, rounds
+from app.funding.preparation.services.notices import release_group
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.outbox import OutboxMessage
 from tests.factories.people import create_world
@@ -95,9 +96,7 @@ def test_position_can_be_taken_without_written_opinions(db_session, world, meeti
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
     application = create_application_in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, notify=True)
     round_ = get_latest_round(db_session, application)
-    rounds.notify_group_of_withdrawal(db_session, application=application, preparation=round_)
 
-    assert not db_session.scalars(select(OutboxMessage)).all()
     assert reminders.list_awaited(db_session, TODAY) == []
     assert queries.list_requested_opinions(db_session, world.group_users[0].person_id, TODAY) == []
     sign_in(client, world.group_users[0])

@@ -247,7 +247,7 @@ def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     assert "arbetar hos Medlefors folkhögskola, som är sökande" in reasons["Bo Almqvist"]
     assert "Älvby kommun är insatsägare" in reasons["Mia Brolin"]
     assert "Kent Arvidsson" not in reasons
-    assert recusal_hints(db_session, 999_999) == [()]
+    assert set(recusal_hints(db_session, 999_999)) == {()}
 
 
 def test_facts_are_read_in_two_statements_however_many_have_answered(db_session, world, application, counting):

@@ -94,6 +94,7 @@ def test_rule_imm_freezing_requires_an_elected_attester(db_session, world):
         meeting=meeting,
         chair_id=rows[world.chair.person_id],
         secretary_id=rows[world.director.person_id],
+        is_slip=True,
     )
 
     with pytest.raises(DomainError) as refusal:
