@@ -101,3 +101,7 @@ def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_sessio
     assert queries.list_requested_opinions(db_session, world.group_users[0].person_id, TODAY) == []
     sign_in(client, world.group_users[0])
     assert client.get(f"/ansokningar/grupper/{round_.meeting_id}/rapport").status_code == 200
+
+    release_group(db_session, round_, "Ansökan är återtagen.")
+
+    assert not db_session.scalars(select(OutboxMessage)).all()
