@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypeVar
 
 import sqlalchemy as sa
 from sqlalchemy import ColumnElement, ColumnExpressionArgument, Select, and_, case, func, or_, select
-from sqlalchemy.orm import InstrumentedAttribute, Session
+from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
 
 from app.association.accounts.domain import LoginFactor
 from app.association.accounts.models import Person, User
@@ -24,8 +24,18 @@ from app.association.organisation.domain.board_size import (
     Membership,
     Tenure,
 )
+from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.domain.seats import SeatFacts
-from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
+from app.association.organisation.models import (
+    Association,
+    Body,
+    Departure,
+    Handover,
+    MemberOrganisation,
+    NoticeBoard,
+    Seat,
+    Setting,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.core.features import Feature
@@ -518,15 +528,38 @@ def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnEle
 
     An ended seat alone is not enough: an outgoing justerare still signs, and a group member may be an applicant.
     """
-    departure = models.Departure
     is_closed = sa.exists().where(User.person_id == person_id, User.closed_at.is_not(None))
     has_departed = sa.exists().where(
-        departure.person_id == person_id,
-        departure.last_day < today,
-        ~departure.keeps_duties,
-        ~holds_seat_after(departure.person_id, departure.last_day),
+        Departure.person_id == person_id,
+        Departure.last_day < today,
+        ~Departure.keeps_duties,
+        ~holds_seat_after(Departure.person_id, Departure.last_day),
     )
-    return is_closed.correlate_except(User) | has_departed.correlate_except(departure)
+    return is_closed.correlate_except(User) | has_departed.correlate_except(Departure)
+
+
+_TODAY = sa.bindparam("departed_today", callable_=clock.today, type_=sa.Date)
+
+
+def has_given_up(
+    person_id: ColumnExpressionArgument[Any], duty_key: str, *, given_at: InstrumentedAttribute[Any] | None = None
+) -> ColumnElement[bool]:
+    """Build the SQL condition that a person's last day has passed and that she did not keep a kind of duty.
+
+    Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` a new seat gives
+    her all of them.
+    """
+    seat = aliased(Seat)
+    own_seats = sa.exists().where(seat.person_id == Departure.person_id).correlate_except(seat)
+    later_seats = own_seats.where(or_(seat.valid_to.is_(None), seat.valid_to > Departure.last_day))
+    answers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
+    answers = answers.correlate_except(Handover)
+    is_given_since: ColumnElement[bool] = own_seats.where(seat.valid_from > Departure.last_day)
+    if given_at is not None:
+        is_given_since = later_seats & (given_at > Departure.last_day)
+    departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)
+    has_gone = departures.where(Departure.last_day < _TODAY, answers | ~later_seats, ~is_given_since)
+    return has_gone & ~departures.where(answers.where(Handover.outcome == Outcome.KEEP))
 
 
 def list_ids_of_leavers(session: Session) -> set[int]:
@@ -552,14 +585,14 @@ def _select_silenced(*, today: date) -> Statement:
     return select(address).where(is_gone).except_(select(address).where(~is_gone))
 
 
-def list_departures(session: Session, person_id: int) -> Sequence[models.Departure]:
+def list_departures(session: Session, person_id: int) -> Sequence[Departure]:
     """Return a person's departures, the latest first."""
-    statement = select(models.Departure).filter_by(person_id=person_id)
-    return session.scalars(statement.order_by(models.Departure.last_day.desc())).all()
+    statement = select(Departure).filter_by(person_id=person_id)
+    return session.scalars(statement.order_by(Departure.last_day.desc())).all()
 
 
 def select_names_with_last_day(person_ids: sa.CompoundSelect[Any]) -> Statement:
-    last_day = select(func.max(models.Departure.last_day)).where(models.Departure.person_id == Person.id)
+    last_day = select(func.max(Departure.last_day)).where(Departure.person_id == Person.id)
     return (
         select(Person.id.label("person_id"), Person.name.label("name"), last_day.scalar_subquery().label("last_day"))
         .where(Person.id.in_(person_ids))

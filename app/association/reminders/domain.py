@@ -21,12 +21,12 @@ SENTENCES = {
     "reminder.over": "Det har kommit in, eller väntas inte längre. Ingen påminnelse skickades.",
     "reminder.sent_today": "En påminnelse har redan skickats i dag. Vänta till i morgon.",
     "reminder.recipient_gone": "Mottagaren har slutat eller har ett stängt konto, och påminns inte.",
-    "reminder.no_address": "Ingen som kan påminnas har en e-postadress. Ring i stället.",
+    "reminder.no_address": "Ingen mottagare kan nås med e-post. Ring i stället.",
 }
 # What a page shows in place of the button, by error code.
 OBSTACLE_WORDS = {
     "reminder.sent_today": "Påmind i dag",
-    "reminder.no_address": "Saknar e-postadress",
+    "reminder.no_address": "Nås inte med e-post",
     "reminder.recipient_gone": "Har slutat eller stängt konto",
 }
 

@@ -71,6 +71,7 @@ class CommissionRow:
     case_id: int | None
     case_number: str
     clause_key: int | None = None
+    is_given_up: bool = False  # the person has left, and nobody has taken over
 
     def state(self, today: date) -> CommissionState:
         """Return the commission's state on a day."""
@@ -125,7 +126,7 @@ def is_assignee(actor: Actor | None, obj: object | None) -> bool:
     """Permission predicate: the actor is the person who has the commission."""
     if actor is None or not isinstance(obj, CommissionRow):
         return actor is not None
-    return actor.person_id == obj.person_id
+    return actor.person_id == obj.person_id and not obj.is_given_up
 
 
 # The list; before the § is attested only the office sees what it gives.

@@ -11,6 +11,7 @@ from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Body, Seat
+from app.association.organisation.queries import has_given_up
 from app.association.register.models import Case
 from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
 from app.decisions.assignments.models import Commission
@@ -86,6 +87,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
             Commission.report,
             Commission.reported_by,
             _IS_ATTESTED.label("stands"),
+            has_given_up(Person.id, "commissions").label("is_given_up"),
             Paragraph.number,
             Paragraph.heading,
             Meeting.body_id,

@@ -9,7 +9,7 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.decisions.assignments import domain, queries, services
 from app.decisions.assignments.documents import build_list_context
-from app.decisions.assignments.domain import CommissionRow, CommissionState
+from app.decisions.assignments.domain import CommissionRow, CommissionState, is_assignee
 from app.decisions.assignments.forms import CommissionForm, ReportForm
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
@@ -202,9 +202,9 @@ def list_commission_tasks(session: Session, actor: Actor, today: date) -> list[T
             url_for("commissions.commission", commission_id=row.id),
             row.due_on,
             row.given_at,
-            mine=row.person_id == actor.person_id,
+            mine=is_assignee(actor, row),
         )
         for row in rows
-        if row.person_id == actor.person_id
+        if is_assignee(actor, row)
         or (is_office_user and (row.person_id is None or row.state(today) is CommissionState.LATE))
     ]

@@ -6,15 +6,23 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import may_email
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.finance.budget.models import ContributionEntry, ContributionYear, MemberView
 from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
 from app.kernel.mail.outbox import to_attachment
 from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+
+
+def _require_reachable(session: Session, address: str) -> None:
+    """Refuse an address that the office has given and that gets no e-mail, so that nothing is recorded as sent."""
+    if address and not may_email(session, address):
+        raise DomainError("budget.recipient_gone", address=address)
 
 
 def queue_contribution_request(
@@ -31,6 +39,7 @@ def queue_contribution_request(
         year=contributions.year,
         giro=contributions.giro,
     )
+    _require_reachable(session, entry.sent_to)
     people = [(request["mottagare"], entry.sent_to)]
     queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
 
@@ -47,6 +56,7 @@ def queue_contribution_reminder(
         giro=contributions.giro,
         ore=ore,
     )
+    _require_reachable(session, address)
     people = [(request["mottagare"], address)]
     queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
 
@@ -63,6 +73,7 @@ def queue_contribution_withdrawn(
 
 def queue_consultation(session: Session, view: MemberView, token: str) -> None:
     """Send a member the budget proposal and its link for answering."""
+    _require_reachable(session, view.email)
     consultation = view.consultation
     email = render_email(
         "finance/budget/email/consultation.txt",

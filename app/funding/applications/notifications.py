@@ -39,19 +39,22 @@ class Recipient:
 def list_recipients(session: Session, application: Application) -> list[Recipient]:
     """List the collaborators; for paper or a granted owner change, also the contacts.
 
-    If that gives nobody, as an idea may, the organisation's e-mail address is used.
+    If that gives nobody, as an idea may, the organisation's e-mail address is used. Those who have left are not listed.
     """
-    collaborators = [
-        Recipient(row.person.name, row.person.email) for row in queries.list_collaborators(session, application.id)
-    ]
+    rows = queries.list_remaining_collaborators(session, application.id)
+    collaborators = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         include_contacts = application.awaits_agreement
     else:  # the contacts that a change has inherited may have left since
         include_contacts = application.on_paper and not (application.topic and collaborators)
     if not include_contacts:
         return collaborators
-    people = collaborators + list_contacts(session, application)
-    return people or _list_organisation_address(session, application)
+    people = collaborators + _drop_leavers(session, list_contacts(session, application))
+    return people or _drop_leavers(session, _list_organisation_address(session, application))
+
+
+def _drop_leavers(session: Session, people: list[Recipient]) -> list[Recipient]:
+    return [person for person in people if not person.email or may_email(session, person.email)]
 
 
 def _list_organisation_address(session: Session, application: Application) -> list[Recipient]:

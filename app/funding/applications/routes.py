@@ -114,8 +114,8 @@ def message_if_emailed(application: models.Application, message: str) -> str:
     if any(recipient.email for recipient in notifications.list_recipients(db.session(), application)):
         return message
     flash(
-        "Det är registrerat i ärendet, men ingen e-post har skickats: ingen hos den sökande har en "
-        "e-postadress. Hämta dokumentet och skicka det själv.",
+        "Det är registrerat i ärendet, men ingen e-post har skickats: ingen hos den sökande kan nås "
+        "med e-post. Hämta dokumentet och skicka det själv.",
         "warning",
     )
     return ""

@@ -21,7 +21,12 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
-from app.funding.applications.queries import list_attachments, list_completion_requests, list_requested_changes
+from app.funding.applications.queries import (
+    HAS_LEFT,
+    list_attachments,
+    list_completion_requests,
+    list_requested_changes,
+)
 from app.funding.applying import domain
 from app.funding.applying.domain import invitations
 from app.funding.applying.domain.invitations import InvitationState
@@ -42,7 +47,9 @@ def _select_written_by(actor: Actor) -> Select[Application]:
         [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
     )
     return (
-        select(Application).join(models.Collaborator).where(models.Collaborator.person_id == actor.person_id, is_writer)
+        select(Application)
+        .join(models.Collaborator)
+        .where(models.Collaborator.person_id == actor.person_id, is_writer, ~HAS_LEFT)
     )
 
 
@@ -239,6 +246,7 @@ def _is_open_invitation() -> ColumnElement[bool]:
     is_submitter = exists().where(
         Collaborator.application_id == ColleagueInvitation.application_id,
         Collaborator.person_id == sender_id,
+        ~HAS_LEFT,
         Collaborator.part == WriterPart.SUBMIT,
     )
     is_in_office = exists().where(

@@ -21,7 +21,7 @@ from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Line, Topic, sum_by_year
-from app.funding.applications.queries import TOPIC
+from app.funding.applications.queries import HAS_LEFT, TOPIC
 from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
@@ -90,7 +90,7 @@ def build_owned_filter(person_id: int, *, writing: bool = False) -> ColumnElemen
     """
     excluded_parts = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
     own_application_ids = select(models.Collaborator.application_id).where(
-        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(excluded_parts))
+        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(excluded_parts)), ~HAS_LEFT
     )
     sides = _select_owner_side_applications()
     return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own_application_ids)))
@@ -150,7 +150,7 @@ def _select_owner_sides(*, ids: list[int]) -> db.Statement:
     return (
         select(models.Collaborator, sides.c.initiative_id)
         .join(sides, sides.c.application_id == models.Collaborator.application_id)
-        .where(sides.c.initiative_id.in_(ids), models.Collaborator.part != WriterPart.FORMER)
+        .where(sides.c.initiative_id.in_(ids), models.Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
         .options(joinedload(models.Collaborator.person))
         .order_by(models.Collaborator.id)
     )

@@ -179,7 +179,7 @@ SENTENCES = {
     "review.not_draft": "Protokollet är låst, så utkastet kan inte längre kommenteras.",
     "review.no_chair": ("Det finns ingen att skicka utkastet till. Ange i närvarolistan vem som var ordförande."),
     "review.chair_without_email": (
-        "{name} har ingen e-postadress. Lägg till den under Förbundet, eller hämta utkastet som Word."
+        "{name} kan inte nås med e-post. Se över adressen och kontot under Personer, eller hämta utkastet som Word."
     ),
     "review.not_awaited": "Protokollet väntar inte längre på den underskriften.",
     "review.no_address": "{name} har ingen e-postadress. Lägg till den under Förbundet.",

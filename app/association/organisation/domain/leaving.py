@@ -14,9 +14,16 @@ SENTENCES = {
     "leaving.has_served": (
         "{name} har redan kallats som ledamot till ett sammanträde som har ägt rum. Ändra uppdragen ett i taget."
     ),
-    "leaving.seat_kept": "Ersättaren kan bara träda in om uppdraget som ledamot avslutas.",
+    "leaving.seat_kept": "Ersättaren kan bara träda in om ledamotens alla uppdrag i styrelsen avslutas.",
+    "leaving.seat_used": (
+        "Uppdraget som {role} från {first_day} har använts och kan inte tas bort. "
+        "Ange {first_day} eller senare som sista dag för det, eller behåll det."
+    ),
+    "leaving.later_seats_unanswered": "Välj om de senare uppdragen ska tas bort eller behållas.",
 }
 _ONE_HOLDER = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})  # whichever member has appointed her
+
+OFFICES = frozenset({*_ONE_HOLDER, Role.VICE_CHAIR})
 
 
 class Outcome(StrEnum):
@@ -25,6 +32,14 @@ class Outcome(StrEnum):
     HAND_OVER = "hand_over"
     WAIT = "wait"  # there is no successor yet, which is a task
     DROP = "drop"
+    KEEP = "keep"
+
+
+class LaterSeats(StrEnum):
+    """What the office has answered, on a seat's form, about its holder's later seats in the same body."""
+
+    UNANSWERED = ""
+    REMOVE = "remove"
     KEEP = "keep"
 
 

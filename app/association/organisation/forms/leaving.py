@@ -4,16 +4,17 @@ from collections.abc import Sequence
 from typing import Any, Self
 
 from wtforms import BooleanField, RadioField, SelectField
-from wtforms.validators import InputRequired
+from wtforms.validators import InputRequired, Optional
 
 from app.association.accounts.queries import PersonRow
 from app.association.organisation.domain import format_mid_sentence
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.leaving import LaterSeats, Outcome
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services.duties import Duty
 from app.association.organisation.services.leaving import Answer, Choices, Plan
 from app.kernel.database import editing
 from app.kernel.http.forms import ConfirmForm, DateField, Form
+from app.kernel.text.swedish import join_words
 
 _OUTCOME_WORDS = {Outcome.WAIT: "Ingen ännu", Outcome.DROP: "Ingen ska ta över", Outcome.KEEP: "{name} fortsätter"}
 
@@ -30,6 +31,26 @@ def describe_seat(seat: SeatRow) -> str:
     return f"{seat.role_word} i {format_mid_sentence(seat.body_name)}" if seat.body_name else seat.role_word
 
 
+def create_later_seats_field(seats: Sequence[SeatRow]) -> SelectField:
+    listed = join_words(f"{seat.role_word} från {seat.valid_from}" for seat in seats)
+    return SelectField(
+        "Senare uppdrag",
+        [Optional()],
+        choices={
+            LaterSeats.UNANSWERED.value: "Välj",
+            LaterSeats.REMOVE.value: "Ta bort",
+            LaterSeats.KEEP.value: "Behåll",
+        },
+        description=f"Personen är också registrerad som {listed}. Svara om du tidigarelägger sista dagen.",
+    )
+
+
+def read_later_seats(form: Form) -> LaterSeats:
+    """A post without the field keeps them."""
+    answer = form["later_seats"].data if "later_seats" in form else None
+    return LaterSeats(answer) if answer in set(LaterSeats) else LaterSeats.KEEP
+
+
 class HandoverForm(ConfirmForm):
     """Has the fields "seat-<id>", "substitute-<id>", one for each duty by its key, and ``closes_account``."""
 
@@ -44,17 +65,16 @@ class HandoverForm(ConfirmForm):
         answered: dict[str, Answer],
         *,
         closes: str | None,
+        ends_all: bool,
     ) -> Self:
-        """Build the form. If a seat ends on the day already, the others are not ticked: she may stay in them."""
+        """Build the form. With ``ends_all`` every seat is ticked, and so is the substitute."""
         fields: dict[str, Any] = {"plan": plan}
-        ends_all = all(row.runs_on for row in plan.seats) and not answered
         for row in plan.seats:
             if row.runs_on:
                 label = f"Avsluta uppdraget som {describe_seat(row.seat)}"
                 fields[f"seat-{row.seat.id}"] = BooleanField(label, default=ends_all)
             if row.substitute:
-                is_ticked = row.runs_on and ends_all
-                fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=is_ticked)
+                fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=ends_all)
         for seat in plan.later_seats:
             label = f"Ta bort uppdraget som {describe_seat(seat)} från {seat.valid_from}"
             fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)

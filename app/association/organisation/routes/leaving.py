@@ -18,7 +18,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 _PATH = "/forbundet/personer/<int:person_id>/slutar"
 
@@ -55,10 +55,15 @@ def hand_over(person_id: int) -> ViewResponse:
     handovers = departure.handovers if departure else []
     answered = {row.duty: leaving.Answer(row.outcome, row.successor_id) for row in handovers}
     closes = None if departure is None else "yes" if departure.closes_account else "no"
-    form = HandoverForm.of(plan, person, people, answered, closes=closes)
+    # Somebody whose one seat was changed may stay in the others, and what was kept at an earlier press stays.
+    ends_all = departure is None and "uppdrag" not in request.args
+    form = HandoverForm.of(plan, person, people, answered, closes=closes, ends_all=ends_all)
     if form.validate_on_submit() and form.run_service(
         leaving.record_departure, actor=require_actor(), person_id=person_id, last_day=day, choices=form.to_choices()
     ):
+        seats = queries.list_person_seats(session, person_id)
+        if kept := [describe_seat(seat) for seat in seats if (seat.valid_to or date.max) > day]:
+            flash(f"{person.name} är fortfarande registrerad som {join_words(dict.fromkeys(kept))}.", "warning")
         message = "Överlämningen är klar."
         if day >= clock.today():
             message = f"Överlämningen är sparad. Den gäller efter den {format_day(day)}."

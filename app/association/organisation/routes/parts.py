@@ -12,12 +12,16 @@ from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import find_next_vacancy
-from app.association.organisation.forms.leaving import create_stepping_in_field
+from app.association.organisation.forms.leaving import (
+    create_later_seats_field,
+    create_stepping_in_field,
+    read_later_seats,
+)
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
 from app.association.organisation.services import duties, leaving
-from app.association.organisation.services.stepping_in import propose_substitute
+from app.association.organisation.services.stepping_in import propose_substitute, propose_substitute_for_leaver
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
@@ -298,7 +302,9 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     if stored is not None and place.of_board:
         committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
     substitute = _find_substitute(stored) if stored else None
-    fields = {}
+    fields: dict[str, Any] = {}
+    if later_seats := leaving.list_later_seats(session, stored) if stored else []:
+        fields["later_seats"] = create_later_seats_field(later_seats)
     if stored is not None and substitute is not None:
         # Ticked only if the seat does not end early as it is, so that saving another change seats nobody.
         is_vacated = stored.valid_to and propose_substitute(session, seat_id=stored.id, last_day=stored.valid_to)
@@ -320,8 +326,8 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
 def _find_substitute(seat: Seat) -> queries.SeatRow | None:
     """Return who would step in if the seat ended early."""
     day = min(clock.today(), (seat.valid_to or date.max) - timedelta(days=1))
-    at_end = seat.valid_to and propose_substitute(db.session(), seat_id=seat.id, last_day=seat.valid_to)
-    return at_end or propose_substitute(db.session(), seat_id=seat.id, last_day=max(day, seat.valid_from))
+    at_end = seat.valid_to and propose_substitute_for_leaver(db.session(), seat_id=seat.id, last_day=seat.valid_to)
+    return at_end or propose_substitute_for_leaver(db.session(), seat_id=seat.id, last_day=max(day, seat.valid_from))
 
 
 def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatValues) -> Response | None:
@@ -336,11 +342,14 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatVal
         values=values,
         ends_committee_seats="ends_committee_seats" in form and form["ends_committee_seats"].data,
         steps_in="steps_in" in form and form["steps_in"].data,
+        later_seats=read_later_seats(form),
     ):
         return None
     if ends_earlier and values.valid_to and duties.list_open_duties(db.session(), values.person_id, values.valid_to):
         message = "Uppdraget är sparat. Här är det som personen fortfarande står för."
-        return flash_and_redirect(message, "association.hand_over", person_id=values.person_id, dag=values.valid_to)
+        return flash_and_redirect(
+            message, "association.hand_over", person_id=values.person_id, dag=values.valid_to, uppdrag=stored.id
+        )
     return place.redirect_back("Uppdraget är sparat.")
 
 

@@ -316,7 +316,7 @@ def _require_office_staff(session: Session, field: str | None = None) -> None:
         raise DomainError("association.nobody_left", field=field)
 
 
-def _is_seat_used(session: Session, seat: models.Seat) -> bool:
+def is_seat_used(session: Session, seat: models.Seat) -> bool:
     """Return whether a seat was used at a meeting or, outside bodies, for any action."""
     acted = seat.body_id is None and queries.has_acted_during_seat(session, seat)
     return acted or any(seat_used(session, seat))
@@ -331,7 +331,7 @@ def list_used_seat_holders(session: Session, seat_ids: Sequence[int]) -> list[st
     other_office_ids = {office_seat.person_id for office_seat in office if office_seat.id not in seat_ids}
     seats = (seat for seat_id in seat_ids if (seat := session.get(models.Seat, seat_id)))
     needed = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
-    return [seat.person.name for seat in needed if _is_seat_used(session, seat)]
+    return [seat.person.name for seat in needed if is_seat_used(session, seat)]
 
 
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
@@ -342,7 +342,7 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     """
     seat = queries.get_row(session, models.Seat, seat_id)
     name = seat.person.name
-    if _is_seat_used(session, seat):
+    if is_seat_used(session, seat):
         raise DomainError("association.seat_used", name=name)
     sentence = f"tog bort uppdraget för {name}, som hade lagts till av misstag"
     before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
 from app.association.organisation import queries, services
-from app.association.organisation.domain.leaving import Outcome, find_successor_id
+from app.association.organisation.domain.leaving import OFFICES, LaterSeats, Outcome, find_successor_id
 from app.association.organisation.models import Departure, Handover, Seat
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import duties, stepping_in, terms
@@ -39,6 +39,7 @@ class Plan:
 
     seats: list[SeatPlan]
     later_seats: list[SeatRow]
+    used_seat_ids: set[int]  # later seats that cannot be removed
     open_duties: list[OpenDuty]
     successor_id: int | None
 
@@ -81,19 +82,45 @@ def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
             seat,
             runs_on=(seat.valid_to or date.max) > last_day,
             successor=_find_successor(seat, holders, last_day),
-            substitute=stepping_in.propose_substitute(session, seat_id=seat.id, last_day=last_day),
+            substitute=stepping_in.propose_substitute_for_leaver(session, seat_id=seat.id, last_day=last_day),
         )
         for seat in own_seats
         if seat.valid_from <= last_day <= (seat.valid_to or date.max)
     ]
-    followers = (row.successor or row.substitute for row in sorted(seats, key=lambda row: row.runs_on))
-    first_follower = next(followers, None)
+    later_seats = [seat for seat in own_seats if seat.valid_from > last_day]
+    has_had_office = any(seat.role in OFFICES and seat.valid_from <= last_day for seat in own_seats)
     return Plan(
         seats,
-        later_seats=[seat for seat in own_seats if seat.valid_from > last_day],
+        later_seats=later_seats,
+        used_seat_ids={seat.id for seat in later_seats if _is_used(session, seat)},
         open_duties=duties.list_open_duties(session, person_id, last_day),
-        successor_id=first_follower.person_id if first_follower else None,
+        successor_id=_propose_successor_id(seats, has_had_office=has_had_office),
     )
+
+
+def _propose_successor_id(seats: Sequence[SeatPlan], *, has_had_office: bool) -> int | None:
+    """What came with an office goes only to its next holder, never to whoever takes her seat as ledamot."""
+    rows = sorted(seats, key=lambda row: row.runs_on)
+    followers = [row.successor or row.substitute for row in rows]
+    if has_had_office:
+        followers = [row.successor for row in rows if row.seat.role in OFFICES]
+    return next((follower.person_id for follower in followers if follower), None)
+
+
+def _is_used(session: Session, seat: SeatRow) -> bool:
+    return seat.valid_from <= clock.today() and services.is_seat_used(session, session.get_one(Seat, seat.id))
+
+
+def list_later_seats(session: Session, seat: Seat) -> list[SeatRow]:
+    """List the holder's later seats that are not over: in the same body, or in the same role outside bodies."""
+    return [
+        row
+        for row in queries.list_person_seats(session, seat.person_id)
+        if row.body_id == seat.body_id
+        and (seat.body_id or row.role is seat.role)
+        and row.valid_from > seat.valid_from
+        and (row.valid_to or date.max) >= clock.today()
+    ]
 
 
 def _find_successor(seat: SeatRow, holders: Sequence[Sequence[SeatRow]], last_day: date) -> SeatRow | None:
@@ -144,16 +171,20 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
     """End the chosen seats and let substitutes step in, noting what each seat was."""
     last_day = departure.last_day
     before = _map_last_days(session)
-    removals = []
-    for seat in queries.list_person_seats(session, departure.person.id):
-        if seat.valid_from > last_day and seat.id in choices.ending_seat_ids:
-            removals.append(_remove_later_seat(session, actor, seat.id))
+    seats = queries.list_person_seats(session, departure.person.id)
+    removals = [
+        _remove_later_seat(session, actor, seat, error_field=f"seat-{seat.id}")
+        for seat in seats
+        if seat.valid_from > last_day and seat.id in choices.ending_seat_ids
+    ]
+    for seat in seats:
         runs_on = seat.valid_from <= last_day < (seat.valid_to or date.max)
         if runs_on and seat.id in choices.ending_seat_ids:
             terms.end_seat(session, actor, seat.id, last_day)
-        elif runs_on and seat.id in choices.substitute_seat_ids:
-            raise DomainError("leaving.seat_kept", field=f"substitute-{seat.id}")
         if substitute_seat_id := choices.substitute_seat_ids.get(seat.id):
+            is_kept = runs_on and seat.id not in choices.ending_seat_ids
+            if is_kept or not stepping_in.propose_substitute(session, seat_id=seat.id, last_day=last_day):
+                raise DomainError("leaving.seat_kept", field=f"substitute-{seat.id}")
             stepping_in.step_in(session, actor=actor, seat_id=seat.id, substitute_seat_id=substitute_seat_id)
     session.flush()
     changes = [
@@ -164,17 +195,20 @@ def _end_seats(session: Session, actor: Actor, departure: Departure, choices: Ch
     departure.seat_changes = [*departure.seat_changes, *changes, *removals]
 
 
-def _remove_later_seat(session: Session, actor: Actor, seat_id: int) -> dict[str, Any]:
+def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_field: str) -> dict[str, Any]:
     """Remove a seat that begins after her last day, and return what restores it, less its typed text."""
-    seat = queries.get_row(session, Seat, seat_id)
+    if _is_used(session, row):
+        raise DomainError("leaving.seat_used", field=error_field, role=row.role_word, first_day=row.valid_from)
+    seat = queries.get_row(session, Seat, row.id)
     values = {name: getattr(seat, name) for name in ("role", "body_id", "member_organisation_id", "order_of_call")}
     values |= {"valid_from": seat.valid_from.isoformat(), "valid_to": seat.valid_to and seat.valid_to.isoformat()}
     if seat.valid_from <= clock.today():
-        services.remove_seat(session, actor=actor, seat_id=seat_id)  # it refuses one that she has used
+        services.remove_seat(session, actor=actor, seat_id=seat.id)
     else:
         sentence = f"tog bort uppdraget för {seat.person.name} som skulle ha börjat {seat.valid_from}"
         _record_audit(session, actor, seat.person, "seat_removed", sentence)
         session.delete(seat)
+        session.flush()
     return {"is_added": False, "removed": values}
 
 
@@ -341,8 +375,20 @@ def save_seat(
     values: services.SeatValues,
     ends_committee_seats: bool,
     steps_in: bool,
+    later_seats: LaterSeats = LaterSeats.KEEP,
 ) -> None:
-    """Save a seat and, if asked and it ends before its term, let the substitute step in."""
+    """Save a seat and, if asked and it ends before its term, let the substitute step in.
+
+    A seat that now ends earlier needs an answer about the later ones.
+    """
+    stored = queries.get_row(session, Seat, seat_id)
+    later = list_later_seats(session, stored) if values.person_id == stored.person_id else []
+    ends_earlier = (values.valid_to or date.max) < (stored.valid_to or date.max)
+    if later and ends_earlier and later_seats is LaterSeats.UNANSWERED:
+        raise DomainError("leaving.later_seats_unanswered", field="later_seats")
+    if later_seats is LaterSeats.REMOVE:
+        for row in later:
+            _remove_later_seat(session, actor, row, error_field="later_seats")
     edit = terms.edit_seat_with_committees if ends_committee_seats else services.edit_seat
     edit(session, actor=actor, seat_id=seat_id, values=values)
     if values.valid_to is None or not steps_in:

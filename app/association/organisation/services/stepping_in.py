@@ -1,5 +1,6 @@
 """A substitute steps in for a ledamot who resigns (rule F12)."""
 
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
@@ -32,6 +33,17 @@ def _list_entitled(session: Session, seat_id: int, last_day: date) -> list[SeatR
 def propose_substitute(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
     """Return the seat of the substitute who is next in turn, if a seat that ends on a day is a resignation."""
     return next(iter(_list_entitled(session, seat_id, last_day)), None)
+
+
+def propose_substitute_for_leaver(session: Session, *, seat_id: int, last_day: date) -> SeatRow | None:
+    """Return who would be next in turn if the holder's later seats were removed too."""
+    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
+    seat = next((row for row in seats if row.id == seat_id), None)
+    if seat is None:
+        return None
+    register = queries.get_board_register(session)
+    left = tuple(row for row in register.tenures if row.person_id != seat.person_id or row.first_day <= last_day)
+    return next(iter(list_entitled_substitutes(seat, last_day, seats, replace(register, tenures=left))), None)
 
 
 def list_offers(session: Session, seats: list[SeatRow], today: date) -> list[SteppingIn]:

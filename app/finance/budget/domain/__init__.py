@@ -12,6 +12,7 @@ YEARS_AHEAD = 3
 
 SENTENCES = {
     "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och försök igen.",
+    "budget.recipient_gone": "{address} tillhör någon som har slutat eller har ett stängt konto. Ange en annan adress.",
     "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med det.",
     "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
     "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",

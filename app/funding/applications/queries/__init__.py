@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
+from app.association.organisation.queries import has_given_up
 from app.funding.applications import domain, models
 from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted
@@ -16,6 +17,9 @@ from app.kernel.database import db
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
+
+HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
+"""A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
 
 
 def get_application(session: Session, application_id: int) -> Application:
@@ -33,7 +37,8 @@ def find_application_for_case(session: Session, case_id: int) -> Application | N
 def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
-    people = select(Collaborator.person_id, Collaborator.part).where(Collaborator.application_id == application.id)
+    people = select(Collaborator.person_id, Collaborator.part)
+    people = people.where(Collaborator.application_id == application.id, ~HAS_LEFT)
     groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
     rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
@@ -86,6 +91,21 @@ def list_collaborators(session: Session, application_id: int) -> Sequence[Collab
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()
+
+
+def list_remaining_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
+    """List the collaborators, less those who have left."""
+    return db.execute(session, _select_remaining_collaborators(application_id=application_id)).scalars().all()
+
+
+@db.prepared
+def _select_remaining_collaborators(*, application_id: int) -> db.Statement:
+    return (
+        select(Collaborator)
+        .where(Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
+        .options(joinedload(Collaborator.person))
+        .order_by(Collaborator.id)
+    )
 
 
 def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int]:
@@ -198,7 +218,7 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
         assigned = select(models.Preparation.application_id).where(models.Preparation.body_id.in_(body_ids))
         conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
-        is_own = models.Collaborator.person_id == actor.person_id
+        is_own = (models.Collaborator.person_id == actor.person_id) & ~HAS_LEFT
         conditions.append(Application.id.in_(select(models.Collaborator.application_id).where(is_own)))
     return and_(~Application.moved_in, or_(*conditions))
 

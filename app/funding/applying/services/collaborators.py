@@ -139,6 +139,8 @@ def replace_contact(
         session, actor, application, person, WriterPart.SUBMIT
     )
     new_contact.part = WriterPart.SUBMIT
+    if new_contact not in application_queries.list_remaining_collaborators(session, application_id):
+        new_contact.added_at = clock.now()  # she had left, and is back
     leaving = collaborator_by_person.get(leaving_id or 0)
     replacement_text = ""
     if leaving is not None:

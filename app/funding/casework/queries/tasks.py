@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall
+from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
 from app.kernel.database import db
 
@@ -125,5 +126,7 @@ def _select_waiting() -> db.Statement:
 def list_own_open_completions(session: Session, person_id: int) -> list[WaitingRow]:
     """List the open completion requests of applications that a person collaborates on."""
     joined = _select_waiting_rows().join(Collaborator, Collaborator.application_id == Application.id)
-    query = joined.where(Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN)
+    query = joined.where(
+        Collaborator.person_id == person_id, ~HAS_LEFT, CompletionRequest.state == domain.CompletionState.OPEN
+    )
     return db.fetch_all(session, WaitingRow, query)

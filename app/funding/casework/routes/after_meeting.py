@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision, DecisionLetter
     from app.meetings.agenda.models import Meeting
 
+_UNREACHABLE = "Ingen hos den sökande kan nås med e-post. Byt kontakt, eller skicka dokumentet på papper."
+
 
 def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
     """Yield the rows of each application whose decision in effect was made at the meeting."""
@@ -61,7 +63,8 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         return None
     _, context = letters.get_decision_and_letter(session, application)
     if obstacle := _find_letter_obstacle(session, decision, context) or _find_obstacle(session, application, context):
-        return replace(row, note=obstacle, state="Inte skickat", actions=[Action("Öppna beslutsmeddelandet", href)])
+        actions = [Action("Öppna beslutsmeddelandet", href), *_list_remedies(application, obstacle)]
+        return replace(row, note=obstacle, state="Inte skickat", actions=actions)
 
     def send(own_lines: str | None) -> None:
         application_queries.get_application_for_update(session, application.id)
@@ -109,7 +112,13 @@ def _find_obstacle(session: Session, application: Application, context: Context)
     if by_post:
         names = join_words(row.name or row.email for row in by_post)
         return f"Ärendet har en sekretessmarkering, och {names} behöver få dokumentet på papper."
-    return "" if recipients else "Den sökande saknar e-postadress och behöver få dokumentet på papper."
+    return "" if recipients else _UNREACHABLE
+
+
+def _list_remedies(application: Application, obstacle: str) -> list[Action]:
+    if obstacle != _UNREACHABLE:
+        return []
+    return [Action("Byt kontakt", url_for("applications.change_contact", application_id=application.id))]
 
 
 def _describe_recipients(session: Session, application: Application) -> str:
@@ -145,7 +154,7 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
         return replace(waiting, note="Den skickas när den sökande har fått beslutsmeddelandet.")
     context = get_agreement_context(session, application, agreement_queries.find_agreement(session, application.id))
     if obstacle := _find_obstacle(session, application, context):
-        return replace(waiting, note=obstacle)
+        return replace(waiting, note=obstacle, actions=[*waiting.actions, *_list_remedies(application, obstacle)])
 
     def offer(_answer: object) -> None:
         application_queries.get_application_for_update(session, application.id)

@@ -296,7 +296,7 @@ def _render_request_page(
         confirms=new_giro or bool(payment_request.payment and payment_request.payment.listed),
         hindrances=_build_error_links(initiative.id, errors + holds) if can_read_money else [],
         cautions=list_approver_warnings(session, actor, payment_request, account) if is_reviewing else [],
-        why_not=[format_error(DomainError(codes[0])) for codes in reasons.values() if codes],
+        why_not=list(dict.fromkeys(format_error(DomainError(codes[0])) for codes in reasons.values() if codes)),
         in_turn=queries.list_next_approvers(session, payment_request)
         if payment_request.state in domain.NEXT_STEP
         else [],

@@ -36,7 +36,11 @@ def list_people(session: Session, round_: Preparation, opinions: Collection[Opin
     """List those who speak in the group today for the members behind these opinions."""
     member_ids = {opinion.member_organisation_id for opinion in opinions}
     seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today()) if member_ids else ()
-    return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id in member_ids]
+    return [
+        Recipient(seat.name, seat.email if organisation.may_email(session, seat.email) else "")
+        for seat in seats
+        if seat.member_organisation_id in member_ids
+    ]
 
 
 def _queue(session: Session, round_: Preparation, email: Email, people: list[Recipient]) -> int:

@@ -82,7 +82,7 @@ def list_addressees(session: Session, batch: Batch) -> list[Addressee]:
     """List, once for each e-mail address, those whose organisations have not answered everything."""
     seats_by_email: dict[str, list[SeatRow]] = {}
     for seat in organisation.list_seats_on(session, body_id=batch.first.body_id, day=clock.today()):
-        if seat.email and seat.member_organisation_id:
+        if seat.member_organisation_id and organisation.may_email(session, seat.email):
             seats_by_email.setdefault(seat.email.lower(), []).append(seat)
     addressees = []
     for seats in seats_by_email.values():

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
+from app.association.organisation.queries import may_email
 from app.association.register.models import Record, RecordFile
 from app.funding.agreements.domain import ReportDay
 from app.funding.agreements.models import AgreementReport
@@ -301,7 +302,10 @@ def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> 
         people[latest[application_id]] = {
             row.get("email"): row.get("name") for row in contacts if row.get("role") == "contact"
         }
-    return {key: [(name or "", email) for email, name in names.items() if email] for key, names in people.items()}
+    return {
+        key: [(name or "", email) for email, name in names.items() if may_email(session, email)]
+        for key, names in people.items()
+    }
 
 
 def list_reports_to_review(session: Session) -> list[tuple[ProgressReport, str]]:

@@ -10,6 +10,7 @@ from app.decisions.extracts.domain import Contact
 from app.decisions.extracts.queries import LetterRow
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application, Collaborator
+from app.funding.applications.queries import HAS_LEFT
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.database import db
@@ -54,6 +55,6 @@ def list_applicant_contacts(session: Session) -> list[Contact]:
         select(Application.name, Application.organisation, Person.email)
         .join(Collaborator, Collaborator.application_id == Application.id)
         .join(Person, Person.id == Collaborator.person_id)
-        .where(Person.email != "", Collaborator.part != WriterPart.FORMER)
+        .where(Person.email != "", Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
         .order_by(Application.id.desc(), Collaborator.id),
     )

@@ -117,7 +117,7 @@ def _inflect_changed(parts: Sequence[str]) -> str:
 
 def _describe_convened_changes(old: Context, new: Context) -> Iterable[str]:
     if any(old.get(name) != new.get(name) for name in _CONVENED_KEYS):
-        yield "Uppgifterna om vilka som är sammankallade är ändrade."
+        yield "Listan över kallade är ändrad."
 
 
 def _describe_annex_changes(old: Context, new: Context) -> Iterable[str]:

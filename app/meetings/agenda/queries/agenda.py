@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts import queries as accounts
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.queries import has_given_up
 from app.association.register.domain import CaseState, MeetingAhead
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
@@ -386,6 +387,15 @@ def list_author_ids(session: Session, item_id: int) -> Sequence[int]:
     return sorted(session.scalars(select(ItemAuthor.person_id).filter_by(agenda_item_id=item_id)))
 
 
+_IS_STILL_AUTHOR = ~has_given_up(ItemAuthor.person_id, "author")
+
+
+def get_remaining_author_ids(session: Session, item_id: int) -> frozenset[int]:
+    """Return an item's co-authors, less those who have left."""
+    statement = select(ItemAuthor.person_id).where(ItemAuthor.agenda_item_id == item_id, _IS_STILL_AUTHOR)
+    return frozenset(session.scalars(statement))
+
+
 def list_items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
     """Return a co-author's items on open agendas from a day on, the nearest first."""
     statement = _select_items_written_by(person_id=person_id, day=day)
@@ -394,7 +404,7 @@ def list_items_written_by(session: Session, person_id: int, day: date) -> Sequen
 
 @prepared
 def _select_items_written_by(*, person_id: int, day: date) -> Statement:
-    authored_item_ids = select(ItemAuthor.agenda_item_id).where(ItemAuthor.person_id == person_id)
+    authored_item_ids = select(ItemAuthor.agenda_item_id).where(ItemAuthor.person_id == person_id, _IS_STILL_AUTHOR)
     is_upcoming = Meeting.state.in_(AGENDA_OPEN), Meeting.held_on >= day
     return _select_items(AgendaItem.id.in_(authored_item_ids), *is_upcoming)
 

@@ -65,6 +65,7 @@ def select_invited(meeting_id: int, *columns: Any) -> Select[*tuple[Any, ...]]:
 def _select_convener_id() -> ColumnElement[int]:
     """Select the chosen convener or, if her office has ended, its holder on the day. NULL if it is vacant.
 
+    The vice chair convenes while there is no chair.
     Somebody who stays in another role, and whose office ended before the meeting was planned, was chosen as herself.
     """
     own = aliased(Seat)
@@ -83,10 +84,10 @@ def _select_convener_id() -> ColumnElement[int]:
     lost_office = has_seat(is_convening(own), has_ended, own.valid_to >= planned_on)
     successor = (
         select(holder.person_id)
-        .join(held, held.role == holder.role)
+        .join(held, (held.role == holder.role) | ((held.role == Role.CHAIR) & (holder.role == Role.VICE_CHAIR)))
         .where(held.person_id == Meeting.convener_id, is_convening(held), held.valid_to < Meeting.held_on)
         .where(is_convening(holder), _is_valid_at_meeting(holder))
-        .order_by(held.valid_to.desc(), holder.valid_from.desc(), holder.id)
+        .order_by(held.valid_to.desc(), held.role != holder.role, holder.valid_from.desc(), holder.id)
         .limit(1)
         .correlate_except(held, holder)
     )
@@ -138,6 +139,17 @@ def select_authored_items(after: date) -> Select[*tuple[Any, ...]]:
     return (
         select(ItemAuthor.person_id, AgendaItem.id.label("row_id"), AgendaItem.heading, Meeting.day, Meeting.held_on)
         .join(AgendaItem, AgendaItem.id == ItemAuthor.agenda_item_id)
+        .join(Meeting, Meeting.id == AgendaItem.meeting_id)
+        .where(Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after)
+    )
+
+
+def select_presented_items(after: date) -> Select[*tuple[Any, ...]]:
+    """Select the coming items whose presenter, which is typed text, has a person's name in it."""
+    columns = (AgendaItem.id.label("row_id"), AgendaItem.heading, Meeting.day, Meeting.held_on)
+    return (
+        select(Person.id.label("person_id"), *columns)
+        .join(AgendaItem, AgendaItem.presenter.contains(Person.name))
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
         .where(Meeting.state.in_(sorted(AGENDA_OPEN)), Meeting.held_on > after)
     )

@@ -401,7 +401,7 @@ def _get_writable_item_or_404(day: date, item_id: int) -> tuple[Meeting, AgendaI
     session = db.session()
     meeting = queries.get_meeting_on(session, day)
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
-    access = ItemAccess(frozenset(item_queries.list_author_ids(session, item.id)))
+    access = ItemAccess(item_queries.get_remaining_author_ids(session, item.id))
     if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item

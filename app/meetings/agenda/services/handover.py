@@ -57,6 +57,7 @@ def list_duties() -> list[Duty]:
             invited.select_convened_by,
             _describe_meeting,
             Meeting.convener_id,
+            "Med Ingen ännu kallar den som har samma uppdrag den dagen, och vice ordföranden om ordförande saknas.",
             slot=SoleHolder(Meeting.convener_id),
             subject=Meeting,
             outcomes=(Outcome.WAIT, Outcome.DROP),
@@ -85,6 +86,14 @@ def list_duties() -> list[Duty]:
             slot=_Authors(),
             subject=AgendaItem,
             needs_login=True,
+        ),
+        Duty(
+            "presenter",
+            "Föredragande",
+            invited.select_presented_items,
+            _describe_item,
+            advice="Namnet står kvar på dagordningen. Öppna punkten och ange en annan föredragande.",
+            is_task=False,
         ),
         Duty(
             "summoned",

@@ -254,7 +254,7 @@ class _SubstituteNotifier:
         email = notifications.render_substitute_request(
             self.meeting, regular=regular_name, has_answered=row.answer is not None, link=self._build_link(row)
         )
-        self._send(row, email)
+        self._queue(row, email)
         self.queue_to_regular(regular, row.person.name)
         self._log(f"frågade {row.person.name} om att tjänstgöra för {regular_name}")
 
@@ -262,7 +262,7 @@ class _SubstituteNotifier:
         email = notifications.render_substitute_request(
             self.meeting, regular="", has_answered=row.answer is not None, link=self._build_link(row)
         )
-        self._send(row, email)
+        self._queue(row, email)
         self._log(f"frågade {row.person.name} om att tjänstgöra på en vakant plats")
 
     def release_from_vacancy(self, row: Reply) -> None:
@@ -283,6 +283,11 @@ class _SubstituteNotifier:
 
     def _send(self, recipient: Reply, email: Email) -> None:
         if may_email(self.session, recipient.person.email):
+            self._queue(recipient, email)
+
+    def _queue(self, recipient: Reply, email: Email) -> None:
+        """A substitute with a seat is asked to serve, as she is summoned, even if her account is closed."""
+        if recipient.person.email:
             queue_rendered(
                 self.session,
                 email,

@@ -8,6 +8,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.organisation.queries import may_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -55,7 +56,7 @@ def send_draft(session: Session, *, actor: Actor, meeting: Meeting) -> list[str]
     ]
     if not chairs:
         raise DomainError("review.no_chair")
-    recipients = [chair for chair in chairs if chair.email]
+    recipients = [chair for chair in chairs if may_email(session, chair.email)]
     if not recipients:
         raise DomainError("review.chair_without_email", name=chairs[0].name)
     for chair in recipients:

@@ -8,18 +8,23 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation import queries
+from app.association.organisation.domain.offices import Office
 from app.association.organisation.services import duties, leaving
+from app.association.organisation.services.offices import give_office
 from app.association.register import services as register
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.queries import list_collaborators
+from app.funding.approvers.models import ApproverConfirmation
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.meetings.agenda.domain import InviteePart
 from app.meetings.agenda.models import ItemAuthor
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.services import planning
 from tests.factories import meetings
 from tests.factories.applications import create_application
+from tests.factories.leaving import list_handover_links
 from tests.factories.people import create_login, create_person, create_seat
 
 PAST, FUTURE = "2017-02-10", "2017-02-20"
@@ -161,15 +166,16 @@ def test_the_substitute_steps_in_and_out_again(db_session, world, clerk):
 
 @pytest.mark.parametrize(("steps_in", "roles"), [("y", [Role.REGULAR, Role.SUBSTITUTE]), (None, [Role.SUBSTITUTE])])
 def test_the_seats_form_offers_the_substitute_and_leads_on(db_session, world, clerk, steps_in, roles):
-    meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
+    meeting = meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
     (seat,) = queries.list_person_seats(db_session, world.chair.person_id)
 
     response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, steps_in=steps_in)
 
     assert [role for role, _ in list_seats(db_session, world.board_users[5])] == roles
-    assert response.location == build_path(world.chair, PAST)
+    assert response.location == f"{build_path(world.chair, PAST)}&uppdrag={seat.id}"
     assert "Sammankallande: vem tar över?" in clerk.get(response.location).words
-    assert list_stranded(db_session) == ["Bo Almqvist"]
+    assert find_convener(db_session, meeting) == world.vice_chair.person
+    assert list_stranded(db_session) == []
 
 
 def test_saving_a_seat_unchanged_seats_nobody(db_session, world, clerk):
@@ -233,3 +239,80 @@ def test_a_seat_in_the_next_term_is_removed_and_restored(db_session, world, cler
 
     take_back(clerk, user)
     assert list_seats(db_session, user) == [(Role.MEMBER, None), (Role.AUDITOR, date(2021, 3, 31))]
+
+
+def elect(session, director, user, first_day):
+    give_office(session, actor=director, person_id=user.person_id, office=Office.CHAIR, first_day=first_day)
+
+
+@pytest.mark.parametrize(("index", "role"), [(0, Role.CHAIR), (2, Role.REGULAR)], ids=["chair", "chair-elect"])
+def test_leaving_when_one_seat_ends_takes_the_later_ones_too(db_session, world, director, clerk, index, role):
+    leaver = world.board_users[index]
+    elect(db_session, director, world.board_users[2], date(2017, 2, 21))
+    path = build_path(leaver, FUTURE)
+    assert ("får inte tillbaka uppdraget" in clerk.get(path).words) == (role is Role.REGULAR)
+
+    press(clerk, path, closes_account="yes")
+
+    assert list_seats(db_session, leaver) == [(role, date(2017, 2, 20))]
+    assert list_seats(db_session, world.board_users[index + 5])[0] == (Role.REGULAR, date(2019, 3, 31))
+    take_back(clerk, leaver)
+    assert len(list_seats(db_session, leaver)) == 2
+
+
+@pytest.mark.parametrize(
+    ("answer", "status", "seat_count", "substitute_role"),
+    [("", 422, 2, Role.SUBSTITUTE), ("remove", 303, 1, Role.REGULAR)]
+    + [(answer, 303, 2, Role.SUBSTITUTE) for answer in ("keep", None)],
+)
+def test_the_seats_form_asks_about_later_seats(
+    db_session, world, director, clerk, answer, status, seat_count, substitute_role
+):
+    elect(db_session, director, world.board_users[2], date(2017, 3, 1))
+    seat = queries.list_person_seats(db_session, world.chair.person_id)[0]
+
+    response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, later_seats=answer)
+
+    assert (response.status_code, len(list_seats(db_session, world.chair))) == (status, seat_count)
+    assert list_seats(db_session, world.board_users[5])[0][0] is substitute_role
+
+
+def test_the_vice_chair_convenes_until_there_is_a_new_chair(db_session, world, director, clerk, case):
+    meeting = meetings.create_meeting(db_session, world, convener_id=world.chair.person_id)
+    case.responsible_id = world.chair.person_id
+
+    press(clerk, build_path(world.chair, FUTURE), closes_account="no")
+
+    (departure,) = queries.list_departures(db_session, world.chair.person_id)
+    assert [row.successor_id for row in departure.handovers] == [None, None]
+    assert find_convener(db_session, meeting) == world.vice_chair.person
+    elect(db_session, director, world.board_users[2], date(2017, 2, 22))
+    assert find_convener(db_session, meeting) == world.board_users[2].person
+
+
+def test_a_later_seat_that_has_been_used_leads_to_a_later_last_day(db_session, world, clerk):
+    meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
+    user = world.board_users[2]
+    (seat,) = queries.list_person_seats(db_session, user.person_id)
+
+    refused = press(clerk, build_path(user, "2014-01-01"), closes_account="no")
+
+    assert f"Uppdraget som ledamot från {seat.valid_from} har använts" in refused.words
+    assert build_path(user, seat.valid_from) in [link.get("href") for link in refused.tree.iter("a")]
+
+
+def test_a_typed_presenter_is_pointed_out(db_session, world):
+    item = meetings.create_meeting(db_session, world).items[0]
+    item.presenter = "Maj Lindell, förbundschef"
+
+    assert [link.text for link in list_handover_links(db_session, world.director, "presenter")] == [item.heading]
+    assert list_handover_links(db_session, world.administrator, "presenter") == []
+
+
+def test_a_confirmed_approver_is_pointed_out(db_session, world):
+    user = world.group_users[0]
+    assert list_handover_links(db_session, user, "approver") == []
+
+    db_session.add(ApproverConfirmation(person_id=user.person_id, confirmed_at=kernel_clock.now(), last_entry_id=0))
+
+    assert [link.text for link in list_handover_links(db_session, user, "approver")] == ["Attestanter"]

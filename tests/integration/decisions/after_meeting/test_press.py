@@ -27,7 +27,9 @@ from app.documents.secrecy.queries import list_secret_files
 from app.funding.agreements import services as agreements
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts
+from app.funding.applications.queries import list_collaborators
 from app.funding.rulings.models import DecisionLetter
+from app.funding.rulings.services.letters import send_letter
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -38,6 +40,7 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.signing.models import AttestedDocument
 from app.records.record_requests.services.answering import list_findings
 from tests.factories import board, cycle
+from tests.factories.leaving import record_leaving
 from tests.factories.people import create_applicant, create_member_boards, create_person, create_world
 from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
 from tests.integration.decisions.public_minutes.minutes import (
@@ -340,3 +343,16 @@ def test_the_row_says_that_an_agreement_lacks_an_organisation_number(world, gran
     for number in ("", "802000-0009"):
         granted.organisation_number = number
         assert (sentence in map_rows(office.get(PAGE), READY)[f"agreement-{granted.id}"]) is (not number)
+
+
+def test_nothing_is_offered_as_sent_to_a_contact_who_has_left(db_session, world, granted, as_user):
+    (contact,) = list_collaborators(db_session, granted.id)
+    record_leaving(db_session, cycle.office(world), contact.person_id)
+    office = as_user(world.director)
+
+    row = map_rows(office.get(PAGE), WAITING)[f"letter-{granted.id}"]
+    assert ("kan nås med e-post" in row, "Byt kontakt" in row) == (True, True)
+
+    send_letter(db_session, actor=cycle.office(world), application_id=granted.id)
+    assert db_session.scalars(select(DecisionLetter.sent_to)).all() == [""]
+    assert "Byt kontakt" in map_rows(office.get(PAGE), WAITING)[f"agreement-{granted.id}"]

@@ -26,6 +26,7 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, outcomes, writing
 from tests.factories import cycle
+from tests.factories.leaving import record_leaving
 from tests.factories.people import create_person, create_seat
 from tests.support.snapshots import snapshot
 
@@ -447,3 +448,15 @@ def test_an_open_commission_to_the_director_follows_the_office(db_session, world
         db_session, actor=scenario.actor, commission_id=by_office.id, text="Klart.", reported_on=kernel_clock.today()
     )
     assert by_office.person_id == nora.id
+
+
+def test_somebody_who_has_left_cannot_open_her_commission(db_session, world, as_user):
+    user = world.group_users[0]
+    scenario = CommissionScenario(db_session, world)
+    path = f"/uppdrag/{scenario.give(person_id=user.person_id).id}"
+    scenario.attest()
+    assert as_user(user).get(path).status_code == 200
+
+    record_leaving(db_session, scenario.actor, user.person_id)
+
+    assert as_user(user).get(path).status_code == 404

@@ -197,10 +197,11 @@ def test_a_recused_chair_does_not_approve_the_payments(db_session, world):
     recuse(db_session, world, initiative.case_id, world.chair)
     request = PaymentRequest(initiative=initiative, state=RequestState.CHECKED)
 
-    def list_reasons(user):
+    def list_reasons(user, event=RequestEvent.APPROVE):
         with db_session.no_autoflush:
             participants = payments.load_participants(db_session, request, user.person_id)
-        return REQUEST_MACHINE.blocking_reasons(request.state, RequestEvent.APPROVE, participants)
+        return REQUEST_MACHINE.blocking_reasons(request.state, event, participants)
 
-    assert list(list_reasons(world.chair)) == ["payment.recused"]
+    for event in (RequestEvent.APPROVE, RequestEvent.RETURN, RequestEvent.REFUSE):
+        assert list(list_reasons(world.chair, event)) == ["payment.recused"]
     assert list(list_reasons(world.vice_chair)) == []

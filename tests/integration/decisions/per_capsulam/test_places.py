@@ -15,6 +15,7 @@ from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from tests.factories.leaving import list_handover_links
 from tests.factories.people import create_login, create_person, create_seat
 
 YESTERDAY, TODAY = date(2017, 2, 14), date(2017, 2, 15)
@@ -417,3 +418,11 @@ def test_rule_pc_too_few_answers_for_the_seats_decide_nothing(db_session, world,
     for user in world.board_users[:5]:
         question = submit_answer(user, sent_question)
     assert (question.state, question.number) == (PcState.STOPPED, None)
+
+
+def test_the_handover_lists_a_question_until_she_has_answered(db_session, world, sent_question, submit_answer):
+    assert [link.href for link in list_handover_links(db_session, world.chair, "per_capsulam")] == [
+        f"/per-capsulam/{sent_question.id}"
+    ]
+    submit_answer(world.chair, sent_question)
+    assert list_handover_links(db_session, world.chair, "per_capsulam") == []

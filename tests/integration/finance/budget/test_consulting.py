@@ -15,7 +15,9 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Annex
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
+from tests.factories.leaving import record_leaving
 from tests.factories.meetings import create_meeting
+from tests.factories.people import actor_for
 from tests.support.returned_links import assert_replaced
 
 HOME, ACT = "/samrad/2018", "/samrad/2018/andra"
@@ -154,3 +156,14 @@ def test_a_link_that_comes_back_in_post_is_replaced_and_the_answer_stays(desk, n
     new_link = assert_replaced(desk.session, member, outbox, link, "kansli@norrsele.example")
 
     assert member.get(new_link).value("text") == "Mer till kusten."
+
+
+def test_the_address_of_somebody_who_has_left_is_refused(desk, outbox):
+    gone = desk.world.group_users[0]
+    record_leaving(desk.session, actor_for(desk.world.director), gone.person_id)
+    desk.draft()
+
+    refused = desk.fill(HOME, {f"email-{desk.ids[-1]}": gone.email})
+
+    assert "tillhör någon som har slutat" in refused.words
+    assert outbox() == []

@@ -73,6 +73,9 @@ def test_the_convener_follows_the_chair(db_session, world):
 
     end_seat(db_session, world.chair)
     create_seat(db_session, world.chair.person, Role.REGULAR, body=world.board, valid_from=FIRST_DAY)
+    assert services.build_draft_context(db_session, meeting)["sammankallande"] == "Ann Edvall, vice ordförande"
+
+    end_seat(db_session, world.vice_chair)
     assert services.build_draft_context(db_session, meeting)["sammankallande"] == world.association.name
 
     create_seat(

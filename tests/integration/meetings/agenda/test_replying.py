@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import update
 
 from app.association.organisation.models import Seat
+from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
@@ -344,3 +345,13 @@ def test_a_cancellation_goes_to_the_address_that_the_register_has_now(db_session
     summoning.cancel_meeting(db_session, actor=None, meeting=summoned, reason="Snöoväder")
 
     assert "ny@hemma.example" in [mail.recipient for mail in outbox()]
+
+
+def test_rule_sub_a_substitute_whose_account_is_closed_is_still_asked(db_session, world, summoned, say, outbox):
+    substitute = world.board_users[7]
+    substitute.closed_at = kernel_clock.now()
+    before = len(outbox())
+
+    say(world.board_users[2], NO)
+
+    assert substitute.person.email in [message.recipient for message in outbox()[before:]]

@@ -262,8 +262,8 @@ def test_office_sees_which_signer_has_no_email(db_session, world, as_user):
     world.chair.person.email = ""
     _meeting, _version, page = freeze_minutes(db_session, world)
 
-    assert "Har ingen e-postadress" in as_user(world.administrator).get(page).text
-    assert "Har ingen e-postadress" not in as_user(world.board_users[2]).get(page).text
+    assert "Kan inte nås med e-post" in as_user(world.administrator).get(page).text
+    assert "Kan inte nås med e-post" not in as_user(world.board_users[2]).get(page).text
 
 
 def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(db_session, world, as_user, clock):

@@ -21,6 +21,7 @@ from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
 from tests.factories import year_documents as make
+from tests.factories.leaving import list_handover_links
 from tests.factories.people import PASSWORD
 from tests.integration.records.archive.conftest import make_pdfs
 from tests.integration.reporting.annual_report.conftest import REPORT
@@ -45,8 +46,11 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     form = chair.get(sign).form() | proof
     assert "en annan fil" in chair.post(sign, data=form | {"sha256": "0" * 64}).words
     assert chair.post(sign, data=form | {"password": "fel"}).status_code == 422
+    assert [link.href for link in list_handover_links(db_session, world.chair, "annual_report")] == [REPORT]
     assert chair.post(sign, data=form).location == chair.post(sign, data=form).location == REPORT
     assert "Underteckna årsredovisning 2016" not in chair.get("/oversikt").words
+
+    assert list_handover_links(db_session, world.chair, "annual_report") == []
 
     others = [user.person_id for user in world.board_users[1:5]]
     paper = {"person_ids": others[:3], "day": "15 feb 2017", "file": as_form_file(make.SCAN)}

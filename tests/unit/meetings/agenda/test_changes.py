@@ -99,4 +99,4 @@ def test_new_time_and_place_are_reported_with_the_old_ones(new):
 def test_changed_invitees_are_reported(new):
     new["ledamoter"].append({"text": "Ann Edvall"})
 
-    assert describe_changes(OLD, new) == ["Uppgifterna om vilka som är sammankallade är ändrade."]
+    assert describe_changes(OLD, new) == ["Listan över kallade är ändrad."]
