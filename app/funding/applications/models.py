@@ -6,7 +6,16 @@ from collections.abc import Iterable
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    UniqueConstraint,
+    false,
+    text,
+)
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -511,6 +520,9 @@ class Preparation(Base):
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     meeting_id: Mapped[int | None] = mapped_column(ForeignKey("group_meeting.id"), index=True)
     due_on: Mapped[date | None]  # the last day for opinions
+    is_due_day_untold: Mapped[bool] = mapped_column(
+        default=False, server_default=false()
+    )  # changed since they were asked
     meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
     notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting

@@ -302,6 +302,7 @@ def list_applications_before(session: Session, meeting: Meeting) -> list[Applica
     return list(session.scalars(statement.order_by(Application.id)))
 
 
-def list_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> list[str]:
-    withdrawn_ids = select(Application.case_id).where(Application.state == ApplicationState.WITHDRAWN)
-    return list(session.scalars(select(Case.number).where(Case.number.in_(case_numbers), Case.id.in_(withdrawn_ids))))
+def map_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> dict[str, bool]:
+    statement = select(Case.number, Application.state).join(Application, Application.case_id == Case.id)
+    rows = session.execute(statement.where(Case.number.in_(case_numbers)))
+    return {number: state is ApplicationState.WITHDRAWN for number, state in rows}

@@ -42,7 +42,7 @@ def init_app(app: Flask) -> None:
     register.matter_called.subscribe(declines.put_decline_on_agenda)
     other_holders.subscribe(board_day.list_holders)
     others_told.subscribe(board_day.on_told)
-    withdrawn_cases.subscribe(queries.list_withdrawn_cases)
+    withdrawn_cases.subscribe(queries.map_withdrawn_cases)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

@@ -46,7 +46,10 @@ class CallForm(EditForm):
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
     )
     opens_on = DateField("Första ansökningsdag", "Fyll i första dagen att söka.")
-    closes_on = DateField("Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden.")
+    closes_on = DateField(
+        "Sista ansökningsdag",
+        description="Lämna tomt om man kan söka hela tiden. En passerad dag stänger utlysningen direkt.",
+    )
     open_to_all = BooleanField("Öppen för alla. Visas på de publika sidorna.", default=True)
 
     def to_facts(self) -> CallFacts:

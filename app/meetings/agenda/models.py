@@ -336,6 +336,19 @@ class QuotedMatter(Base):
     agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id", ondelete="CASCADE"), primary_key=True)
 
 
+class LeftMark(Base):
+    """The mark of a removed item, or of one of its annexes, until the matter or case is on an agenda again."""
+
+    __tablename__ = "left_mark"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    waiting_matter_id: Mapped[int | None] = mapped_column(ForeignKey("waiting_matter.id", ondelete="CASCADE"))
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id", ondelete="CASCADE"))
+    annex_title: Mapped[str | None] = mapped_column(info=holds.typed("Namn på en borttagen bilaga"))  # None: the item
+    document_id: Mapped[int | None] = mapped_column(ForeignKey("document.id", ondelete="SET NULL"))
+    provision: Mapped[str] = mapped_column(info=holds.typed("Sekretessbestämmelse för ett borttaget ärende"))
+
+
 class ProposalClause(Base):
     """One att-sats of the proposed decision."""
 

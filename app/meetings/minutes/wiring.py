@@ -10,6 +10,7 @@ from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.kernel.http import menu
+from app.meetings.agenda.queries.earlier import at_the_table
 from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
 from app.meetings.minutes.domain import SENTENCES
@@ -28,7 +29,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     ways_out,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
-from app.meetings.minutes.services import access, attestation, freezing, handover, writing
+from app.meetings.minutes.services import access, attestation, freezing, handover, leaving_out, returning, writing
 
 
 def init_app(app: Flask) -> None:
@@ -41,6 +42,8 @@ def init_app(app: Flask) -> None:
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)
+    at_the_table.subscribe(returning.describe_item_at_the_table)
+    access.lock_checks.subscribe(leaving_out.warn_of_resumed)
     previous_changed.subscribe(writing.on_previous_meeting_changed)
     workspace_panels.subscribe(panel.build_minutes_panel)
     workspace_panels.subscribe(build_immediate_links_panel)

@@ -21,7 +21,7 @@ def list_holders(session: Session, meeting: Meeting) -> list[Holder]:
     return [
         Holder(
             Audience.APPLICANTS,
-            f"sökanden för {application.name}",
+            f"{application.organisation} ({application.name})",
             is_emailed=any(recipient.email for recipient in notifications.list_recipients(session, application)),
         )
         for application in queries.list_applications_before(session, meeting)

@@ -100,18 +100,26 @@ def call_edit(call_id: int) -> ViewResponse:
     """Change a call."""
     edited_call = call_queries.get_call(db.session(), call_id)
     form = EditCallForm.for_call(edited_call)
-    if form.validate_on_submit() and form.run_service(
-        services.edit_call,
-        actor=require_actor(),
-        call_id=call_id,
-        version=form.version.data or 0,
-        facts=form.to_facts(),
-        tell=form.tell.data,
-    ):
-        message = "Utlysningen är ändrad."
-        if form.tell.data:
-            message += " De som berörs av ändringen får e-post."
-        return flash_and_redirect(message, "applications.call", call_id=call_id)
+    earlier_last_day = edited_call.closes_on
+    if form.validate_on_submit():
+        email_count = form.run_for_result(
+            services.edit_call,
+            actor=require_actor(),
+            call_id=call_id,
+            version=form.version.data or 0,
+            facts=form.to_facts(),
+            tell=form.tell.data,
+        )
+        if email_count is not None:
+            message = "Utlysningen är ändrad."
+            last_day = form.closes_on.data
+            if last_day and last_day != earlier_last_day and last_day < clock.today():
+                message += (
+                    " Sista ansökningsdag har passerat, så inga utkast går att skicka in. Ändra dagen om den blev fel."
+                )
+            if email_count:
+                message += " De som berörs av ändringen får e-post."
+            return flash_and_redirect(message, "applications.call", call_id=call_id)
     holders = notices.describe_holders(db.session(), notices.list_holding_applications(db.session(), call_id))
     return form.render("funding/calls/call_form.html", call=edited_call, holders=holders)
 

@@ -57,8 +57,10 @@ def create_call(
 
 def edit_call(
     session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts, tell: bool = False
-) -> Call:
+) -> int:
     """Change a call at once for everybody. Without ``tell``, telling those concerned becomes a task.
+
+    Return the number of e-mails.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -69,15 +71,13 @@ def edit_call(
     before = call.terms
     earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
     if earlier is None:
-        return call
+        return 0
     verb = "ställde in" if call.is_called_off and not before.is_called_off else "ändrade"
     record_audit(session, actor, call, "edit_call", f"{verb} utlysningen {call.title}", **earlier)
     if compare_criteria(before.criteria, call.terms.criteria) is CriteriaStatus.CHANGED:
         call.criteria_changed_on = clock.today()
     notices.keep_earlier_terms(session, call, before)
-    if tell:
-        notices.settle_notices(session, actor=actor, call_id=call.id, tell=True)
-    return call
+    return notices.settle_notices(session, actor=actor, call_id=call.id, tell=True) if tell else 0
 
 
 def _validate_facts(facts: CallFacts) -> None:

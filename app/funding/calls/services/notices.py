@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.applications import notifications
 from app.funding.applications.domain import ONGOING, ApplicationState
-from app.funding.applications.domain.calls import CallChanges, CallTerms, compute_last_day
+from app.funding.applications.domain.calls import CallChanges, CallTerms, CriteriaStatus, compute_last_day
 from app.funding.applications.models import Application, Call, EarlierCall
 from app.funding.applications.queries import get_application_for_update
 from app.funding.applications.queries.calls import compare_with_call, get_call
@@ -141,6 +141,7 @@ def _render_notice(
         sentences=changes.sentences,
         purpose=spell_out_links(public.text) if changes.has_new_purpose else "",
         criteria=(spell_out_links(public.criteria) or "Inga.") if changes.has_new_criteria else "",
+        keeps_criteria=application.criteria_status is CriteriaStatus.CHANGED,
         to_reviewer=to_reviewer,
         link=notifications.build_application_url(application),
     )

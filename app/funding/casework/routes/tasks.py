@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CaseDeadline, compute_registration_deadline
 from app.decisions.after_meeting.domain import Topic, build_task
-from app.funding.applications.domain import ApplicationState, changes
+from app.funding.applications.domain import ApplicationState, OpinionState, changes
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
@@ -232,7 +232,23 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
             tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
         tasks += [_build_position_task(session, round_) for round_ in due_rounds if round_.meeting is None]
+        tasks += [_build_untold_task(round_, today) for round_ in open_rounds if _is_due_day_to_tell(round_, today)]
     return tasks
+
+
+def _is_due_day_to_tell(round_: Preparation, today: date) -> bool:
+    if not round_.is_due_day_untold or round_.due_on is None or round_.due_on < today:
+        return False
+    return round_.position is None and any(opinion.state is OpinionState.OPEN for opinion in round_.opinions)
+
+
+def _build_untold_task(round_: Preparation, today: date) -> Task:
+    return Task(
+        text=f"Meddela den nya sista dagen för yttranden om {round_.application.name}",
+        href=url_for("applications.preparation_times", application_id=round_.application_id),
+        due=today,
+        rule=round_.group,
+    )
 
 
 def _build_opinion_task(row: preparation_queries.RequestedOpinionRow) -> Task:

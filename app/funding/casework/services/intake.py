@@ -23,6 +23,7 @@ from app.funding.rulings.queries import find_decision_in_effect
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import render_email
+from app.meetings.minutes.services import leaving_out
 
 
 def register_application(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -106,6 +107,7 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     decision = find_decision_in_effect(session, application.id)
     is_referred_back = decision is not None and decision.kind is domain.DecisionKind.REFER_BACK
     resume_preparation(session, actor, application, is_referred_back=is_referred_back)
+    leaving_out.record_resumption(session, actor=actor, case_id=application.case.id)
     return application
 
 

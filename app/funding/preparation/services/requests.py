@@ -105,13 +105,14 @@ def build_personal_part(session: Session, batch: Batch, addressee: Addressee) ->
         link = build_application_url(waiting[0].application, "/beredning/yttrande")
     else:
         link = links.issue_link(session, batch.rounds, addressee.seat)
+    meeting = batch.first.meeting
     described = [] if batch.is_secret else waiting  # this part is sent as it is
     sentences = application_queries.map_one_sentences(session, [round_.application_id for round_ in described])
     return render_text(
         "funding/preparation/email/_personal_part.txt",
         descriptions=[_describe(round_, sentences.get(round_.application_id, "")) for round_ in described],
         group=batch.first.group,
-        meeting=batch.first.meeting,
+        meeting=meeting if meeting and meeting.held_on >= clock.today() else None,
         needs_login=needs_login,
         link=link,
     )
@@ -128,22 +129,30 @@ def _describe(round_: Preparation, sentence: str) -> str:
     )
 
 
-def request_opinions(session: Session, rounds: Iterable[Preparation], own_lines: OwnLines | None = None) -> int:
+def request_opinions(
+    session: Session, rounds: Iterable[Preparation], own_lines: OwnLines | None = None, *, is_resumed: bool = False
+) -> int:
     """E-mail those who have not answered in these rounds, and return the number of e-mails.
 
     Each person gets one e-mail for a meeting. It lists all that she owes for that meeting.
     """
     session.flush()
     new_rounds = set(rounds)
+    for round_ in new_rounds:
+        round_.is_due_day_untold = False
     count = 0
     for batch in (batch for batch in list_batches(session) if new_rounds.intersection(batch.rounds)):
         for addressee in (a for a in list_addressees(session, batch) if new_rounds.intersection(a.waiting)):
+            days = [round_.by_when for round_ in addressee.waiting]
             email = render_email(
                 "funding/preparation/email/opinion_request.txt",
                 names=[round_.application.name for round_ in addressee.waiting],
                 prefix=domain.TO_GROUP,
                 group=batch.first.group,
-                due_on=addressee.due_on,
+                due_on=min((day for day in days if day and day >= clock.today()), default=None),
+                resumed=[
+                    round_.application.name for round_ in addressee.waiting if is_resumed and round_ in new_rounds
+                ],
             )
             email = replace(email, own_lines=own_lines).with_paragraphs(build_personal_part(session, batch, addressee))
             notifications.queue_to_member(session, addressee.waiting[0], email, addressee.recipient)

@@ -178,7 +178,7 @@ def reschedule_round(
 ) -> int | None:
     """Change a round's due date for opinions, and the date of its group meeting.
 
-    With ``tell``, a new last day is sent to those who have not answered.
+    With ``tell``, a new last day is sent to those who have not answered. Without it, that becomes a task.
     If the meeting itself moves, return how many in the group are e-mailed.
 
     Raises:
@@ -190,7 +190,10 @@ def reschedule_round(
     is_new_day = due_on is not None and due_on != round_.due_on
     notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
-    if tell and is_new_day and not round_.meeting_only:
+    round_.is_due_day_untold = (
+        (is_new_day or round_.is_due_day_untold) and due_on is not None and not round_.meeting_only
+    )
+    if tell and round_.is_due_day_untold:
         requests.request_opinions(session, [round_])
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
     record_audit(session, actor, round_.application, "reschedule", f"ändrade tiden för yttrandena: {due_text}")
@@ -326,7 +329,7 @@ def resume_preparation(session: Session, actor: Actor, application: Application,
         if round_.due_on and round_.due_on < clock.today():
             round_.due_on = None
         if not round_.meeting_only and round_.position is None:
-            requests.request_opinions(session, [round_])
+            requests.request_opinions(session, [round_], is_resumed=True)
     elif round_.position is not None and not is_referred_back:
         log_text = f"lämnade ansökan till styrelsen igen, beredd i {round_.group}"
         advance_application(session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text)

@@ -1,8 +1,10 @@
 """Headings typed or pasted into the agenda's new row, one to a line."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import pairwise
+
+from app.kernel.text.swedish import join_words
 
 MAX_HEADINGS = 60  # in one paste
 MAX_HEADING_LENGTH = 300  # characters
@@ -32,3 +34,7 @@ def _counts_upward(matches: Sequence[re.Match[str]]) -> bool:
     if has_gaps and any(match["words"][0].islower() for match in matches):
         return False
     return bool(steps) and all(first < second for first, second in steps)
+
+
+def quote_headings(headings: Iterable[str]) -> str:
+    return join_words(f"”{heading}”" for heading in headings)

@@ -100,9 +100,12 @@ class ItemRow(NamedTuple):
     ruled: int = 0  # how many of the first att-satser come from a proposed ruling
     settled: str = ""  # of an item in a summons: the decision or withdrawal that has taken it off the agenda since
     is_withdrawn: bool = False
+    is_taken_off: bool = False  # an application that is neither withdrawn nor settled
 
     @property
     def settled_word(self) -> str:
+        if self.is_taken_off:
+            return "Utgår"
         return "Återtagen, utgår" if self.is_withdrawn else "Redan avgjort"
 
     @property

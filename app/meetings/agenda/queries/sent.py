@@ -31,8 +31,8 @@ _IS_SENT = AgendaItem.sent_as != ""
 settled_between_meetings: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
 """Answers, by case number, with a sentence on each of these cases that was settled between meetings."""
 
-withdrawn_cases: Hook[[Session, Collection[str]], Collection[str]] = Hook()
-"""Answers with those of these case numbers whose applications have been withdrawn."""
+withdrawn_cases: Hook[[Session, Collection[str]], Mapping[str, bool]] = Hook()
+"""Answers, for those of these case numbers that are applications, whether each has been withdrawn."""
 
 WITHDRAWN_SENTENCE = "Sökanden har återtagit ansökan."
 
@@ -77,21 +77,28 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
 
 
 def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple[ItemRow, ...]:
-    """Mark the sent items whose cases have been withdrawn, or settled between meetings."""
+    """Mark the sent items whose cases have been withdrawn or settled between meetings, and removed applications."""
     gone = _list_gone(session, meeting, sent.items) if sent.kept_count < len(sent.items) else []
     # An application that is withdrawn during the meeting keeps its item.
     asked = sent.items if meeting.state is MeetingState.IN_SESSION else gone
     numbers = {item.case_number for item in asked if item.case_number}
-    withdrawn = {number for answer in withdrawn_cases(session, numbers) for number in answer} if numbers else set()
+    of_applications = withdrawn_cases(session, numbers) if numbers else []
+    applications = {number: answer[number] for answer in of_applications for number in answer}
+    withdrawn = {number for number in applications if applications[number]}
     has_ruling = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting.id, AgendaItem.ruling.is_not(None))
     ruled_ids = set(session.scalars(has_ruling)) if withdrawn else set()
     gone_numbers = {item.case_number for item in gone if item.case_number}
     answers = settled_between_meetings(session, gone_numbers) if gone_numbers else []
     sentences = {number: sentence for answer in answers for number, sentence in answer.items()}
+    taken_off = (gone_numbers & applications.keys()) - sentences.keys() - withdrawn
+    if taken_off:
+        taken_off -= {item.case_number for item in load_agenda(session, meeting.id, ())}
 
     def mark(item: ItemRow) -> ItemRow:
         if item.case_number in withdrawn and (item in gone or item.id in ruled_ids):
             return item._replace(settled=WITHDRAWN_SENTENCE, is_withdrawn=True)
+        if item.case_number in taken_off:
+            return item._replace(settled="Ansökan har tagits från dagordningen.", is_taken_off=True)
         return item._replace(settled=sentences.get(item.case_number, "")) if item in gone else item
 
     return tuple(map(mark, sent.items))

@@ -8,8 +8,9 @@ from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.text.swedish import join_words, pluralize
+from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import forms
+from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.routes import get_authorized_meeting, pages, sheet
@@ -34,7 +35,7 @@ def add_headings(day: date) -> web.ViewResponse:
     if added.items:
         flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "visually-hidden")
     if added.skipped:
-        names = join_words(f"”{heading}”" for heading in added.skipped[:_MAX_NAMED])
+        names = quote_headings(added.skipped[:_MAX_NAMED])
         more = " med flera" if len(added.skipped) > _MAX_NAMED else ""
         flash(f"{names}{more} finns redan på dagordningen.", "info")
     return web.redirect_to(
@@ -56,7 +57,7 @@ def undo_paste(day: date) -> web.ViewResponse:
         headings.remove_empty_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
     )
     if kept_headings:
-        names = join_words(f"”{heading}”" for heading in kept_headings)
+        names = quote_headings(kept_headings)
         flash(f"{names} står kvar, eftersom någon har skrivit där. Resten är borttaget.", "warning")
     elif kept_headings is not None:
         flash("De inklistrade ärendena är borttagna.", "success")

@@ -24,6 +24,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.domain.telling import Audience, list_names
 from app.meetings.agenda.forms import (
     CancelForm,
@@ -211,7 +212,7 @@ def reinstate(day: date) -> ViewResponse:
         )
     message = f"Sammanträdet hålls. {TOLD_MESSAGE}" if is_told else "Sammanträdet hålls."
     if removed_headings:
-        message += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(removed_headings)}."
+        message += f" Följande har redan tagits upp och har därför tagits bort: {quote_headings(removed_headings)}."
     flash(message, "success")
     return redirect_after_change(meeting)
 

@@ -26,7 +26,7 @@ from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minute
 from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries import earlier, sending
 from app.meetings.agenda.queries.by_link import list_link_reader_ids
 from app.meetings.agenda.queries.meetings import MeetingWhole
 from app.meetings.agenda.queries.shared_annexes import list_shared_annexes
@@ -101,6 +101,7 @@ def render_sheet(
         since=parts.get_changes_since_summons(whole),
         offers=offers,
         left_annexes=[annex for annex in list_shared_annexes(session, meeting) if annex.is_left_readable],
+        differences=earlier.list_differences(session, items),
         standings=STANDING_WORDS,
         exposures=_list_readers_if_marked(stored_item) if stored_item else (),
         doubtful_ids={item.id for item in facts.items if any(remark.is_warning for remark in item.remarks)},

@@ -9,12 +9,14 @@ from app.association.register import services as register
 from app.association.register.domain.rulings import MatterStage
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemKind, MeetingState, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import build_standing_items
 from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter
 from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.services import marks
 from app.meetings.agenda.services.agenda import notify_case_of_agenda_change, requeue_matters
 from app.meetings.agenda.services.waiting import enqueue_matter
 
@@ -91,6 +93,9 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
             lost_item_ids.add(matter.earlier_item_id)
             for first in queries.list_matters_of_item(session, matter.earlier_item_id):
                 first.agenda_item_id = matter.agenda_item_id
+        else:  # it may have been marked on an agenda that it has left again
+            matter.agenda_item_id = matter.earlier_item_id
+            marks.follow_marks(session, db.require(matter.earlier_item), is_new=False)
         session.delete(matter)
     session.flush()
     return lost_item_ids

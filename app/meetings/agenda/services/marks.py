@@ -3,15 +3,78 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from typing import NamedTuple
 
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from app.documents.secrecy.services import keep_secret
 from app.kernel.database import secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, ItemKind
 from app.meetings.agenda.domain.by_link import list_summons_annexes
-from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, QuotedMatter, Summons, WaitingMatter
+from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, LeftMark, QuotedMatter, Summons, WaitingMatter
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries import earlier
+
+
+class _Mark(NamedTuple):
+    provision: str
+    annex_title: str | None = None  # None for the item's own
+    document_id: int | None = None
+
+
+def choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
+    """Return the provision to put in a copy's own field, where the office can clear it. The case goes with the copy."""
+    grounds = secrecy.list_grounds(session, source)
+    return next((ground.provision for ground in grounds if ground[1:] != ("case_file", source.case_id)), "")
+
+
+def _list_marks(session: Session, item: AgendaItem) -> list[_Mark]:
+    # A list of decisions may be secret for the sake of one of them, and that one keeps its own ground.
+    provision = item.secrecy if item.kind is ItemKind.NOTIFICATION else choose_mark_of_copy(session, item)
+    annexes = item_queries.list_item_annexes(session, item)
+    of_annexes = [_Mark(a.secrecy, a.title, a.file_version.document_id) for a in annexes if a.secrecy]
+    return [_Mark(provision), *of_annexes] if provision else of_annexes
+
+
+def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> None:
+    """Give an item and its annexes the marks that its matters or its case had on other agendas.
+
+    Every way back to an agenda ends here. An item that is not new takes only those of later items.
+    """
+    session.flush()
+    matter_ids = [matter.id for matter in item_queries.list_matters_of_item(session, item.id)]
+    case_id = item.case_id if item.kind is ItemKind.DECISION else None
+    others = [
+        *earlier.list_for_matters(session, matter_ids),
+        *(earlier.list_for_case(session, case_id) if case_id else ()),
+    ]
+    found = [
+        mark
+        for other in others
+        if other is not item and (is_new or other.id > item.id)
+        for mark in _list_marks(session, other)
+    ]
+    for left in earlier.list_left_marks(session, matter_ids, case_id):
+        found.append(_Mark(left.provision, left.annex_title, left.document_id))
+        session.delete(left)
+    annexes = item_queries.list_item_annexes(session, item) if found else ()
+    for mark in found:
+        if mark.annex_title is None:
+            item.secrecy = item.secrecy or mark.provision
+        for annex in annexes:  # a paper that is made anew has only its title in common with the old one
+            if annex.title == mark.annex_title or annex.file_version.document_id == mark.document_id:
+                annex.secrecy = annex.secrecy or mark.provision
+    session.flush()
+
+
+def _leave_marks(session: Session, item: AgendaItem) -> None:
+    """Store the marks of an item that is about to go, for :func:`follow_marks`."""
+    owners = [{"waiting_matter_id": matter.id} for matter in item_queries.list_matters_of_item(session, item.id)]
+    if item.case_id and item.kind is ItemKind.DECISION:
+        owners.append({"case_id": item.case_id})
+    for mark in _list_marks(session, item) if owners else ():
+        session.add_all(LeftMark(**owner, **mark._asdict()) for owner in owners)
 
 
 def keep_annex_mark(session: Session, annex: Annex) -> None:
@@ -20,12 +83,17 @@ def keep_annex_mark(session: Session, annex: Annex) -> None:
 
 
 def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]) -> None:
-    """Leave the marks of an item and its annexes on their files and copies. Call this before the item goes."""
+    """Leave the marks of an item and its annexes on their files, copies and matters. Call this before the item goes."""
     provision = _keep_on_files(session, item)
     copy_ids = select(ItemCopy.agenda_item_id).where(ItemCopy.original_id == item.id)
-    for copy in session.scalars(select(AgendaItem).where(AgendaItem.id.in_(copy_ids))) if provision else ():
-        if copy.meeting.state in AGENDA_OPEN:
-            copy.secrecy = copy.secrecy or provision
+    copies = session.scalars(select(AgendaItem).where(AgendaItem.id.in_(copy_ids))).all()
+    open_copies = [copy for copy in copies if copy.meeting.state in AGENDA_OPEN]
+    for copy in open_copies:
+        copy.secrecy = copy.secrecy or (
+            choose_mark_of_copy(session, item) if copy.case_id == item.case_id else provision
+        )
+    if not (item.ruling and any(copy.ruling for copy in open_copies)):  # else it has moved, with its marks
+        _leave_marks(session, item)
     for annex in annexes:
         _keep_on_files(session, annex)
 

@@ -18,10 +18,10 @@ from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
-from app.meetings.agenda.models import FormerMeetingDay, Meeting, WaitingMatter
+from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.queries.replies import list_reply_entities
-from app.meetings.agenda.services import inviting, told
+from app.meetings.agenda.services import inviting, marks, told
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
@@ -32,6 +32,7 @@ from app.meetings.agenda.services.agenda import (
     transition_meeting,
 )
 from app.meetings.agenda.services.carrying import take_back_carried
+from app.meetings.agenda.services.waiting import strike_notification
 
 _record_audit = audit_log.Recorder("meeting")
 
@@ -263,20 +264,25 @@ def revive_meeting(
 
 def _reclaim_items(session: Session, actor: Actor | None, meeting: Meeting, moved_item_ids: set[int]) -> list[str]:
     """Reclaim a reinstated meeting's matters; remove items taken up elsewhere meanwhile."""
-    lost_item_ids = moved_item_ids | _reattach_waiting_matters(session, meeting) | take_back_carried(session, meeting)
+    lost_item_ids = (
+        moved_item_ids | _reattach_waiting_matters(session, actor, meeting) | take_back_carried(session, meeting)
+    )
     lost_items = [item for item in agenda.list_item_entities(session, meeting.id) if item.id in lost_item_ids]
     headings = [item.heading for item in lost_items]
     for item in lost_items:
         remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
+    for item in agenda.list_item_entities(session, meeting.id):
+        marks.follow_marks(session, item, is_new=False)
     for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
         case_returned(session, actor, case_id)
     return headings
 
 
-def _reattach_waiting_matters(session: Session, meeting: Meeting) -> set[int]:
+def _reattach_waiting_matters(session: Session, actor: Actor | None, meeting: Meeting) -> set[int]:
     """Relink matters that still wait to their items; return the ids of items left without."""
-    reattached_item_ids, lost_item_ids = set(), set()
+    reattached_item_ids = set()
+    lost: list[tuple[int, WaitingMatter]] = []
     for requeued in agenda.list_requeued_matters(session, meeting.id):
         item_id = requeued.agenda_item_id
         matter = session.get_one(WaitingMatter, requeued.waiting_matter_id, with_for_update=True)
@@ -285,6 +291,9 @@ def _reattach_waiting_matters(session: Session, meeting: Meeting) -> set[int]:
             matter.agenda_item_id = item_id
             reattached_item_ids.add(item_id)
         else:
-            lost_item_ids.add(item_id)
+            lost.append((item_id, matter))
     session.flush()
-    return lost_item_ids - reattached_item_ids
+    for item_id, matter in lost:
+        if item_id in reattached_item_ids:
+            strike_notification(session, actor, session.get_one(AgendaItem, item_id), matter)
+    return {item_id for item_id, _ in lost} - reattached_item_ids

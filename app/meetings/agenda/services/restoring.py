@@ -85,6 +85,7 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
     marks.restore_links(session, item, details.get("links", {"quoted": details.get("matters", ())}))
     papers = details.get("papers", ())
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    marks.follow_marks(session, item, is_new=False)
     if "order" in details:
         order = [
             other_item.id

@@ -31,9 +31,9 @@ from app.meetings.agenda.models import (
     WaitingMatter,
     WithdrawnAnnex,
 )
-from app.meetings.agenda.queries import ItemRow
+from app.meetings.agenda.queries import ItemRow, earlier
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes, references
+from app.meetings.agenda.services import agenda, annexes, marks, references
 from app.meetings.legacy_minutes import queries as legacy_queries
 
 
@@ -41,7 +41,7 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     """Put a case on a meeting's agenda, or update the item that it already has there.
 
     Papers are stored files: one that is an annex already is not added again, and a newer version
-    of the same document takes the place of the older.
+    of the same document takes the place of the older. A new item follows the one that the case last had.
 
     Raises:
         DomainError: ``meeting.agenda_closed`` when the meeting has begun.
@@ -49,6 +49,14 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     """
     meeting = queries.get_meeting(session, meeting_id)
     item = queries.find_item_about_case(session, meeting_id=meeting.id, case_id=matter.case_id)
+    is_new = item is None or bool(matter.ruling and not item.ruling)
+    former = _find_former_item(session, matter.case_id) if item is None else None
+    if former and matter.ruling and former.ruling == matter.ruling.to_json():  # its text is about this proposal
+        background = matter.background or (earlier.find_at_the_table(session, former) or former).background
+        presenter = matter.presenter or former.presenter
+        matter = replace(
+            matter, background=background, presenter=presenter, clauses=matter.clauses or former.free_texts
+        )
     item_values: agenda.ItemValues = {
         "heading": matter.heading,
         "kind": ItemKind.DECISION,
@@ -65,6 +73,28 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
         agenda.edit_item(session, **common_kwargs, item_id=item.id, version=item.version_id, **item_values)
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    if former:
+        session.add(ItemCopy(agenda_item_id=item.id, original_id=former.id))
+        _attach_added_annexes(session, actor, item, former)
+        _follow_item(session, actor, item, former)
+        former_annexes = item_queries.list_item_annexes(session, former)
+        text = former.read_text({annex.id: annex.number for annex in former_annexes})
+        references.carry_references(session, item, text, _map_files(former_annexes))
+    if is_new:
+        marks.follow_marks(session, item)
+
+
+def _find_former_item(session: Session, case_id: int) -> AgendaItem | None:
+    return next((item for item in earlier.list_for_case(session, case_id) if item.ruling), None)
+
+
+def _follow_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem) -> None:
+    """Keep the annexes withdrawn that were, and the co-authors who can still write."""
+    for annex in item_queries.list_annexes(session, former.meeting_id):
+        if annex.item_id == former.id and annex.is_withdrawn:
+            session.merge(WithdrawnAnnex(meeting_id=item.meeting_id, file_version_id=annex.file_version_id))
+    author_ids = item_queries.map_possible_authors(session).keys() & item_queries.list_author_ids(session, former.id)
+    set_authors(session, actor=actor, meeting=item.meeting, item_id=item.id, person_ids=author_ids)
 
 
 def take_case_off_agenda(
@@ -138,20 +168,27 @@ def copy_item(
         DomainError: ``meeting.agenda_closed``.
     """
     source = item_queries.get_item_of_body(session, body_id=meeting.body_id, item_id=item_id)
+    return _copy_item(session, actor, meeting, source, with_annexes=with_annexes)
+
+
+def _copy_item(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    source: AgendaItem,
+    *,
+    with_annexes: bool,
+    paragraph: earlier.AtTheTable | None = None,
+) -> AgendaItem:
     clauses = [clause.text for clause in source.clauses]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
-    details = replace(agenda.get_item_details(source), secrecy=_choose_mark_of_copy(session, source))
-    item = _add_item_from(session, actor, meeting, source, clauses, details, papers)
+    details = replace(agenda.get_item_details(source), secrecy=marks.choose_mark_of_copy(session, source))
+    heading, background = (paragraph.heading, paragraph.background) if paragraph else ("", None)
+    item = _add_item_from(session, actor, meeting, source, clauses, details, papers, heading, background)
     session.add(ItemCopy(agenda_item_id=item.id, original_id=source.id))
     text = source.read_text(item_queries.map_annex_numbers(session, source.id))
     references.carry_references(session, item, text, _map_files(papers))
     return item
-
-
-def _choose_mark_of_copy(session: Session, source: AgendaItem) -> str:
-    """Return the provision to put in a copy's own field, where the office can clear it. The case goes with the copy."""
-    grounds = secrecy.list_grounds(session, source)
-    return next((ground.provision for ground in grounds if ground[1:] != ("case_file", source.case_id)), "")
 
 
 def _map_files(source_annexes: Sequence[Annex]) -> dict[int, int]:
@@ -167,6 +204,7 @@ def _add_item_from(
     details: ItemDetails,
     source_annexes: Iterable[Annex],
     heading: str = "",
+    background: str | None = None,
 ) -> AgendaItem:
     """Add an agenda item copied from another item or a waiting matter, with annexes."""
     item = agenda.add_item(
@@ -175,7 +213,7 @@ def _add_item_from(
         meeting=meeting,
         heading=heading or source.heading,
         kind=source.kind,
-        background=source.background,
+        background=source.background if background is None else background,
         presenter=source.presenter,
         clauses=clauses,
         case_id=source.case_id,
@@ -253,7 +291,8 @@ def enqueue_matter(
 def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
 
-    Decisions to notify are gathered in one item (rules F17/K16).
+    Decisions to notify are gathered in one item (rules F17/K16). Any other matter that has been on
+    an agenda returns as it last read there.
 
     Raises:
         NotFound: when the matter waits for another body.
@@ -265,12 +304,16 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
         raise NotFound
     is_secret = bool(secrecy.list_grounds(session, matter))
     is_notification = matter.reason is WaitingReason.NOTIFICATION
+    latest = next(iter(earlier.list_for_matters(session, [matter.id])), None)
     if is_notification:
         item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
     elif matter.is_carried:
         item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item))
     elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter):
         item = prepared_item
+        _add_to_prepared_item(session, actor, item, latest)
+    elif latest and not latest.ruling:
+        item = _copy_carried_item(session, actor, meeting, latest)
     else:
         earlier_item = matter.earlier_item
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
@@ -289,18 +332,35 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
     matter_taken_up(session, actor, matter)
+    marks.follow_marks(session, item)
     return item
 
 
 def _copy_carried_item(session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem) -> AgendaItem:
-    """Copy an item of a meeting that was not held, with its annexes and the co-authors who can still write."""
-    item = copy_item(session, actor=actor, meeting=meeting, item_id=source.id, with_annexes=True)
-    for annex in item_queries.list_annexes(session, source.meeting_id):
-        if annex.item_id == source.id and annex.is_withdrawn:
-            session.merge(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=annex.file_version_id))
-    author_ids = item_queries.map_possible_authors(session).keys() & item_queries.list_author_ids(session, source.id)
-    set_authors(session, actor=actor, meeting=meeting, item_id=item.id, person_ids=author_ids)
+    """Copy an item that was not treated, as it last read and with its annexes."""
+    paragraph = earlier.find_at_the_table(session, source)
+    item = _copy_item(session, actor, meeting, source, with_annexes=True, paragraph=paragraph)
+    _follow_item(session, actor, item, source)
     return item
+
+
+def _add_to_prepared_item(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem | None) -> None:
+    """Give a standing item what the office had added to the same item at a meeting that did not treat it."""
+    if former is None or former is item:
+        return
+    if not item.background:
+        background = (earlier.find_at_the_table(session, former) or former).background
+        agenda.edit_item(
+            session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
+        )
+    _attach_added_annexes(session, actor, item, former)
+
+
+def _attach_added_annexes(session: Session, actor: Actor | None, item: AgendaItem, former: AgendaItem) -> None:
+    added = [
+        (annex.title, annex.file_version_id, annex.secrecy) for annex in earlier.list_added_annexes(session, former)
+    ]
+    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
 
 
 def _use_prepared_report_item(
@@ -323,13 +383,30 @@ def name_matter(session: Session, matter: WaitingMatter) -> str:
     return f"{''.join(matter_names(session, matter)) or 'Ett beslut'}, som läses efter inloggning"
 
 
+def _quote_matter(matter: WaitingMatter) -> str:
+    return ", ".join(filter(None, (matter.heading, matter.told)))
+
+
+def strike_notification(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
+    """Take the bullet of a decision out of an item that goes on notifying others."""
+    bullets = {_quote_matter(matter), name_matter(session, matter)}
+    blocks = list(item.background.blocks)
+    bullet = next((block for block in blocks if block.get("punkt") in bullets), None)
+    if bullet is None:  # the office has reworded it
+        return
+    blocks.remove(bullet)
+    background = RichText.from_blocks(blocks)
+    agenda.edit_item(
+        session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
+    )
+
+
 def _add_to_notification_item(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, *, is_secret: bool
 ) -> AgendaItem:
     """Add a bullet to the notification item, creating it if needed. Rättelser have an item of their own."""
     is_correction = matter.correction_id is not None
-    words = ", ".join(filter(None, (matter.heading, matter.told)))
-    bullet = {"punkt": name_matter(session, matter) if is_secret else words}
+    bullet = {"punkt": name_matter(session, matter) if is_secret else _quote_matter(matter)}
     item_ids = (
         other.agenda_item_id
         for other in queries.list_matters_on_agenda(session, meeting.id)

@@ -17,6 +17,7 @@ from app.kernel.http.authz import requires
 from app.kernel.http.forms import ConfirmForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.routes import get_authorized_meeting
@@ -124,7 +125,7 @@ def undo_not_held(day: date) -> ViewResponse:
         return redirect_to("meetings.workspace", day=day)
     message = "Registreringen är ångrad."
     if headings := routes.run_in_transaction(not_held.undo_not_held, meeting):
-        message += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(headings)}."
+        message += f" Följande har redan tagits upp och har därför tagits bort: {quote_headings(headings)}."
     return flash_and_redirect(message, "meetings.workspace", day=day)
 
 

@@ -11,16 +11,20 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.queries.sent import WITHDRAWN_SENTENCE, list_items_taken_off
+from app.meetings.agenda.services.agenda import notify_case_of_agenda_change
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
+from app.meetings.minutes.domain.terms import Outcome, Problem
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import frozen, whole
+from app.meetings.minutes.services.access import record_audit
 from app.meetings.minutes.services.outcomes import set_outcome
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.agenda.queries import ItemRow
+
+RESUMED_SENTENCE = "Ansökan återtogs, men har återupptagits."
 
 
 def note_items_taken_off(session: Session, meeting: Meeting, paragraphs: Sequence[Paragraph]) -> None:
@@ -37,7 +41,8 @@ def _describe_taken_off(item: ItemRow) -> str:
     name = f"Ärende {item.label} i kallelsen"
     if item.case_number:
         name += f", dnr {item.case_number},"
-    return f"{name} behandlas inte. {item.settled or 'Det togs från dagordningen före sammanträdet.'}"
+    reason = item.settled if item.settled and not item.is_taken_off else "Det togs från dagordningen före sammanträdet."
+    return f"{name} behandlas inte. {reason}"
 
 
 def can_record_withdrawal(session: Session, case_id: int, received_on: date | None = None) -> bool:
@@ -65,4 +70,26 @@ def record_withdrawal(session: Session, *, actor: Actor, case_id: int) -> None:
                 paragraph_id=treatment.paragraph.id,
                 outcome=Outcome.WITHDRAWN,
             )
-            paragraph.notes = paragraph.notes.append({"stycke": WITHDRAWN_SENTENCE})
+            if RESUMED_SENTENCE in paragraph.notes:
+                paragraph.notes = paragraph.notes.replace(RESUMED_SENTENCE, WITHDRAWN_SENTENCE)
+            else:
+                paragraph.notes = paragraph.notes.append({"stycke": WITHDRAWN_SENTENCE})
+
+
+def record_resumption(session: Session, *, actor: Actor, case_id: int) -> None:
+    """Let the open §§ on a withdrawal say that it no longer holds. Whether the board treats it is not assumed."""
+    for treatment in queries.list_open_treatments(session, case_id):
+        paragraph = treatment.paragraph
+        if paragraph and treatment.meeting.state in WRITING_STATES and WITHDRAWN_SENTENCE in paragraph.notes:
+            paragraph.notes = paragraph.notes.replace(WITHDRAWN_SENTENCE, RESUMED_SENTENCE)
+            record_audit(session, actor, paragraph, "outcome", "antecknade att ansökan är återupptagen")
+            notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+
+
+def warn_of_resumed(_session: Session, facts: MinutesFacts) -> list[Problem]:
+    sentence = "ärendet utgår, men ansökan är återupptagen. Ändra utfallet om den behandlades."
+    return [
+        paragraph.warning("application_resumed", sentence)
+        for paragraph in facts.paragraphs
+        if paragraph.outcome is Outcome.WITHDRAWN and RESUMED_SENTENCE in paragraph.notes
+    ]

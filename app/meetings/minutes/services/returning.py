@@ -1,5 +1,6 @@
 """Putting what a § tabled or referred back in the queue for a later meeting."""
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel.text.swedish import format_day
@@ -8,11 +9,13 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.queries.agenda import list_item_entities
+from app.meetings.agenda.queries.earlier import AtTheTable
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.models import Paragraph
 
 _REASONS = {Outcome.TABLED: WaitingReason.TABLED, Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK}
 
@@ -82,3 +85,11 @@ def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
         for heading in (matter.heading, name_matter(session, matter))
     ]
     return bool(notified_headings) and all(any(heading in line for heading in notified_headings) for line in lines)
+
+
+def describe_item_at_the_table(session: Session, item_id: int) -> AtTheTable | None:
+    row = session.scalar(select(Paragraph).filter_by(agenda_item_id=item_id).order_by(Paragraph.position).limit(1))
+    if row is None:
+        return None
+    is_decided = row.outcome not in {*_REASONS, Outcome.UNTREATED, Outcome.WITHDRAWN}
+    return AtTheTable(is_decided, row.heading, row.background)

@@ -12,6 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import submissions
+from app.funding.casework.services import intake
 from app.funding.preparation.services.agenda import take_off_agenda
 from app.kernel.core import clock as real_clock
 from app.kernel.core.errors import DomainError
@@ -20,7 +21,7 @@ from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.revising import plan_revision
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import access, freezing, outcomes
+from app.meetings.minutes.services import access, freezing, leaving_out, outcomes
 from app.meetings.packets.services import request_packet
 from tests.factories import board, cycle
 from tests.factories.meetings import send_summons
@@ -166,3 +167,22 @@ def test_what_the_board_has_decided_stands(db_session, world, application, meeti
 
     with pytest.raises(DomainError, match="board_has_treated_it"):
         withdraw(db_session, world, application)
+
+
+def test_a_resumed_one_is_still_marked_as_off_the_agenda(as_user, db_session, world, application, meeting):
+    withdraw(db_session, world, application)
+    intake.resume_application(db_session, actor=cycle.office(world), application_id=application.id)
+
+    words = as_user(world.chair).get(f"{DAY}/las-handlingar").words
+    assert "Ansökan har tagits från dagordningen." in words
+    assert WITHDRAWN not in words
+
+
+def test_the_paragraph_and_the_lock_say_that_it_is_resumed(as_user, db_session, world, application, meeting, clock):
+    open_on_its_day(db_session, world, meeting, clock)
+    withdraw(db_session, world, application)
+    intake.resume_application(db_session, actor=cycle.office(world), application_id=application.id)
+
+    assert find_paragraph(db_session, meeting, application).notes == leaving_out.RESUMED_SENTENCE
+    cycle.close(db_session, world, meeting)
+    assert "ansökan är återupptagen" in as_user(world.director).get(f"{DAY}/las").words

@@ -212,8 +212,10 @@ def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session
     board.place_on_agenda(db_session, world, application, meeting)
     make.send_summons(db_session, world, meeting)
 
+    subjects = ("Ändrad dag för behandlingen", "Sammanträdet om er ansökan är inställt")
+
     def list_notices():
-        return [email.body for email in outbox() if email.heading.startswith("Ändrad dag för behandlingen")]
+        return [email.body for email in outbox() if email.heading.startswith(subjects)]
 
     change(office, place="Stadshuset")
     assert list_notices() == []
@@ -228,4 +230,5 @@ def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session
     moved, cancelled = list_notices()
     assert "tas upp vid sammanträdet den 7 april 2017" in moved
     assert "Sammanträdet den 7 april 2017 är inställt" in cancelled
+    assert [email.body for email in outbox() if email.heading.startswith(subjects[1])] == [cancelled]
     assert due() == {}

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
+from datetime import date
 
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.services import waiting
 from app.meetings.minutes import exchange
 from app.meetings.minutes.domain.outcomes import UNTREATED_SENTENCE
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
 from app.meetings.minutes.services import changes, untreated
 from tests.factories import cycle
+from tests.factories.meetings import create_meeting
 from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, refusal
 
 
@@ -56,3 +60,16 @@ def test_lock_leads_to_leaving_untreated_which_can_be_undone(held_meeting, db_se
     client.post(f"{url}/angra")
     db_session.expire_all()
     assert (held_meeting.row().outcome, held_meeting.row().texts) == (Outcome.NONE, decided)
+
+
+def test_an_untreated_item_returns_as_it_was_rewritten_at_the_table(held_meeting, db_session, world) -> None:
+    held_meeting.row().background = "Omskrivet vid bordet."
+    held_meeting.row().behind_closed_doors = True
+    act(held_meeting, untreated.leave_untreated, from_paragraph_id=lose_quorum(held_meeting))
+    cycle.freeze_and_sign(db_session, world, held_meeting.meeting)
+    later = create_meeting(db_session, world, held_on=date(2017, 6, 9))
+    matter = agenda_queries.list_waiting_matters(db_session, body_id=later.body_id, day=later.held_on)[0]
+
+    item = waiting.take_up_matter(db_session, actor=cycle.office(world), meeting=later, waiting_id=matter.id)
+
+    assert (item.background, item.secrecy) == ("Omskrivet vid bordet.", "stängda dörrar")

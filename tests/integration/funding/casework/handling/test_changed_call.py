@@ -221,3 +221,15 @@ def test_an_application_in_the_wrong_call_is_moved(db_session, sent, office, out
     db_session.expire_all()
     assert (sent.call, sent.criteria, sent.criteria_status) == (other, OLD, CriteriaStatus.CHANGED)
     assert [(mail.recipient, NEW in mail.body) for mail in outbox()] == [(OLLE, True)]
+
+
+def test_only_one_who_has_applied_hears_that_the_old_criteria_hold(draft, sent, edit, outbox):
+    edit(criteria=NEW, tell=True)
+    assert [mail.recipient for mail in outbox() if "som gällde när ni skickade in den" in mail.body] == [OLLE]
+
+
+def test_the_office_hears_of_a_passed_day_and_of_no_email_that_was_not_made(call, sent, edit, office):
+    edit(opens_on="2017-01-02", closes_on="2017-02-14", tell=True)
+    words = office.get(f"/ansokningar/utlysningar/{call.id}").words
+    assert "Sista ansökningsdag har passerat" in words
+    assert "får e-post." not in words

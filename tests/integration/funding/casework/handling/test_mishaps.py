@@ -11,6 +11,7 @@ from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState as S
 from app.funding.applications.domain import Stance
 from app.funding.applying.services import submissions
+from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.casework.services import intake
 from app.funding.preparation import documents
 from app.funding.preparation.services import rounds
@@ -165,3 +166,33 @@ def test_the_office_moves_the_last_day_of_a_completion(db_session, make, ask, of
     db_session.expire_all()
     assert completion.due_on == date(2017, 4, 3)
     assert list_recipients(outbox, "Ny sista dag") == [FATIMA]
+
+
+def test_a_resumed_request_says_so_and_names_no_day_that_has_passed(
+    db_session, round_, applicant_actor, office_actor, outbox, clock
+):
+    clock.stop("2017-02-27T12:00")
+    submissions.withdraw_application(db_session, actor=applicant_actor, application_id=round_.application_id)
+    intake.resume_application(db_session, actor=office_actor, application_id=round_.application_id)
+
+    request = [mail for mail in outbox() if mail.heading.startswith("Att yttra sig om")][-1]
+    assert "är återupptagen, så ert yttrande behövs ändå" in request.body
+    assert "februari" not in request.heading + request.body
+
+
+def test_an_untold_last_day_for_opinions_is_a_task(app, db_session, round_, group, office, office_actor, outbox):
+    def list_days():
+        db_session.expire_all()
+        with app.test_request_context():
+            tasks = list_preparation_tasks(db_session, office_actor, date(2017, 2, 15))
+        return [task.due for task in tasks if task.href == url]
+
+    url = f"/ansokningar/{round_.application_id}/beredning/tid"
+    fields = office.get(url).form() | {"due_on": "2017-02-20"}
+    del fields["tell"]
+    office.post(url, data=fields)
+    assert (list_days(), list_recipients(outbox, "Att yttra sig om")) == ([date(2017, 2, 15)], [])
+
+    office.post(url, data=office.get(url).form())
+
+    assert (list_days(), list_recipients(outbox, "Att yttra sig om")) == ([], sorted(group))
