@@ -11,7 +11,9 @@ from app.finance.budget.services import adopting, effects, outside
 from app.funding.ledger.domain.activities import build_project_activity
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from tests.factories import board, decisions, earlier_release
+from app.meetings.agenda.queries.agenda import find_item_about_case, list_item_annexes
+from app.meetings.agenda.services import annexes, summoning
+from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import Sitting, hold
 
@@ -216,3 +218,19 @@ def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):
         assert reader.get(address).tree.find(".//main//form") is None
     assert reader.get(WRITE).status_code == 403
     assert reader.get("/budget/2999").status_code == 404
+
+
+def test_a_proposal_keeps_its_mark_and_added_annex_after_a_cancelled_meeting(desk):
+    session = desk.session
+    meeting = propose_budget(desk)
+    item = find_item_about_case(session, meeting_id=meeting.id, case_id=get_case_id(desk))
+    item.secrecy = "19 kap. 3 § OSL"
+    annexes.add_annex(session, actor=None, meeting=meeting, item_id=item.id, filename="Kalkyl.txt", content=b"1")
+    summoning.cancel_meeting(session, actor=cycle.office(desk.world), meeting=meeting, reason="Snöoväder")
+    later = create_meeting(session, desk.world, held_on=date(2017, 3, 24))
+
+    desk.fill("/budget/2018/1/styrelsen", meeting=later.id)
+
+    item = find_item_about_case(session, meeting_id=later.id, case_id=get_case_id(desk))
+    titles = [annex.title for annex in list_item_annexes(session, item)]
+    assert (item.secrecy, titles) == ("19 kap. 3 § OSL", ["Förslag till budget för 2018, version 1", "Kalkyl"])
