@@ -6,6 +6,7 @@ from datetime import date
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import mask_personal_numbers
+from app.meetings.agenda.domain.telling import REMOTE_PLACE
 
 ANNOUNCE_MEETING = permission("budget_meeting.announce", is_office)
 
@@ -16,9 +17,10 @@ SENTENCES = {
 }
 
 
-def describe_occasion(time: Mapping[str, str]) -> str:
+def describe_occasion(time: Mapping[str, str], *, is_remote: bool = False) -> str:
     """Return when and where a meeting is held, from that part of its summons."""
-    return f"{time['dag']} {time['klockslag']}, {mask_personal_numbers(time['plats'])}"
+    place = REMOTE_PLACE if is_remote else mask_personal_numbers(time["plats"])
+    return f"{time['dag']} {time['klockslag']}, {place}"
 
 
 def format_notice(*, association: str, body_name: str, occasion: str, address: str) -> str:

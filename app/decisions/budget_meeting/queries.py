@@ -11,11 +11,14 @@ from app.decisions.budget_meeting import domain
 from app.decisions.budget_meeting.models import MeetingAnnouncement
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.telling import Audience, Holder
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.told import get_announced_time
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries.writing import find_adjournment_of
 
 
 def get_announced_occasion(session: Session, meeting: Meeting) -> str:
@@ -25,7 +28,12 @@ def get_announced_occasion(session: Session, meeting: Meeting) -> str:
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     if summons is None or not summons.data.get("offentligt"):
         return ""
-    return domain.describe_occasion(get_announced_time(session, meeting, summons.data["tid"], Audience.NOTICE_BOARDS))
+    time = get_announced_time(session, meeting, summons.data["tid"], Audience.NOTICE_BOARDS)
+    is_budget = Paragraph.agenda_item_id.in_(summons.data.get("budgetarenden", ()))
+    row = find_adjournment_of(session, is_budget) if meeting.resumes_at is not None else None
+    if row is not None and row.resumes_on:
+        time = {**time, "dag": format_day_with_weekday(row.resumes_on), "klockslag": f"kl. {format_time(row.ends_at)}"}
+    return domain.describe_occasion(time, is_remote=meeting.is_remote)
 
 
 def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Holder]:
@@ -75,7 +83,10 @@ def _select_unposted_meetings(*, today: date) -> db.Statement:
         )
     )
     return (
-        select(Meeting).where(Meeting.id.in_(unposted), Meeting.held_on >= today).order_by(Meeting.held_on, Meeting.id)
+        select(Meeting)
+        .where(Meeting.id.in_(unposted), Meeting.state.in_((MeetingState.SUMMONED, MeetingState.IN_SESSION)))
+        .where((Meeting.held_on >= today) | ((Meeting.ends_on >= today) & Meeting.resumes_at.is_not(None)))
+        .order_by(Meeting.held_on, Meeting.id)
     )
 
 

@@ -161,7 +161,7 @@ def list_announcement_tasks(session: Session, actor: Actor, today: date) -> list
         Task(
             f"Registrera anslagen om budgetsammanträdet den {ui.long_date(meeting.day)}",
             url_for("budget_meeting.announcement", day=meeting.day),
-            meeting.held_on,
+            meeting.hours.get_next_day(today),
             "sammanträdet är offentligt",
         )
         for meeting in queries.list_unposted_meetings(session, today)

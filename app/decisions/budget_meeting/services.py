@@ -19,7 +19,7 @@ from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
-    from app.meetings.agenda.domain.telling import Channel
+    from app.meetings.agenda.domain.telling import Channel, Resumption
     from app.meetings.agenda.models import Meeting
 
 PROPOSAL_PATH = "/anslagstavla/budget/{day}"
@@ -69,6 +69,26 @@ def on_told(session: Session, actor: Actor | None, meeting: Meeting, channel: Ch
                 _request_posting(session, actor, meeting, board, occasion)
 
 
+def on_resumption(session: Session, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
+    """Announce the day that the budget is adjourned to, or withdraw the announcements if that day is called off."""
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    if summons is None or resumption.item_ids.isdisjoint(summons.data.get("budgetarenden", ())):
+        return
+    announcements = queries.map_announcements_by_board(session, meeting.id)
+    if resumption.is_called_off:
+        if resumption.is_emailed and announcements:
+            _withdraw_announcements(session, actor, meeting, announcements, is_outside=summons.outside is not None)
+        return
+    occasion = queries.get_announced_occasion(session, meeting)
+    for board, holder in queries.map_holders(session, meeting).items():
+        earlier = announcements.get(board.id)
+        if earlier is not None and earlier.occasion == occasion and earlier.posted_on:
+            continue
+        _save_announcement(session, meeting, board, occasion, posted_on=None)
+        if resumption.is_emailed and holder.is_emailed:
+            _request_posting(session, actor, meeting, board, occasion)
+
+
 def _withdraw_announcements(
     session: Session,
     actor: Actor | None,
@@ -105,7 +125,7 @@ def register_posting(
 ) -> None:
     """Register the day when the announcement went up on a board."""
     board, occasion = _lock_board_and_occasion(session, meeting, board_id)
-    domain.check_posted_on(posted_on, held_on=meeting.held_on, today=clock.today())
+    domain.check_posted_on(posted_on, held_on=meeting.hours.get_next_day(clock.today()), today=clock.today())
     _save_announcement(session, meeting, board, occasion, posted_on=posted_on)
     sentence = f"registrerade att sammanträdet tillkännagavs på {board.name} {posted_on}"
     _record_audit(session, actor, meeting, "posted", sentence)

@@ -25,6 +25,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
 from app.kernel.text import sensitive
 from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.telling import REMOTE_PLACE
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 
@@ -43,6 +44,21 @@ class MeetingNotice(NamedTuple):
     told_at: datetime | None  # the last time
     cancelled: bool
     public: bool  # the newest summons says that the budget is to be adopted (rule F19)
+    is_remote: bool
+    resumes_on: date | None  # these two are set for a meeting that is adjourned to a coming day
+    resumes_at: time | None
+
+    @property
+    def next_day(self) -> date:
+        return self.resumes_on or self.held_on
+
+    @property
+    def next_time(self) -> time:
+        return self.starts_at if self.resumes_at is None else self.resumes_at
+
+    @property
+    def verb(self) -> str:
+        return "återupptar sitt sammanträde" if self.resumes_on else "sammanträder"
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,7 +219,14 @@ def has_notices(session: Session, board_id: int) -> bool:
 def list_coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
     meetings = db.fetch_all(session, MeetingNotice, _select_coming_meetings(today=today))
-    return [meeting._replace(place=sensitive.mask_personal_numbers(meeting.place)) for meeting in meetings]
+    meetings.sort(key=attrgetter("next_day"))
+    return [meeting._replace(place=_describe_place(meeting)) for meeting in meetings]
+
+
+def _describe_place(meeting: MeetingNotice) -> str:
+    if meeting.is_remote:
+        return REMOTE_PLACE if meeting.public and not meeting.cancelled else "på distans"
+    return sensitive.mask_personal_numbers(meeting.place)
 
 
 def _select_coming_meetings(*, today: date) -> Statement:
@@ -234,12 +257,19 @@ def _select_coming_meetings(*, today: date) -> Statement:
             last_sent.label("told_at"),
             cancelled.label("cancelled"),
             public.is_not(None).label("public"),
+            Meeting.is_remote,
+            case((Meeting.resumes_at.is_not(None), Meeting.ends_on)).label("resumes_on"),
+            Meeting.resumes_at,
         )
         .join(Body, Body.id == Meeting.body_id)
         .where(
             Body.kind == BodyKind.BOARD,
-            or_(Meeting.state == MeetingState.SUMMONED, cancelled),
-            Meeting.held_on >= today,
+            or_(
+                or_(Meeting.state == MeetingState.SUMMONED, cancelled) & (Meeting.held_on >= today),
+                and_(
+                    Meeting.state == MeetingState.IN_SESSION, Meeting.resumes_at.is_not(None), Meeting.ends_on >= today
+                ),
+            ),
         )
         .order_by(Meeting.held_on, Meeting.id)
     )

@@ -27,6 +27,7 @@ from app.kernel.core import errors
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries.holders import other_holders
 from app.meetings.agenda.queries.sent import withdrawn_cases
+from app.meetings.agenda.services.resumption import resumption_changed
 from app.meetings.agenda.services.telling import others_told
 
 
@@ -43,6 +44,7 @@ def init_app(app: Flask) -> None:
     other_holders.subscribe(board_day.list_holders)
     others_told.subscribe(board_day.on_told)
     withdrawn_cases.subscribe(queries.map_withdrawn_cases)
+    resumption_changed.subscribe(board_day.on_resumption)
     exposures.subscribe(detaching.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

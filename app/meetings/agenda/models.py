@@ -61,6 +61,7 @@ class Meeting(Base):
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day
+    resumes_at: Mapped[time | None]  # on ``ends_on``, when the meeting is adjourned to that day
     place: Mapped[str] = mapped_column(info=holds.typed("Plats för ett sammanträde"))
     details: Mapped[str] = mapped_column(default="", info=holds.typed("Upplysningar om ett sammanträde"))
     digital_link: Mapped[str] = mapped_column(default="", info=holds.corrected("Länk till ett sammanträde"))
@@ -93,7 +94,7 @@ class Meeting(Base):
     @property
     def hours(self) -> Hours:
         """The planned start and end."""
-        return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+        return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on, self.resumes_at)
 
     @property
     def cancellation_heading(self) -> str:

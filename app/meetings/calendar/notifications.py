@@ -53,6 +53,9 @@ def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
     is_off = meeting.state is MeetingState.CANCELLED
     prefix = f"{describe_state(meeting.state, meeting.not_held_cause)}: " if is_off else ""
     event = build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix))
+    if meeting.is_remote:
+        event.pop("location", None)
+        event.add("location", "På distans")
     if private and meeting.digital_link:
         event.add("description", meeting.digital_link)
     return event

@@ -148,7 +148,6 @@ def list_public_meetings(session: Session, since: date) -> Sequence[Meeting]:
         session,
         Meeting.body.has(kind=BodyKind.BOARD),
         Meeting.held_on >= since,
-        Meeting.state.not_in(UNSENT),
-        # A meeting that was cancelled before anybody was called to it was never public.
-        (Meeting.state != MeetingState.CANCELLED) | (Meeting.calendar_sequence > 0),
+        # One that is cancelled or reinstated is public only if somebody has once been called to it.
+        Meeting.state.not_in(sorted(UNSENT | {MeetingState.CANCELLED})) | (Meeting.calendar_sequence > 0),
     )

@@ -264,7 +264,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
             *filter(None, [paragraph.draft.upholding]),
             *acts.statement_sentences(facts, paragraph.place),
             *sentences.leaving_sentences(facts, paragraph.place),
-            *outcomes.closing_notes(paragraph),
+            *outcomes.closing_notes(paragraph, is_never_reached=facts.is_never_reached(paragraph.place)),
             *parse_prose_lines(paragraph.notes),
         ],
         "bilagor": [

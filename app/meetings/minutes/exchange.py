@@ -240,6 +240,8 @@ MEETING = Format(
         "signer.replaced_because": 5,
         "meeting.not_held_cause": 5,
         **{f"adjournment.{name}": 5 for name in ("starts_on", "resumes_on", "planned_ends_on", "is_known")},
+        "adjournment.is_called_off": 5,
+        "meeting.resumes_at": 5,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

@@ -18,7 +18,8 @@ from app.kernel.http import ui
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import list_signed_spans
+from app.meetings.minutes.domain.stand_ins import SIGNER_FIELDS
+from app.meetings.minutes.domain.terms import SignerAbsence, list_signed_spans
 from app.meetings.review import queries
 
 if TYPE_CHECKING:
@@ -35,6 +36,8 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
     addresses = queries.map_signer_emails(session, version.id)
     dates = minutes.get_attestation_dates(session, version.meeting_id)
     first_day = clock.local_date(version.frozen_at)
+    earlier = queries.find_version_before(session, version)
+    is_changed = earlier is not None and _get_text(earlier) != _get_text(version)
     for signer, paragraphs in zip(version.signers, list_signed_spans(version.data), strict=True):
         if address := addresses[signer.person_id]:
             email = render_email(
@@ -43,6 +46,9 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
                 title=_describe_minutes(version),
                 meeting=_describe_meeting(version.meeting),
                 paragraphs=paragraphs,
+                was_asked=earlier is not None and earlier.is_signer(signer.person_id),
+                is_changed=is_changed,
+                replaced_name=signer.replaced_name,
                 first_day=first_day,
                 last_day=dates.last_day,
                 is_late=dates.late(first_day),
@@ -51,6 +57,28 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
                 ),
             )
             _queue(session, email, version, signer.name, address)
+    if earlier is not None:
+        _queue_to_relieved(session, earlier, version)
+
+
+def _get_text(version: MinutesVersion) -> dict[str, object]:
+    return {name: value for name, value in version.data.items() if name not in SIGNER_FIELDS}
+
+
+def _queue_to_relieved(session: Session, earlier: MinutesVersion, version: MinutesVersion) -> None:
+    """Tell somebody who has got a stand-in, or no longer is one, that no signature is awaited."""
+    reasons = {signer.replaced_name: signer.replaced_because for signer in version.signers}
+    for signer in earlier.signers:
+        reason = reasons.get(signer.name)
+        if version.is_signer(signer.person_id) or reason is SignerAbsence.DECEASED:
+            continue
+        if reason or signer.replaced_name:
+            email = render_email(
+                "meetings/review/email/relieved.txt",
+                title=_describe_minutes(version),
+                meeting=_describe_meeting(version.meeting),
+            )
+            _queue(session, email, version, signer.name, signer.person.email)
 
 
 def build_reminder(

@@ -88,6 +88,13 @@ def get_comment(session: Session, comment_id: int) -> models.ReviewComment:
     return db.or_404(session.get(models.ReviewComment, comment_id))
 
 
+def find_version_before(session: Session, version: MinutesVersion) -> MinutesVersion | None:
+    """Return the voided version that this one replaces."""
+    same = {"meeting_id": version.meeting_id, "paragraph_id": version.paragraph_id}
+    statement = select(MinutesVersion).filter_by(**same, number=version.number - 1)
+    return session.scalar(statement) if version.number > 1 else None
+
+
 def map_signer_emails(session: Session, version_id: int) -> dict[int, str]:
     """Return the e-mail address of each signer of a version, by person id; "" if she cannot be e-mailed."""
     rows = session.execute(

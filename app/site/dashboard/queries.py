@@ -69,7 +69,7 @@ def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Seque
     statement = _select_coming_meetings(
         is_office_or_auditor(actor), actor.coming_seats, today=today, body_ids=list_own_body_ids(actor)
     )
-    return db.execute(session, statement).scalars().all()
+    return sorted(db.execute(session, statement).scalars(), key=lambda meeting: meeting.hours.get_next_day(today))
 
 
 @db.prepared

@@ -52,9 +52,9 @@ def index() -> ViewResponse:
     session, actor, day = db.session(), require_actor(), clock.today()
     uses_meetings = Feature.MEETINGS not in organisation.get_hidden_features(session)
     meetings = queries.list_upcoming_meetings(session, actor, day) if uses_meetings else []
-    todays_meetings = [meeting for meeting in meetings if meeting.held_on <= day]
+    todays_meetings = [meeting for meeting in meetings if meeting.hours.get_next_day(day) <= day]
     meetings = meetings[len(todays_meetings) :]
-    next_meeting_on = meetings[0].day if meetings else None
+    next_meeting_on = (meetings[0].hours.get_resumption_day(day) or meetings[0].day) if meetings else None
     all_tasks = _list_actor_tasks()
     everything = queries.is_office_or_auditor(actor)
     featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
@@ -177,12 +177,14 @@ def _build_meeting_cards(session: Session, actor: Actor, meetings: Sequence[Meet
     return [
         MeetingCard(
             meeting,
-            meeting.held_on <= day,
+            meeting.hours.get_next_day(day) <= day,
             answers_by_meeting_id.get(meeting.id, ("", "")),
             reader.get_reading_status(session, meeting, actor.person_id)
             if actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
             else None,
-            journey.can_be_led(meeting.state, meeting.held_on, day) and actor.may(WRITE_MINUTES, meeting),
+            journey.can_be_led(meeting.state, meeting.held_on, day)
+            and (meeting.hours.get_resumption_day(day) or day) <= day
+            and actor.may(WRITE_MINUTES, meeting),
         )
         for meeting in meetings
     ]

@@ -92,11 +92,11 @@ def _build_notice_entry(notice: queries.NoticeRow, organisation_number: str) -> 
 
 def _build_meeting_entry(meeting: queries.MeetingNotice, organisation_number: str, page: str) -> FeedEntry:
     published = _format_timestamp(meeting.summoned_at or domain.start_of_day(clock.today()))
-    time_and_place = f"Kl. {ui.clock_time(meeting.starts_at)}, {meeting.place}"
+    time_and_place = f"Kl. {ui.clock_time(meeting.next_time)}, {meeting.place}"
     prefix = "Inställt: " if meeting.cancelled else ""
     return FeedEntry(
-        id=_build_feed_id(organisation_number, "sammantrade", meeting.id),
-        title=f"{prefix}{meeting.body_name} sammanträder {ui.full_date(meeting.held_on)}",
+        id=_build_feed_id(organisation_number, "sammantrade", meeting.id, *filter(None, [meeting.resumes_on])),
+        title=f"{prefix}{meeting.body_name} {meeting.verb} {ui.full_date(meeting.next_day)}",
         href=f"{page}#sammantraden",
         published=published,
         updated=_format_timestamp(meeting.told_at) if meeting.told_at else published,

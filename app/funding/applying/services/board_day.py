@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -11,9 +12,10 @@ from app.funding.applying import queries
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import render_email
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.telling import Audience, Channel, Holder
+from app.meetings.agenda.domain.telling import Audience, Channel, Holder, Resumption
 
 if TYPE_CHECKING:
+    from app.funding.applications.models import Application
     from app.meetings.agenda.models import Meeting
 
 
@@ -32,11 +34,25 @@ def on_told(session: Session, _actor: Actor | None, meeting: Meeting, channel: C
     if channel != (Audience.APPLICANTS, True):
         return
     for application in queries.list_applications_before(session, meeting):
-        email = render_email(
-            "funding/applying/email/board_day.txt",
-            application=application,
-            day=meeting.held_on,
-            is_cancelled=meeting.state is MeetingState.CANCELLED,
-            link=notifications.build_application_url(application),
-        )
-        notifications.queue_emails(session, application, email)
+        _email_applicant(session, application, meeting.held_on, is_cancelled=meeting.state is MeetingState.CANCELLED)
+
+
+def _email_applicant(session: Session, application: Application, day: date, *, is_cancelled: bool) -> None:
+    email = render_email(
+        "funding/applying/email/board_day.txt",
+        application=application,
+        day=day,
+        is_cancelled=is_cancelled,
+        link=notifications.build_application_url(application),
+    )
+    notifications.queue_emails(session, application, email)
+
+
+def on_resumption(session: Session, _actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
+    """E-mail the applicants whose applications remain when the meeting is adjourned."""
+    if not resumption.is_emailed:
+        return
+    case_ids = {item.case_id for item in meeting.items if item.id in resumption.item_ids}
+    for application in queries.list_applications_before(session, meeting):
+        if application.case_id in case_ids:
+            _email_applicant(session, application, resumption.day, is_cancelled=resumption.is_called_off)

@@ -210,7 +210,7 @@ def get_expected_schedule(session: Session, application: Application, *, if_sent
 def _estimate_board_day(session: Session, application: Application, prepared_on: date | None) -> date | None:
     """Return its agenda's date, or the first board meeting that it can be ready for and that has no summons."""
     if application.state is ApplicationState.ON_AGENDA:
-        return ruling_queries.find_board_day(session, application.id)
+        return ruling_queries.find_treatment_day(session, application)
     today = clock.today()
     submitted_at = application.submitted_at
     ready_on = checks.compute_earliest_board_day(clock.local_date(submitted_at) if submitted_at else today)

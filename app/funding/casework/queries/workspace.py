@@ -83,7 +83,7 @@ def load_handling_progress(session: Session, application: Application) -> Handli
     return HandlingProgress(
         taken=days,
         proposal_made=Stage.PROPOSAL in stages,
-        board_on=ruling_queries.find_board_day(session, application.id) if on_agenda else None,
+        board_on=ruling_queries.find_treatment_day(session, application) if on_agenda else None,
         decision_stated=Stage.DECISION in stages,
         paragraph_without_ruling=unruled.paragraph_label if unruled else "",
         letter_sent=settled and ruling_queries.find_sent_letter(session, application.id) is not None,

@@ -21,10 +21,12 @@ from app.funding.applications.queries import get_answers, get_effective_answers
 from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries.writing import find_adjournment_of
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 _STATED_WITHOUT_GROUND = "angav vad styrelsen beslutade"
@@ -85,6 +87,16 @@ def find_proposal(session: Session, application_id: int) -> ApplicationDecision 
 def find_decision(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return the current round's decision, or None; it may not be in effect yet."""
     return find_ruling_row(session, application_id, Stage.DECISION)
+
+
+def find_treatment_day(session: Session, application: Application) -> date | None:
+    """Return the day when the board is to treat the application: its meeting's, or the one that is adjourned to."""
+    day = find_board_day(session, application.id)
+    if day is None or day > clock.today():  # not begun, so not adjourned
+        return day
+    of_that_day = Paragraph.meeting_id.in_(select(Meeting.id).where(Meeting.held_on == day))
+    adjournment = find_adjournment_of(session, Paragraph.case_id == application.case_id, of_that_day)
+    return adjournment.resumes_on if adjournment else day
 
 
 def find_board_day(session: Session, application_id: int) -> date | None:

@@ -184,6 +184,7 @@ SENTENCES = {
     "meeting.agenda_closed": "Sammanträdet har börjat. Nya ärenden läggs till i protokollet.",
     "meeting.was_not_held": "Sammanträdet kunde inte hållas. Välj Ångra registreringen på sammanträdets sida.",
     "meeting.no_place": "Fyll i var sammanträdet hålls.",
+    "meeting.remote_without_link": "Ange länken. Har du den inte än väntar du med att markera Alla deltar på distans.",
     "meeting.link_unreadable": ("Länken går inte att öppna. Klistra in hela adressen, den börjar med https."),
     "meeting.no_reason": ("Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."),
     "meeting.short_notice": (
@@ -290,6 +291,7 @@ class Hours:
     starts_at: time
     ends_at: time
     ends_on: date | None = None
+    resumes_at: time | None = None  # on ``ends_on``, of a meeting that is adjourned to that day
 
     @classmethod
     def of(cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None) -> Hours:
@@ -381,11 +383,28 @@ class Hours:
     @property
     def text(self) -> str:
         """Return "kl. 09.00–15.00", with the day when it ends on another."""
+        if self.resumes_at is not None:
+            day = format_day(self.last_day, "EEEE 'den' d MMMM")
+            return f"kl. {self.starts_at:%H.%M}, återupptas {day} kl. {self.resumes_at:%H.%M}"
         if self.several_days:
             day = format_day(self.last_day, "EEEE 'den' d MMMM")
             return f"kl. {self.starts_at:%H.%M} till {day} kl. {self.ends_at:%H.%M}"
         span = f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}"
         return f"{span} nästa dag" if self.ends_on else span
+
+    def get_resumption_day(self, today: date) -> date | None:
+        """Return the day that the meeting is adjourned to, once its first day has passed."""
+        return self.ends_on if self.resumes_at is not None and self.held_on < today else None
+
+    def get_next_day(self, today: date) -> date:
+        """Return the first day of the sitting that goes on or comes next."""
+        return self.get_resumption_day(today) or self.held_on
+
+    def describe_next(self, today: date) -> str:
+        """Return the hours that go with :meth:`get_next_day`."""
+        if self.get_resumption_day(today) is None:
+            return self.text
+        return f"kl. {self.resumes_at:%H.%M}, fortsättning från den {format_day(self.held_on, 'd MMMM')}"
 
 
 def format_day_with_weekday(day: date) -> str:

@@ -2,7 +2,11 @@
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
+from datetime import date, time
 from enum import StrEnum
+
+# What the public is told, since the link is for those who are called.
+REMOTE_PLACE = "på distans (kontakta förbundets kansli för att följa sammanträdet)"
 
 
 class Audience(StrEnum):
@@ -34,8 +38,8 @@ class Occasion:
             return Occasion("", "", "", "", is_remote=False, is_cancelled=True)
         if audience is Audience.SUMMONED:
             return self
-        public = replace(self, link="", is_remote=False)
-        return replace(public, hours="", place="") if audience is Audience.APPLICANTS else public
+        public = replace(self, link="")
+        return replace(public, hours="", place="", is_remote=False) if audience is Audience.APPLICANTS else public
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +53,17 @@ class Holder:
     @property
     def channel(self) -> "Channel":
         return self.audience, self.is_emailed
+
+
+@dataclass(frozen=True, slots=True)
+class Resumption:
+    """When an adjourned meeting goes on, or was to."""
+
+    day: date
+    at: time
+    item_ids: frozenset[int]  # the agenda items that remain
+    is_called_off: bool
+    is_emailed: bool  # Klubba tells people now
 
 
 Channel = tuple[Audience, bool]
@@ -67,4 +82,8 @@ def name_change(known: Occasion, present: Occasion) -> str:
         return "hålls ändå"
     if known.day != present.day:
         return "är flyttat"
-    return "har ny tid" if known.hours != present.hours else "har ny plats eller länk"
+    if known.hours != present.hours:
+        return "har ny tid"
+    if known.is_remote != present.is_remote:
+        return "hålls helt på distans" if present.is_remote else "hålls på plats"
+    return "har ny plats eller länk"

@@ -45,11 +45,12 @@ class MeetingRow(NamedTuple):
     ends_on: date | None = None
     body_id: int | None = None
     not_held_cause: NotHeldCause | None = None
+    resumes_at: time | None = None
 
     @property
     def hours(self) -> domain.Hours:
         """The planned start and end."""
-        return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+        return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on, self.resumes_at)
 
 
 class AnnexRow(NamedTuple):
@@ -423,6 +424,7 @@ def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
             Meeting.ends_on,
             Meeting.body_id,
             Meeting.not_held_cause,
+            Meeting.resumes_at,
         )
         .join(Body, Body.id == Meeting.body_id)
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
@@ -438,7 +440,8 @@ def list_year_with_next_meeting(session: Session, year: int, today: date) -> tup
     rows = db.fetch_all(session, MeetingRow, statement)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
     years = range(1, year + 1) if year == today.year else (year,)
-    return [row for row in rows if row.held_on.year in years], next(coming, None)
+    upcoming = min(coming, key=lambda row: row.hours.get_next_day(today), default=None)
+    return [row for row in rows if row.held_on.year in years], upcoming
 
 
 @prepared

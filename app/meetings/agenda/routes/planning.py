@@ -70,7 +70,8 @@ def index() -> ViewResponse:
         years=tuple(sorted({*list_meeting_years(session), *other_years}, reverse=True)),
         earlier=tuple(link for link_year, link in imported_links if link_year == year),
         upcoming=to_list_entry(upcoming) if upcoming else None,
-        is_today=upcoming is not None and upcoming.held_on <= today,
+        is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
+        today=today,
         groups=group_meetings(other_rows, today),
         may_plan=require_actor().may(PLAN_MEETINGS),
     )

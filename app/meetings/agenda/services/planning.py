@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
 from app.association.register import services as register
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
@@ -94,6 +95,8 @@ def _validate_meeting_values(
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
     domain.validate_digital_link(values.get("digital_link", ""))
+    if values.get("is_remote") and not values.get("digital_link") and hours.ends > clock.now():
+        raise DomainError("meeting.remote_without_link", field="digital_link")
     if not values["place"].strip():
         raise DomainError("meeting.no_place", field="place")
     require_no_overlap(session, body_id=body_id, hours=hours, own_id=own_id)

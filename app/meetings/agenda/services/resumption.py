@@ -1,29 +1,39 @@
-"""Telling those who are called when an adjourned meeting goes on."""
-
-from datetime import date, time
+"""Telling people when an adjourned meeting goes on, or that it does not."""
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
 from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text.swedish import format_time, pluralize
 from app.meetings.agenda.domain import format_day_with_weekday
+from app.meetings.agenda.domain.telling import Resumption
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services.summoning import MEETING_PATH
 
+resumption_changed: Hook[[Session, Actor | None, Meeting, Resumption], None] = Hook()
+"""Called for the sake of ``other_holders``. The subscriber e-mails those whose item remains, if that is asked for."""
 
-def tell_of_resumption(session: Session, *, actor: Actor | None, meeting: Meeting, day: date, at: time) -> None:
-    """E-mail the new day to everybody who is called and has an address."""
+
+def announce_resumption(session: Session, *, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
+    """Pass a resumption on to everybody who has the meeting's day."""
+    resumption_changed(session, actor, meeting, resumption)
+    if resumption.is_emailed:
+        _email_called(session, actor, meeting, resumption)
+
+
+def _email_called(session: Session, actor: Actor | None, meeting: Meeting, resumption: Resumption) -> None:
     email = render_email(
         "meetings/agenda/email/resumed.txt",
         meeting=f"{format_genitive(meeting.body.name)} sammanträde",
         first_day=format_day_with_weekday(meeting.held_on),
-        resumed_at=f"{format_day_with_weekday(day)} kl. {format_time(at)}",
+        resumed_at=f"{format_day_with_weekday(resumption.day)} kl. {format_time(resumption.at)}",
+        is_called_off=resumption.is_called_off,
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )
     sender = organisation_queries.get_association(session).name
@@ -39,5 +49,6 @@ def tell_of_resumption(session: Session, *, actor: Actor | None, meeting: Meetin
             subject_type=Meeting.__tablename__,
             subject_id=meeting.id,
         )
-    sentence = f"meddelade {pluralize(len(people), 'en person', 'personer')} när sammanträdet återupptas"
+    news = "att sammanträdet inte återupptas" if resumption.is_called_off else "när sammanträdet återupptas"
+    sentence = f"meddelade {pluralize(len(people), 'en person', 'personer')} {news}"
     audit_log.Recorder("meeting")(session, actor, meeting, "resumption_told", sentence)

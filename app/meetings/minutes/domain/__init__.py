@@ -31,6 +31,13 @@ SENTENCES = {
     "redating.after_resumption": "Sammanträdet återupptas {day}. Välj en tidigare dag eller ändra ajourneringen.",
     "not_held.ahead": "Sammanträdet har inte börjat än. Ställ in det om det inte ska hållas.",
     "not_held.opened_ahead": "Dagen har inte kommit än. Ångra öppnandet, så kan sammanträdet flyttas eller ställas in.",
+    "not_held.adjourned": (
+        "Sammanträdet hölls och ajournerades till en annan dag. Registrera i stället att det inte återupptas, "
+        "så står besluten före ajourneringen kvar."
+    ),
+    "opening.has_decisions": "Protokollet har beslut. Bekräfta att inget av dem har fattats, eller skriv klart det.",
+    "break.none_to_call_off": "Sammanträdet är inte ajournerat till en annan dag.",
+    "break.called_off": "Det är registrerat att sammanträdet inte återupptas. Ångra det först.",
     "not_held.no_note": "Skriv varför sammanträdet inte kunde hållas.",
     "not_held.somebody_came": "Någon är markerad som närvarande. Ta bort markeringen eller välj ett annat skäl.",
     "not_held.nobody_ticked": "Markera vilka som kom, eller välj Ingen kom.",

@@ -297,6 +297,7 @@ class DayBreak:
     starts_at: time
     resumes_on: date
     ends_at: time
+    is_called_off: bool = False
 
 
 @dataclass(frozen=True)  # no slots, so that cached_property works
@@ -335,6 +336,7 @@ class MinutesFacts:
     has_unexplained_duties: bool = False
     breaks: tuple[Break, ...] = ()
     day_breaks: tuple[DayBreak, ...] = ()  # in the order of the §§
+    called_off: DayBreak | None = None  # an adjournment that the meeting never resumed after; not among the others
     attendees: tuple[Attendee, ...] = ()
     paragraphs: tuple[ParagraphFacts, ...] = ()
 
@@ -372,11 +374,18 @@ class MinutesFacts:
         """Return the day on which the § at a place is decided."""
         return next((each.resumes_on for each in reversed(self.day_breaks) if each.place <= place), self.held_on)
 
+    def is_never_reached(self, place: int) -> bool:
+        """Return whether the § at a place was adjourned to a day when the meeting did not resume."""
+        return self.called_off is not None and self.called_off.place <= place
+
     def suggest_closing(self, now: datetime) -> dict[str, date | time | None]:
         """Return the values of a form that closes the meeting.
 
         It has ``opened_at`` only if the noted opening is later today, since no closing could then be accepted.
         """
+        if self.called_off:
+            last_day = self.called_off.starts_on
+            return {"closed_at": self.called_off.starts_at, "closed_on": last_day if last_day > self.held_on else None}
         hours, minute = self.hours.until(now), now.replace(second=0, microsecond=0)
         if hours.held_on == now.date() and minute <= hours.begins:
             return {"opened_at": hours.starts_at, "closed_at": minute.time()}

@@ -27,6 +27,7 @@ _WITHOUT_QUORUM = frozenset({Outcome.NONE, Outcome.TABLED, Outcome.NOTED})
 
 WITHDRAWN_SENTENCE = "Ärendet utgår."
 UNTREATED_SENTENCE = "Ärendet behandlas inte, eftersom för få är närvarande för att beslut ska kunna fattas."
+NEVER_REACHED_SENTENCE = "Ärendet behandlas inte, eftersom sammanträdet inte återupptas."
 OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by itself
 
 
@@ -45,6 +46,8 @@ def describe_outcome(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     """Describe for the page the outcome of the matter at a §, and of its parts."""
     if returning := list_returning(facts, paragraph):
         return " ".join(describe_ending(part.ending, partly=part.partly) for part in returning)
+    if paragraph.outcome is Outcome.UNTREATED and facts.is_never_reached(paragraph.place):
+        return NEVER_REACHED_SENTENCE
     return describe_ending(Ending(paragraph.outcome))
 
 
@@ -63,8 +66,10 @@ def describe_ending(ending: Ending, *, partly: bool = False) -> str:
     return sentences.get(ending.outcome, "")
 
 
-def closing_notes(paragraph: ParagraphFacts) -> list[str]:
+def closing_notes(paragraph: ParagraphFacts, *, is_never_reached: bool = False) -> list[str]:
     """Return the minutes' note for a withdrawn or untreated matter; empty for other outcomes."""
+    if paragraph.outcome is Outcome.UNTREATED and is_never_reached:
+        return [NEVER_REACHED_SENTENCE]
     return [describe_ending(Ending(paragraph.outcome))] if paragraph.outcome in UNDECIDED else []
 
 
@@ -80,8 +85,22 @@ def list_untreatable(facts: MinutesFacts) -> list[ParagraphFacts]:
     ]
 
 
+def list_decided(facts: MinutesFacts) -> list[ParagraphFacts]:
+    """List the §§ whose decision somebody has confirmed or written, and that have a quorum."""
+    return [
+        paragraph
+        for paragraph in facts.paragraphs
+        if paragraph.clauses
+        and not paragraph.from_proposal
+        and paragraph.standing is not StandingPart.ATTESTERS  # it follows the choice of signers
+        and facts.table.quorum(paragraph.place).reached
+    ]
+
+
 def untreated_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Report a § that is left untreated for lack of a quorum which the attendance now shows."""
+    if facts.is_never_reached(paragraph.place):
+        return
     if paragraph.outcome is Outcome.UNTREATED and facts.table.quorum(paragraph.place).reached:
         sentence = "ärendet lämnas obehandlat, men tillräckligt många är närvarande. Rätta närvaron eller utfallet."
         yield paragraph.problem("outcome_against", sentence)

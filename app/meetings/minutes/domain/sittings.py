@@ -6,6 +6,7 @@ from typing import Any
 
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import Hours
+from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import DayBreak, MinutesFacts
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
@@ -50,6 +51,10 @@ def format_sittings(facts: MinutesFacts) -> str:
 
 def day_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the sentence that dates a § after an adjournment to another day."""
+    if (ended := facts.called_off) and ended.place <= place:
+        start = format_moment(ended.starts_on, ended.starts_at)
+        planned = format_moment(ended.resumes_on, ended.ends_at)
+        return [f"Sammanträdet ajourneras {start} till {planned}, men återupptas inte."] if ended.place == place else []
     for day_break in facts.day_breaks:
         if day_break.place == place:
             return [f"Sammanträdet ajourneras {format_day_break(day_break)}."]
@@ -69,6 +74,10 @@ def find_disorder(facts: MinutesFacts) -> DayBreak | None:
 
 def check_sittings(facts: MinutesFacts) -> Iterator[Problem]:
     """Yield what is wrong with the days of an adjourned meeting, and ask about an unchanged attendance."""
+    for paragraph in facts.paragraphs:
+        if facts.is_never_reached(paragraph.place) and paragraph.outcome not in UNDECIDED:
+            sentence = "sammanträdet återupptogs inte före paragrafen. Flytta den, eller rätta ajourneringen."
+            yield paragraph.problem("never_reached", sentence)
     if not facts.day_breaks:
         return
     if day_break := find_disorder(facts):

@@ -12,6 +12,8 @@ from app.meetings.minutes.domain.freezing import (
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
+SIGNER_FIELDS = frozenset({"underskrifter", "signatarer"})  # what a stand-in changes in the document
+
 SENTENCES = {
     "stand_in.not_signer": "Personen ska inte justera det här protokollet.",
     "stand_in.has_signed": "{name} har redan justerat protokollet.",

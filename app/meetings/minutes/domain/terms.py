@@ -90,7 +90,7 @@ class Outcome(StrEnum):
     WITHDRAWN = "withdrawn"  # the matter is taken off
     FILED = "filed"
     NOTED = "noted"
-    UNTREATED = "untreated"  # there was no quorum, so nothing was decided, not even to table it
+    UNTREATED = "untreated"  # no quorum, or never resumed, so nothing was decided, not even to table it
 
 
 class MotionKind(StrEnum):

@@ -10,8 +10,12 @@ from app.kernel.text.swedish import capfirst
 from app.meetings.minutes.domain import stand_ins
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import SignerFacts
-from app.meetings.minutes.domain.terms import ABSENCE_WORDS
+from app.meetings.minutes.domain.terms import ABSENCE_WORDS, SignerAbsence
 from app.meetings.minutes.forms.attendance import coerce_choice_id
+
+_REASONS = {reason: capfirst(words) for reason, words in ABSENCE_WORDS.items()} | {
+    SignerAbsence.UNREACHABLE: "Går inte att nå"  # the minutes have it in a subordinate clause
+}
 
 
 class StandInForm(Form):
@@ -23,9 +27,7 @@ class StandInForm(Form):
         coerce=coerce_choice_id,
         description="Bara den som var närvarande och tjänstgjorde kan väljas, och ingen undertecknar två gånger.",
     )
-    reason = EnumRadioField(
-        "Skäl", {reason: capfirst(words) for reason, words in ABSENCE_WORDS.items()}, "Välj ett skäl."
-    )
+    reason = EnumRadioField("Skäl", _REASONS, "Välj ett skäl.")
 
     @classmethod
     def of(cls, facts: MinutesFacts, signer: SignerFacts) -> StandInForm:

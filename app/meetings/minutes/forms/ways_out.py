@@ -22,7 +22,13 @@ class DayForm(forms.ConfirmForm):
     ends_on = forms.DateField("Sista dag", description="Bara om sammanträdet pågår flera dagar i följd.")
 
 
-class NotHeldForm(forms.ConfirmForm):
+class DropMinutesForm(forms.ConfirmForm):
+    """The answer that is needed before draft minutes with decisions are dropped."""
+
+    nothing_decided = BooleanField("Inget av de här besluten har fattats")
+
+
+class NotHeldForm(DropMinutesForm):
     """Why a meeting could not be held, and who came."""
 
     keeps_no_wordings = "its text is written anew for this action, and replaces none"
@@ -54,4 +60,11 @@ class DayAdjournmentForm(forms.Form):
         description="Den och de följande beslutas den nya dagen.",
     )
     tell = forms.TellField()
-    is_known = BooleanField("De kallade har redan fått veta den nya dagen")
+    is_known = BooleanField("Alla som berörs har redan fått veta den nya dagen")
+
+
+class CallOffForm(forms.Form):
+    """Who is told that an adjourned meeting does not resume."""
+
+    tell = forms.TellField()
+    is_known = BooleanField("Alla som berörs har redan fått veta det")

@@ -249,6 +249,7 @@ def _build_minutes(
 ) -> facts.MinutesFacts:
     meeting = minutes.meeting
     seated = sum(person.seated for person in attendees)
+    day_breaks = sorted((each for each in breaks if isinstance(each, facts.DayBreak)), key=attrgetter("place"))
     return db.from_row(
         facts.MinutesFacts,
         minutes,
@@ -273,9 +274,8 @@ def _build_minutes(
         is_remote=meeting.is_remote,
         has_link=bool(meeting.digital_link),
         breaks=tuple(each for each in breaks if isinstance(each, facts.Break)),
-        day_breaks=tuple(
-            sorted((each for each in breaks if isinstance(each, facts.DayBreak)), key=attrgetter("place"))
-        ),
+        day_breaks=tuple(each for each in day_breaks if not each.is_called_off),
+        called_off=next((each for each in day_breaks if each.is_called_off), None),
         attendees=tuple(map(_move_out_of_room, attendees)) if meeting.is_remote else attendees,
         paragraphs=paragraphs,
     )

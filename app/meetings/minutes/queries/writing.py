@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import date, time
 from typing import Any
 
-from sqlalchemy import Integer, Subquery, and_, exists, func, literal, null, or_, select, union_all
-from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
+from sqlalchemy import ColumnElement, Integer, Subquery, and_, exists, func, literal, null, or_, select, union_all
+from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
@@ -128,21 +128,21 @@ def _select_adjournments(*, meeting_id: int) -> db.Statement:
 
 
 def list_day_adjournments(session: Session, meeting_ids: Collection[int]) -> Sequence[models.Adjournment]:
-    """List these meetings' adjournments to another day, the earliest first."""
+    """List these meetings' adjournments to another day, the earliest first, except one that is called off."""
     row = models.Adjournment
-    statement = select(row).where(row.meeting_id.in_(meeting_ids), row.resumes_on.is_not(None))
+    statement = select(row).where(row.meeting_id.in_(meeting_ids), row.resumes_on.is_not(None), ~row.is_called_off)
     return session.scalars(statement.order_by(row.resumes_on)).all() if meeting_ids else ()
 
 
-def list_untold_resumptions(session: Session, today: date) -> Sequence[tuple[date, int, date]]:
-    """List (meeting's day, adjournment's id, new day) where those who are called have not been told."""
+def list_untold_resumptions(session: Session, today: date) -> Sequence[tuple[date, models.Adjournment]]:
+    """List the meeting's day and the adjournment, where people have not been told of it or that it is called off."""
     row = models.Adjournment
     statement = (
-        select(Meeting.day, row.id, func.coalesce(row.resumes_on, today))
+        select(Meeting.day, row)
         .join(Meeting, Meeting.id == row.meeting_id)
-        .where(Meeting.state == MeetingState.IN_SESSION, row.resumes_on > today, ~row.is_known)
+        .where((Meeting.state == MeetingState.IN_SESSION) | row.is_called_off, row.resumes_on > today, ~row.is_known)
     )
-    return [(day, row_id, resumes_on) for day, row_id, resumes_on in session.execute(statement.order_by(row.id))]
+    return [(day, adjournment) for day, adjournment in session.execute(statement.order_by(row.id))]
 
 
 def find_day_of_paragraph(session: Session, meeting: Meeting, paragraph: models.Paragraph) -> date:
@@ -153,8 +153,28 @@ def find_day_of_paragraph(session: Session, meeting: Meeting, paragraph: models.
         select(func.max(models.Adjournment.resumes_on))
         .join(models.Paragraph, models.Paragraph.id == models.Adjournment.paragraph_id)
         .where(models.Paragraph.meeting_id == meeting.id, models.Paragraph.position <= paragraph.position)
+        .where(~models.Adjournment.is_called_off)
     )
     return session.scalar(resumed) or meeting.day
+
+
+def find_called_off(session: Session, meeting_id: int) -> models.Adjournment | None:
+    """Return the adjournment that the meeting never resumed after, if there is one."""
+    return session.scalar(select(models.Adjournment).filter_by(meeting_id=meeting_id, is_called_off=True))
+
+
+def find_adjournment_of(session: Session, *conditions: ColumnElement[bool]) -> models.Adjournment | None:
+    """Return the last adjournment to another day that a matching § comes after, unless it is called off."""
+    row = models.Adjournment
+    first = aliased(models.Paragraph)
+    statement = (
+        select(row)
+        .join(first, first.id == row.paragraph_id)
+        .join(models.Paragraph, models.Paragraph.meeting_id == row.meeting_id)
+        .where(*conditions, first.position <= models.Paragraph.position)
+        .where(row.resumes_on.is_not(None), ~row.is_called_off)
+    )
+    return session.scalar(statement.order_by(row.resumes_on.desc()).limit(1))
 
 
 def was_on_roster_during_seat(session: Session, seat: Seat) -> bool:

@@ -38,6 +38,7 @@ from app.meetings.minutes.routes.immediate import list_immediate_tasks
 if TYPE_CHECKING:
     from app.association.register.models import Case
     from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import Adjournment
 
 _WRITTEN = frozenset({MeetingState.MINUTES_DRAFTING, MeetingState.FROZEN, *ATTESTED})
 _SIGN_LABEL = "Läs och justera"
@@ -147,8 +148,8 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     tasks = [
         _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
     ]
-    if is_office and any(ended_on > today for ended_on in unfinished_days.values()):
-        tasks += _list_resumption_tasks(session, today)
+    if is_office and unfinished_days:
+        tasks += [_build_resumption_task(*untold, today) for untold in writing.list_untold_resumptions(session, today)]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
         subject = f"protokollet från den {ui.long_date(row.held_on)}"
@@ -167,15 +168,12 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     return tasks
 
 
-def _list_resumption_tasks(session: Session, today: date) -> list[Task]:
-    return [
-        Task(
-            f"Meddela de kallade att sammanträdet återupptas den {ui.long_date(resumes_on)}",
-            url_for("minutes.adjourn_to_day", day=day, andra=adjournment_id),
-            today,
-        )
-        for day, adjournment_id, resumes_on in writing.list_untold_resumptions(session, today)
-    ]
+def _build_resumption_task(day: date, row: Adjournment, today: date) -> Task:
+    verb = "inte återupptas" if row.is_called_off else "återupptas"
+    text = f"Meddela de kallade att sammanträdet {verb} den {ui.long_date(row.resumes_on or today)}"
+    if row.is_called_off:
+        return Task(text, url_for("minutes.call_off_resumption", day=day), today)
+    return Task(text, url_for("minutes.adjourn_to_day", day=day, andra=row.id), today)
 
 
 def _build_writing_task(held_on: date, dates: AttestationDates) -> Task:

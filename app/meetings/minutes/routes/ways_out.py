@@ -14,12 +14,13 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import requires
-from app.kernel.http.forms import ConfirmForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.domain.headings import quote_headings
+from app.meetings.agenda.domain.telling import Audience, Holder, list_names
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.holders import other_holders
 from app.meetings.agenda.routes import get_authorized_meeting
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain import outcomes, sittings
@@ -27,6 +28,7 @@ from app.meetings.minutes.domain.facts import WRITING_STATES, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.forms import ways_out as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import adjourning, not_held, redating, taking_back, untreated
 
 if TYPE_CHECKING:
@@ -42,6 +44,11 @@ def _list_written(meeting: Meeting) -> tuple[list[ParagraphFacts], int]:
     return [paragraph for paragraph, _ in written], crc32(repr(shown).encode()) % 10**9 + 1
 
 
+def _list_decided(meeting: Meeting) -> list[ParagraphFacts]:
+    is_writing = meeting.state in WRITING_STATES
+    return outcomes.list_decided(queries.load_minutes(db.session(), meeting.id)) if is_writing else []
+
+
 def _describe(obstacle: DomainError | None) -> str:
     return format_error(obstacle) if obstacle else ""
 
@@ -54,12 +61,18 @@ def take_back_opening(day: date) -> ViewResponse:
     if meeting.state in _UNOPENED:
         return redirect_to("meetings.workspace", day=day)
     written, version = _list_written(meeting)
-    form = ConfirmForm(data={"version": version})
+    form = forms.DropMinutesForm(data={"version": version})
     if form.run_on_submit(taking_back.take_back_opening, meeting=meeting):
         kept = " Det som var skrivet finns under Borttaget." if written else ""
         return flash_and_redirect(f"Öppnandet är ångrat.{kept}", "meetings.workspace", day=day)
     obstacle = _describe(taking_back.find_obstacle(db.session(), meeting))
-    return form.render("meetings/minutes/take_back_opening.html", meeting=meeting, written=written, obstacle=obstacle)
+    return form.render(
+        "meetings/minutes/take_back_opening.html",
+        meeting=meeting,
+        written=written,
+        decided=_list_decided(meeting),
+        obstacle=obstacle,
+    )
 
 
 @routes.pages.route("/<day:day>/ratta-dag", methods=GET_POST)
@@ -105,7 +118,13 @@ def record_not_held(day: date) -> ViewResponse:
         message = "Det är registrerat att sammanträdet inte kunde hållas. Ärendena väntar på ett annat sammanträde."
         return flash_and_redirect(message, "meetings.workspace", day=day)
     obstacle = _describe(not_held.find_obstacle(session, meeting))
-    return form.render("meetings/minutes/not_held.html", meeting=meeting, written=written, obstacle=obstacle)
+    return form.render(
+        "meetings/minutes/not_held.html",
+        meeting=meeting,
+        written=written,
+        decided=_list_decided(meeting),
+        obstacle=obstacle,
+    )
 
 
 def _list_ticked(meeting: Meeting) -> list[int]:
@@ -143,7 +162,11 @@ def no_quorum(day: date) -> ViewResponse:
         "meetings/minutes/no_quorum.html",
         meeting=meeting,
         facts=facts,
-        untreated=facts.spans(each.place for each in facts.paragraphs if each.outcome is Outcome.UNTREATED),
+        untreated=facts.spans(
+            each.place
+            for each in facts.paragraphs
+            if each.outcome is Outcome.UNTREATED and not facts.is_never_reached(each.place)
+        ),
         never_quorate=not any(facts.table.quorum(place).reached for place in facts.table.every),
     )
 
@@ -162,6 +185,8 @@ def resume_treatment(day: date) -> ViewResponse:
 def adjourn_to_day(day: date) -> ViewResponse:
     """Adjourn the meeting to another day, or with ``andra`` correct such an adjournment."""
     meeting, facts = routes.load_writable_or_redirect(day)
+    if facts.called_off:
+        return redirect_to("minutes.call_off_resumption", day=day)
     edited = next((each for each in facts.day_breaks if each.id == request.args.get("andra", type=int)), None)
     stored: dict[str, object] = {
         "starts_on": facts.day_of(len(facts.paragraphs)),
@@ -181,10 +206,47 @@ def adjourn_to_day(day: date) -> ViewResponse:
         flash(f"Anteckna under Närvaro vilka som deltar den {ui.long_date(form.resumes_on.data)}.", "info")
         return redirect_to("minutes.edit", day=day)
     is_ahead = meeting.state is MeetingState.IN_SESSION or meeting.hours.last_day >= clock.today()
-    called = sending.load_convened(db.session(), meeting).everybody if is_ahead else ()
+    holders = _list_holders(meeting) if is_ahead else []
     return form.render(
         "meetings/minutes/adjourn_to_day.html",
         meeting=meeting,
-        names=[person.name for person in called if person.email],
-        by_hand=[person.name for person in called if not person.email],
+        names=list_names(holders, is_emailed=True),
+        by_hand=list_names(holders, is_emailed=False),
+    )
+
+
+def _list_holders(meeting: Meeting) -> list[Holder]:
+    called = sending.load_convened(db.session(), meeting).everybody
+    others = [holder for answer in other_holders(db.session(), meeting) for holder in answer]
+    return [*(Holder(Audience.SUMMONED, person.name, bool(person.email)) for person in called), *others]
+
+
+@routes.pages.route("/<day:day>/protokoll/aterupptas-inte", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def call_off_resumption(day: date) -> ViewResponse:
+    """Record that an adjourned meeting does not resume, tell people of it, or undo it."""
+    meeting, facts = routes.load_for_writer(day)
+    day_break = facts.called_off or next(reversed(facts.day_breaks), None)
+    if day_break is None or not (facts.writable or facts.called_off):
+        return redirect_to("meetings.workspace", day=day)
+    if request.form.get("do") == "undo":
+        routes.run_in_transaction(adjourning.undo_call_off, meeting)
+        return flash_and_redirect("Ajourneringen gäller igen. Läs igenom paragraferna.", "minutes.edit", day=day)
+    form = forms.CallOffForm()
+    if form.run_on_submit(adjourning.call_off_resumption, meeting=meeting):
+        flash("Det är registrerat att sammanträdet inte återupptas.", "success")
+        if not facts.called_off:
+            flash("Ta bort närvaro som gällde den inställda dagen. Avsluta och lås sedan som vanligt.", "info")
+        return redirect_to("minutes.edit" if facts.writable else "meetings.workspace", day=day)
+    stored = writing.find_called_off(db.session(), meeting.id)
+    is_untold = day_break.resumes_on >= clock.today() and not (stored and stored.is_known)
+    holders = _list_holders(meeting) if is_untold else []
+    return form.render(
+        "meetings/minutes/call_off_resumption.html",
+        meeting=meeting,
+        facts=facts,
+        planned=sittings.format_moment(day_break.resumes_on, day_break.ends_at),
+        remaining=facts.span_of(day_break.place, len(facts.paragraphs)),
+        names=list_names(holders, is_emailed=True),
+        by_hand=list_names(holders, is_emailed=False),
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, time
 from typing import TYPE_CHECKING
 
@@ -10,14 +11,16 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain.telling import Resumption
 from app.meetings.agenda.services import resumption
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sittings
-from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Adjournment
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services import access
-from app.meetings.minutes.services.session import delete_adjournment
+from app.meetings.minutes.services import access, untreated
+from app.meetings.minutes.services.session import delete_adjournment, end_at_adjournment, follow_adjournments
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -41,7 +44,7 @@ def adjourn_to_day(
 ) -> Adjournment:
     """Record that a § and the later ones are dealt with on a later day.
 
-    ``tell`` e-mails a day that lies ahead to those who are called, and ``is_known`` says that they know it
+    ``tell`` e-mails a day that lies ahead to those whom it concerns, and ``is_known`` says that they know it
     already. ``replaces_id`` is the adjournment that this one corrects, as it does one at the same §.
 
     Raises:
@@ -49,11 +52,17 @@ def adjourn_to_day(
     """
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
     access.require_writable(session, meeting)
+    if writing.find_called_off(session, meeting.id):
+        raise DomainError("break.called_off")
     if not 0 < (resumes_on - starts_on).days <= _MAX_DAYS:
         raise DomainError("break.not_later_day", field="resumes_on")
     for replaced in writing.list_adjournments(session, meeting.id):
         if replaced.resumes_on and (replaced.id == replaces_id or replaced.paragraph_id == first_paragraph_id):
-            if replaced.is_known and (replaced.resumes_on, replaced.ends_at) == (resumes_on, resumes_at):
+            if replaced.is_known and (replaced.resumes_on, replaced.ends_at, replaced.paragraph_id) == (
+                resumes_on,
+                resumes_at,
+                first_paragraph_id,
+            ):
                 is_known = True
             delete_adjournment(session, meeting, replaced)
     others = [*writing.list_day_adjournments(session, [meeting.id])]
@@ -70,15 +79,88 @@ def adjourn_to_day(
     session.add(adjournment)
     session.flush()
     _validate(queries.load_minutes(session, meeting.id), adjournment)
-    meeting.ends_on = max(row.resumes_on for row in (adjournment, *others) if row.resumes_on)
-    if meeting.calendar_sequence:
-        meeting.calendar_sequence += 1
+    follow_adjournments(session, actor, meeting, adjournment.planned_ends_on)
     resumed = sittings.format_moment(resumes_on, resumes_at)
     access.audit_roster_change(session, actor, meeting, "adjourned_to_day", f"ajournerade sammanträdet till {resumed}")
-    if tell and not is_known and resumes_on >= clock.today():
-        resumption.tell_of_resumption(session, actor=actor, meeting=meeting, day=resumes_on, at=resumes_at)
-        adjournment.is_known = True
+    _announce(session, actor, meeting, adjournment, tell=tell)
     return adjournment
+
+
+def call_off_resumption(
+    session: Session, *, actor: Actor | None, meeting: Meeting, tell: bool = False, is_known: bool = False
+) -> None:
+    """Record that the meeting does not resume after its last adjournment, so that the later §§ stay untreated.
+
+    Called again, it only tells people. ``tell`` and ``is_known`` are as in :func:`adjourn_to_day`.
+
+    Raises:
+        DomainError: ``break.none_to_call_off``; ``minutes.not_open``; when one of those §§ is locked.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    adjournment = writing.find_called_off(session, meeting.id) or _call_off_last(session, actor, meeting)
+    adjournment.is_known = adjournment.is_known or is_known
+    _announce(session, actor, meeting, adjournment, tell=tell)
+
+
+def _call_off_last(session: Session, actor: Actor | None, meeting: Meeting) -> Adjournment:
+    access.require_writable(session, meeting)
+    rows = writing.list_day_adjournments(session, [meeting.id])
+    if not rows:
+        raise DomainError("break.none_to_call_off")
+    adjournment = rows[-1]
+    paragraphs = _list_moved(session, adjournment)
+    for paragraph in paragraphs:
+        access.get_editable_paragraph(session, meeting, paragraph.id).at_once = False
+        if paragraph.outcome is not Outcome.WITHDRAWN:
+            untreated.set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
+    end_at_adjournment(session, meeting, adjournment)
+    _set_called_off(session, actor, meeting, adjournment, is_called_off=True)
+    return adjournment
+
+
+def undo_call_off(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Let the adjournment stand again, and give the §§ after it their decisions back.
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    access.require_writable(session, meeting)
+    adjournment = writing.find_called_off(session, meeting.id)
+    if adjournment is None:
+        return
+    for paragraph in _list_moved(session, adjournment):
+        if paragraph.outcome is Outcome.UNTREATED:
+            untreated.set_outcome(session, meeting, paragraph.id, Outcome.NONE)
+    _set_called_off(session, actor, meeting, adjournment, is_called_off=False)
+
+
+def _set_called_off(
+    session: Session, actor: Actor | None, meeting: Meeting, adjournment: Adjournment, *, is_called_off: bool
+) -> None:
+    adjournment.is_called_off = is_called_off
+    adjournment.is_known = False
+    session.flush()
+    follow_adjournments(session, actor, meeting, adjournment.planned_ends_on)
+    action, verb = (
+        ("resumption_off", "registrerade") if is_called_off else ("resumption_on", "ångrade registreringen av")
+    )
+    access.audit_roster_change(session, actor, meeting, action, f"{verb} att sammanträdet inte återupptas")
+
+
+def _list_moved(session: Session, adjournment: Adjournment) -> Sequence[ParagraphFacts]:
+    facts = queries.load_minutes(session, adjournment.meeting_id)
+    return facts.paragraphs[facts.by_id(adjournment.paragraph_id).place - 1 :]
+
+
+def _announce(session: Session, actor: Actor | None, meeting: Meeting, row: Adjournment, *, tell: bool) -> None:
+    """Pass on what holds for a day that lies ahead, and e-mail it unless people know it."""
+    if row.resumes_on is None or row.resumes_on < clock.today():
+        return
+    item_ids = frozenset(each.agenda_item_id for each in _list_moved(session, row) if each.agenda_item_id)
+    news = Resumption(row.resumes_on, row.ends_at, item_ids, row.is_called_off, is_emailed=tell and not row.is_known)
+    resumption.announce_resumption(session, actor=actor, meeting=meeting, resumption=news)
+    row.is_known = row.is_known or tell
 
 
 def _validate(facts: MinutesFacts, adjournment: Adjournment) -> None:

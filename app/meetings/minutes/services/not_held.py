@@ -29,6 +29,8 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     """Return why it cannot be recorded that the meeting could not be held, or None."""
     if meeting.held_on > clock.today() or (meeting.state in AGENDA_OPEN and meeting.hours.begins > clock.now()):
         return DomainError("not_held.ahead" if meeting.state in AGENDA_OPEN else "not_held.opened_ahead")
+    if any(row.resumes_on for row in writing.list_adjournments(session, meeting.id)):
+        return DomainError("not_held.adjourned")
     return None if meeting.state in AGENDA_OPEN else taking_back.find_obstacle(session, meeting)
 
 
@@ -45,13 +47,14 @@ def record_not_held(
     cause: NotHeldCause,
     came_ids: Iterable[int] = (),
     note: str = "",
+    nothing_decided: bool = False,
 ) -> None:
     """Record why the meeting could not be held and who came, and return its matters. Nothing is sent.
 
     ``came_ids`` are people's ids.
 
     Raises:
-        DomainError: from :func:`find_obstacle`; on ``note`` or ``came_ids``.
+        DomainError: from :func:`find_obstacle`; on ``note`` or ``came_ids``; as ``drop_minutes``.
     """
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
     if obstacle := find_obstacle(session, meeting):
@@ -67,7 +70,7 @@ def record_not_held(
     case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         if meeting.state not in AGENDA_OPEN:
-            taking_back.drop_minutes(session, actor, meeting)
+            taking_back.drop_minutes(session, actor, meeting, nothing_decided=nothing_decided)
         agenda_services.transition_meeting(
             session,
             actor=actor,

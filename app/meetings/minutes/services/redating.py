@@ -55,6 +55,7 @@ def correct_day(
         return
     _validate_day(session, facts, held_on)
     is_untouched = sitting.is_roster_untouched(session, meeting, facts)
+    first_break = next(iter(facts.day_breaks), facts.called_off)
     with sitting.rewriting_closing(session, meeting) as minutes:
         shift = held_on - meeting.held_on
         if minutes.closed_on and not facts.day_breaks:
@@ -62,7 +63,7 @@ def correct_day(
         for row in writing.list_adjournments(session, meeting.id):
             if row.planned_ends_on:
                 row.planned_ends_on += shift
-            if row.starts_on and facts.day_breaks[0].id == row.id:
+            if row.starts_on and first_break and first_break.id == row.id:
                 row.starts_on += shift
         planning.set_days_of_opened(session, actor=actor, meeting=meeting, hours=hours)
     if is_untouched:
@@ -72,10 +73,10 @@ def correct_day(
 
 
 def _compute_hours(facts: MinutesFacts, meeting: Meeting, held_on: date, ends_on: date | None) -> Hours:
+    first = next(iter(facts.day_breaks), facts.called_off)
+    if first and first.starts_on + (held_on - meeting.held_on) >= first.resumes_on:
+        raise DomainError("redating.after_resumption", field="held_on", day=first.resumes_on.isoformat())
     if facts.day_breaks:
-        first = facts.day_breaks[0]
-        if first.starts_on + (held_on - meeting.held_on) >= first.resumes_on:
-            raise DomainError("redating.after_resumption", field="held_on", day=first.resumes_on.isoformat())
         return Hours(held_on, meeting.starts_at, meeting.ends_at, meeting.ends_on)
     if meeting.ends_on and ends_on in {None, meeting.ends_on}:
         ends_on = meeting.ends_on + (held_on - meeting.held_on)

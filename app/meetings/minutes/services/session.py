@@ -19,6 +19,7 @@ from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
+from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences, sittings
 from app.meetings.minutes.domain.drafts import draft_from_proposal
@@ -334,7 +335,8 @@ def close_meeting(
         sentence=f"avslutade sammanträdet kl. {format_time(closed_at)}",
     )
     minutes.closed_at, minutes.closed_on = closed_at, ended_on
-    _write_closing(session, meeting, format_closing_sentence(meeting, minutes))
+    if writing.find_called_off(session, meeting.id) is None:  # else nobody declared it closed
+        _write_closing(session, meeting, format_closing_sentence(meeting, minutes))
     session.flush()
 
 
@@ -515,11 +517,26 @@ def delete_adjournment(session: Session, meeting: Meeting, adjournment: Adjournm
     session.delete(adjournment)
     session.flush()
     if adjournment.resumes_on:
-        others = writing.list_day_adjournments(session, [meeting.id])
-        meeting.ends_on = others[-1].resumes_on if others else adjournment.planned_ends_on
+        follow_adjournments(session, None, meeting, adjournment.planned_ends_on)
+
+
+def follow_adjournments(session: Session, actor: Actor | None, meeting: Meeting, planned_ends_on: date | None) -> None:
+    """Give the meeting the day and time of its last resumption, or without one the last day that it had."""
+    rows = writing.list_day_adjournments(session, [meeting.id])
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        meeting.ends_on = rows[-1].resumes_on if rows else planned_ends_on
+        meeting.resumes_at = rows[-1].ends_at if rows else None
         if meeting.calendar_sequence:
             meeting.calendar_sequence += 1
-        session.flush()
+
+
+def end_at_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:
+    """Let a closed meeting have ended when it was adjourned, without anybody declaring it closed."""
+    minutes = require_writable(session, meeting)
+    if sentence := format_closing_sentence(meeting, minutes):
+        _rewrite_closing(session, meeting, sentence, "")
+        minutes.closed_at = adjournment.starts_at
+        minutes.closed_on = adjournment.starts_on if adjournment.starts_on != meeting.held_on else None
 
 
 (_PROPOSED,) = agenda.default_proposal(StandingPart.ATTESTERS, "")

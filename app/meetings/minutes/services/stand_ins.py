@@ -27,8 +27,7 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
 
 # A § is often locked while the meeting goes on, and its document then gets the closing time.
-_MAY_DIFFER = frozenset({"underskrifter", "signatarer"})
-_MAY_DIFFER_IN_PARAGRAPH = _MAY_DIFFER | {"plats_och_tid"}
+_MAY_DIFFER_IN_PARAGRAPH = stand_ins.SIGNER_FIELDS | {"plats_och_tid"}
 
 
 def replace_signer(
@@ -113,7 +112,7 @@ def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: Min
     facts = queries.load_minutes(session, meeting.id)
     try:
         if voided.paragraph_id is None:
-            if not _reads_the_same(voided, access.build_current_context(session, facts), _MAY_DIFFER):
+            if not _reads_the_same(voided, access.build_current_context(session, facts), stand_ins.SIGNER_FIELDS):
                 return False
             freezing.freeze_minutes(session, actor=actor, meeting=meeting)
         else:

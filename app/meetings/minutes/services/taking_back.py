@@ -21,6 +21,7 @@ from app.meetings.minutes.domain import acts, roster
 from app.meetings.minutes.domain.ballots import compute_result
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.motions import motion_sentences
+from app.meetings.minutes.domain.outcomes import list_decided
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import access
@@ -103,14 +104,18 @@ def _list_texts_beside(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[s
     return [str(text) for text in texts if text]
 
 
-def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, nothing_decided: bool) -> None:
     """Delete the draft minutes of a locked meeting, whose state the caller then changes.
 
+    ``nothing_decided`` is the office's word that the decisions in the draft were never made.
+
     Raises:
-        DomainError: from :func:`find_obstacle`, or what somebody who needs a § refuses with.
+        DomainError: from :func:`find_obstacle`, on ``nothing_decided``, or what somebody who needs a § refuses with.
     """
     if obstacle := find_obstacle(session, meeting):
         raise obstacle
+    if not nothing_decided and list_decided(queries.load_minutes(session, meeting.id)):
+        raise DomainError("opening.has_decisions", field="nothing_decided")
     minutes = access.require_writable(session, meeting)
     rows = queries.list_paragraphs(session, meeting.id)
     for paragraph, beside in list_written(session, meeting):
@@ -152,7 +157,9 @@ def has_standing_summons(session: Session, meeting: Meeting) -> bool:
     return newest is not None and newest.kind is not SummonsKind.CANCELLATION and newest.file_version_id is not None
 
 
-def take_back_opening(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+def take_back_opening(
+    session: Session, *, actor: Actor | None, meeting: Meeting, nothing_decided: bool = False
+) -> None:
     """Drop the draft minutes, and return the meeting to where it was before it was opened.
 
     Raises:
@@ -162,7 +169,7 @@ def take_back_opening(session: Session, *, actor: Actor | None, meeting: Meeting
     case_ids = {row.case_id for row in queries.list_paragraphs(session, meeting.id) if row.case_id}
     is_summoned = has_standing_summons(session, meeting)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
-        drop_minutes(session, actor, meeting)
+        drop_minutes(session, actor, meeting, nothing_decided=nothing_decided)
         agenda_services.transition_meeting(
             session,
             actor=actor,

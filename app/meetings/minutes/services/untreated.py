@@ -33,29 +33,33 @@ def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, 
     if first is None or not paragraphs or facts.table.quorum(first.place).reached:
         raise DomainError("untreated.has_quorum", field="from_paragraph_id")
     for paragraph in paragraphs:
-        _set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
+        set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
     spans = facts.spans(paragraph.place for paragraph in paragraphs)
     sentence = f"antecknade att {spans} inte behandlades, eftersom för få var närvarande"
     access.record_audit(session, actor, meeting, "left_untreated", sentence)
 
 
 def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
-    """Give every untreated § its decision back, to be read again.
+    """Give every § that lacked a quorum its decision back, to be read again.
 
     Raises:
         DomainError: ``minutes.not_open``.
     """
     access.require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
-    paragraphs = [each for each in facts.paragraphs if each.outcome is Outcome.UNTREATED]
+    paragraphs = [
+        each
+        for each in facts.paragraphs
+        if each.outcome is Outcome.UNTREATED and not facts.is_never_reached(each.place)
+    ]
     for paragraph in paragraphs:
-        _set_outcome(session, meeting, paragraph.id, Outcome.NONE)
+        set_outcome(session, meeting, paragraph.id, Outcome.NONE)
     if paragraphs:
         sentence = f"ångrade anteckningen om att {facts.spans(each.place for each in paragraphs)} inte behandlades"
         access.record_audit(session, actor, meeting, "treatment_resumed", sentence)
 
 
-def _set_outcome(session: Session, meeting: Meeting, paragraph_id: int, outcome: Outcome) -> None:
+def set_outcome(session: Session, meeting: Meeting, paragraph_id: int, outcome: Outcome) -> None:
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     store_decision(session, row, paragraph.draft.with_outcome(outcome))
     row.from_proposal = outcome is Outcome.NONE and row.texts == paragraph.proposal

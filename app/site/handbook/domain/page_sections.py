@@ -187,6 +187,7 @@ PAGE_SECTIONS = {
     "minutes.lead": "ledamot#led-sammanträdet",
     "minutes.motion": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "minutes.movement": "protokoll#öppna-sammanträdet-och-för-närvaro",
+    "minutes.call_off_resumption": "andringar#sammanträdet-fortsätter-en-annan-dag",
     "minutes.no_quorum": "andringar#styrelsen-är-inte-längre-beslutsför",
     "minutes.outcome": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "minutes.proposition": "protokoll#anteckna-yrkanden-omröstning-och-jäv",

@@ -8,9 +8,12 @@ import pytest
 
 from app.decisions.budget_meeting import queries, services
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.services import annexes, planning, summoning
 from app.meetings.agenda.services.outside import record_outside_summons
+from app.meetings.minutes.services import adjourning, not_held
+from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_member_boards, create_notice_board
@@ -162,3 +165,61 @@ def test_a_told_move_is_announced_anew(desk, meeting, boards, outbox, new_client
     assert [mail.recipient for mail in mails] == [board.registrar_email for board in boards]
     assert "fredag den 7 april 2017" in mails[0].body
     assert "fredag den 7 april 2017" in new_client().get("/anslagstavla/budget/2017-04-07").words.lower()
+
+
+def test_rule_f19_the_day_that_the_budget_is_adjourned_to_is_announced(
+    desk, meeting, boards, outbox, new_client, clock
+):
+    (item_id,) = summon(desk, meeting).data["budgetarenden"]
+    count = len(list_registrar_emails(outbox))
+    clock.stop("2017-02-24T12:00")
+    at = {"actor": desk.actor, "meeting": meeting}
+    open_meeting(desk.session, **at)
+    facts = cycle.load_minutes_facts(desk.session, meeting)
+    budget = next(each for each in facts.paragraphs if each.agenda_item_id == item_id)
+    days = {
+        "starts_on": meeting.held_on,
+        "starts_at": time(12),
+        "resumes_on": date(2017, 3, 10),
+        "resumes_at": time(16),
+    }
+
+    adjourning.adjourn_to_day(desk.session, **at, **days, first_paragraph_id=budget.id, tell=True)
+
+    clock.stop("2017-03-01T12:00")
+    mails = list_registrar_emails(outbox)[count:]
+    assert [mail.recipient for mail in mails] == [board.registrar_email for board in boards]
+    assert "fredag den 10 mars 2017 kl. 16.00" in mails[0].body
+    assert "fredag den 10 mars 2017 kl. 16.00" in new_client().get(PROPOSAL).words
+    assert "återupptar sitt sammanträde fredag" in new_client().get("/anslagstavla").words
+    assert queries.list_unposted_meetings(desk.session, date(2017, 3, 1)) == [meeting]
+    services.register_posting(desk.session, **at, board_id=boards[0].id, posted_on=date(2017, 3, 1))
+
+    adjourning.call_off_resumption(desk.session, **at, tell=True)
+
+    assert "10 mars 2017 kl. 16.00" in list_registrar_emails(outbox)[-1].body
+    assert list_registrar_emails(outbox)[-1].heading.startswith("Ta ned")
+    assert "Inget sammanträde är utlyst" in new_client().get("/anslagstavla").words
+
+
+def test_rule_f19_the_public_is_not_sent_to_the_room_of_a_remote_meeting(desk, meeting, boards, outbox, new_client):
+    summon(desk, meeting)
+    count = len(outbox())
+    url = "/sammantraden/2017-02-24/andra"
+    values = desk.client.get(url).form() | {"is_remote": "y", "digital_link": ""}
+    assert "Ange länken" in desk.client.post(url, data=values).words
+
+    desk.client.post(url, data=values | {"digital_link": "https://video.example/1"})
+
+    assert "hålls helt på distans" in outbox()[count].heading
+    public = [new_client().get(address).words for address in (PROPOSAL, "/anslagstavla")]
+    for text in (*public, list_registrar_emails(outbox)[-1].body):
+        assert ("på distans" in text, meeting.place in text, "video.example" in text) == (True, False, False)
+
+
+def test_a_meeting_that_was_not_held_needs_no_announcement(desk, meeting, clock):
+    summon(desk, meeting)
+    clock.stop("2017-02-24T18:00")
+    assert queries.list_unposted_meetings(desk.session, meeting.held_on) == [meeting]
+    not_held.record_not_held(desk.session, actor=desk.actor, meeting=meeting, cause=NotHeldCause.NOBODY_CAME)
+    assert queries.list_unposted_meetings(desk.session, meeting.held_on) == []

@@ -6,6 +6,7 @@ from datetime import time, timedelta
 
 from app.decisions.matters.services.audit import list_findings
 from app.funding.applications.domain import ApplicationState
+from app.funding.rulings.queries import find_treatment_day
 from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.queries.extracts import list_decision_letters
 from app.meetings.agenda.domain.not_held import NotHeldCause
@@ -26,14 +27,14 @@ def go_to_after(sitting, clock, days: int) -> None:
 def test_application_stays_on_the_agenda_through_a_new_day_and_taking_back(sitting, application, clock) -> None:
     go_to_after(sitting, clock, 2)
     act(sitting, redating.correct_day, held_on=sitting.meeting.held_on - timedelta(days=1))
-    act(sitting, taking_back.take_back_opening)
+    act(sitting, taking_back.take_back_opening, nothing_decided=True)
     assert application.state is ApplicationState.ON_AGENDA
     assert len(list_placements(sitting.session, sitting.meeting.id)) == 1
 
 
 def test_application_waits_while_the_meeting_is_not_held(sitting, application, clock) -> None:
     go_to_after(sitting, clock, 1)
-    act(sitting, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME)
+    act(sitting, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME, nothing_decided=True)
     assert application.state is ApplicationState.READY_FOR_BOARD
     act(sitting, not_held.undo_not_held)
     assert application.state is ApplicationState.ON_AGENDA
@@ -63,3 +64,20 @@ def test_application_is_decided_on_the_day_of_resumption(sitting, application, c
     assert application.decided_on == resumed
     assert [letter.held_on for letter in list_decision_letters(sitting.session, [application.case_id])] == [first_day]
     assert list_findings(sitting.session) == []
+
+
+def test_applicant_is_told_the_day_that_the_application_is_adjourned_to(sitting, application, clock, outbox) -> None:
+    go_to_after(sitting, clock, 0)
+    held_on = sitting.meeting.held_on
+    resumes_on = held_on + timedelta(days=14)
+    paragraphs = cycle.load_minutes_facts(sitting.session, sitting.meeting).paragraphs
+    own = next(each for each in paragraphs if each.case_id == application.case_id)
+    days = {"starts_on": held_on, "starts_at": time(12), "resumes_on": resumes_on, "resumes_at": time(16), "tell": True}
+
+    def count_notices() -> int:
+        return sum("tas upp vid sammanträdet den" in email.body for email in outbox())
+
+    row = act(sitting, adjourning.adjourn_to_day, **days, first_paragraph_id=paragraphs[own.place].id)
+    assert (count_notices(), find_treatment_day(sitting.session, application)) == (0, held_on)
+    act(sitting, adjourning.adjourn_to_day, **days, first_paragraph_id=own.id, replaces_id=row.id)
+    assert (count_notices(), find_treatment_day(sitting.session, application)) == (1, resumes_on)

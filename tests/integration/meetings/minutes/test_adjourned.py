@@ -13,14 +13,18 @@ from app.association.organisation.models import Seat
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
 from app.kernel.mail.outbox import messages_about
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.calendar.notifications import build_feed
 from app.meetings.minutes import documents, exchange
+from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE
 from app.meetings.minutes.queries.writing import list_day_adjournments, list_untold_resumptions
-from app.meetings.minutes.services import adjourning, freezing, redating, taking_back
+from app.meetings.minutes.services import adjourning, freezing, not_held, redating, taking_back
 from app.meetings.minutes.services.session import close_meeting, remove_adjournment
 from tests.factories import cycle
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
-from tests.integration.meetings.minutes.test_ways_out import DAY, act, refusal
+from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, plan, refusal
 
 RESUMED = cycle.HELD + timedelta(days=21)  # longer than a meeting can be planned for
 
@@ -131,3 +135,84 @@ def test_last_day_can_be_changed_and_comes_back(sitting) -> None:
 )
 def test_impossible_adjournment_is_refused(sitting, changed, code) -> None:
     assert refusal(sitting, adjourning.adjourn_to_day, **build_values(sitting, **changed)) == code
+
+
+@pytest.mark.parametrize("was_closed", [False, True])
+def test_first_day_stands_when_the_meeting_never_resumes(sitting, db_session, world, clock, was_closed) -> None:
+    first = sitting.about("Förlängning")
+    later = sitting.facts.at(first.place + 1)
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, first_paragraph_id=later.id))
+    cycle.read_every_decision(db_session, world, sitting.meeting)
+    clock.stop(cycle.AFTERNOON + timedelta(days=22))
+    if was_closed:
+        act(sitting, close_meeting, closed_at=time(13))
+    not_held_values = {"cause": NotHeldCause.NOBODY_CAME, "nothing_decided": True}
+    assert refusal(sitting, not_held.record_not_held, **not_held_values) == "not_held.adjourned"
+
+    act(sitting, adjourning.call_off_resumption)
+
+    assert refusal(sitting, not_held.record_not_held, **not_held_values) == "not_held.adjourned"
+    if not was_closed:
+        act(sitting, close_meeting, **sitting.facts.suggest_closing(cycle.AFTERNOON + timedelta(days=22)))
+    frozen = cycle.freeze_and_sign(db_session, world, sitting.meeting).data
+    rows = frozen["paragrafer"]
+    assert (frozen["sammantradesdatum"], frozen["plats_och_tid"][-11:]) == (str(cycle.HELD), "09.00–12.00")
+    assert [each.meeting_on for each in list_signed(db_session, first.case_id)] == [cycle.HELD]
+    (sentence,) = rows[first.place]["narvaro"]
+    assert sentence == (
+        "Sammanträdet ajourneras den 18 november 2016 kl. 12.00 till den 9 december 2016 kl. 12.00, "
+        "men återupptas inte."
+    )
+    assert {(*row["beslut"], *row["anteckningar"]) for row in rows[first.place :]} == {(NEVER_REACHED_SENTENCE,)}
+    assert "avslutat" not in json.dumps(rows[-1], ensure_ascii=False)
+    assert list_waiting(sitting) == [later.heading]
+    assert json.loads(exchange.export_meeting(db_session, cycle.HELD))["minutes"]["adjournments"][0]["is_called_off"]
+
+
+def test_second_day_is_called_off_in_advance_told_and_undone(sitting, db_session, world, as_user, outbox) -> None:
+    decided = sitting.about("Förlängning").clauses
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, tell=True))
+    office = as_user(world.director)
+    url = f"{DAY}/protokoll/aterupptas-inte"
+    assert url in office.get(f"{DAY}/kunde-inte-hallas").text
+
+    office.post(url, data={})
+    assert url in office.get("/oversikt").text
+    office.post(url, data=office.get(url).form())
+
+    assert url not in office.get("/oversikt").text
+    assert outbox()[-1].heading == "Styrelsens sammanträde återupptas inte fredag den 9 december 2016 kl. 12.00"
+    db_session.expire_all()
+    assert (sitting.meeting.ends_on, sitting.about("Förlängning").clauses) == (None, ())
+    assert office.get(f"{DAY}/protokoll/skriv?oppen={sitting.about('Förlängning').place}").status_code == 200
+    db_session.commit()
+
+    office.post(url, data={"do": "undo"})
+    db_session.expire_all()
+    assert (sitting.meeting.ends_on, sitting.about("Förlängning").clauses) == (RESUMED, decided)
+
+
+def test_days_between_show_the_resumption_and_not_today(sitting, world, as_user, clock) -> None:
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, resumes_at=time(16)))
+    clock.stop(cycle.AFTERNOON + timedelta(days=5))
+    office = as_user(world.director)
+    for page in (office.get("/oversikt"), office.get("/sammantraden"), as_user(world.chair).get("/oversikt")):
+        assert "kl. 16.00, fortsättning från den 18 november" in page.words.lower()
+        assert [
+            text for text in ("sammanträder i dag", "Sammanträde i dag", "I dag,", "Led mötet") if text in page.words
+        ] == []
+    assert "kl. 09.00, återupptas fredag den 9 december kl. 16.00" in office.get(DAY).words
+    clock.stop(f"{RESUMED}T08:00")
+    assert "sammanträder i dag kl. 16.00" in as_user(world.director).get("/oversikt").words
+
+
+def test_meeting_during_the_adjournment_does_not_file_its_minutes(sitting, db_session, world) -> None:
+    between = plan(db_session, world, cycle.HELD + timedelta(days=7))
+    (item,) = [
+        row for row in list_item_entities(db_session, between.id) if row.standing is StandingPart.PREVIOUS_MINUTES
+    ]
+    proposed = item.clauses[0].text
+    row = act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
+    assert item.clauses[0].text != proposed
+    act(sitting, remove_adjournment, adjournment_id=row.id)
+    assert item.clauses[0].text == proposed

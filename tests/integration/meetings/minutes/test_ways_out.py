@@ -17,6 +17,7 @@ from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import planning, summoning
 from app.meetings.agenda.services.agenda import map_previous_meeting_names
+from app.meetings.calendar.queries import list_public_meetings
 from app.meetings.minutes import exchange, models
 from app.meetings.minutes.domain.terms import MotionKind, StatementKind
 from app.meetings.minutes.services import freezing, held, not_held, redating, taking_back, writing
@@ -81,7 +82,9 @@ def test_opening_is_taken_back_and_what_was_typed_is_kept(held_meeting, db_sessi
         )
     )
 
-    act(held_meeting, taking_back.take_back_opening)
+    assert refusal(held_meeting, taking_back.take_back_opening) == "opening.has_decisions"
+    assert refusal(held_meeting, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME) == "opening.has_decisions"
+    act(held_meeting, taking_back.take_back_opening, nothing_decided=True)
 
     assert held_meeting.meeting.state is MeetingState.SUMMONED
     for table in (models.Minutes, models.Paragraph, models.Attendance, models.Motion, models.MotionMover):
@@ -146,6 +149,8 @@ def test_edit_and_cancel_lead_to_the_ways_out(held_meeting, db_session, browser)
     assert browser.post(f"{DAY}/ratta-dag", data=form).location == f"{moved}/protokoll/skriv"
     assert browser.get(DAY).location == moved
     form = browser.get(f"{moved}/angra-oppnandet").form()
+    assert "Inget av de här besluten har fattats" in browser.post(f"{moved}/angra-oppnandet", data=form).words
+    form["nothing_decided"] = "y"
     assert [browser.post(f"{moved}/angra-oppnandet", data=form).location for _ in range(2)] == [moved, moved]
     db_session.refresh(held_meeting.meeting)
     assert held_meeting.meeting.state is MeetingState.SUMMONED
@@ -165,7 +170,13 @@ def test_not_held_returns_the_matters_and_can_be_undone(db_session, world, step)
     if step:
         step(db_session, world, due.meeting)
 
-    act(due, not_held.record_not_held, cause=NotHeldCause.NO_QUORUM, came_ids=[world.chair.person_id])
+    act(
+        due,
+        not_held.record_not_held,
+        cause=NotHeldCause.NO_QUORUM,
+        came_ids=[world.chair.person_id],
+        nothing_decided=True,
+    )
 
     assert (due.meeting.state, due.meeting.not_held_cause) == (MeetingState.CANCELLED, NotHeldCause.NO_QUORUM)
     assert list(db_session.scalars(select(models.Attendance.person_id))) == [world.chair.person_id]
@@ -196,7 +207,12 @@ def test_pages_say_that_the_meeting_could_not_be_held(held_meeting, db_session, 
     db_session.commit()
     assert "Skriv klart protokollet" in browser.get("/oversikt").text
     url = f"{DAY}/kunde-inte-hallas"
-    values = {"cause": "no_quorum", "came_ids": [str(world.chair.person_id)], "note": "Snöstorm."}
+    values = {
+        "cause": "no_quorum",
+        "came_ids": [str(world.chair.person_id)],
+        "note": "Snöstorm.",
+        "nothing_decided": "y",
+    }
     assert browser.post(url, data=browser.get(url).form() | values).location == DAY
     page = browser.get(DAY).text
     assert "fattas. Snöstorm." in page
@@ -209,3 +225,11 @@ def test_pages_say_that_the_meeting_could_not_be_held(held_meeting, db_session, 
     assert browser.post(f"{url}/angra").location == DAY
     db_session.refresh(held_meeting.meeting)
     assert held_meeting.meeting.state is MeetingState.SUMMONED
+
+
+def test_reinstated_meeting_stays_in_the_public_calendar(db_session, world) -> None:
+    summoned = HeldMeeting(db_session, world, cycle.create_summoned_meeting(db_session, world))
+    plan(db_session, world, cycle.HELD + timedelta(days=7))
+    act(summoned, summoning.cancel_meeting, reason="Snöoväder.", link="")
+    act(summoned, planning.reinstate_meeting)
+    assert list_public_meetings(db_session, cycle.HELD) == [summoned.meeting]

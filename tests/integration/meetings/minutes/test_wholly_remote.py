@@ -33,7 +33,10 @@ def test_rule_f16_the_choice_in_the_plan_reaches_the_summons_and_the_minutes(db_
     meeting = cycle.create_summoned_meeting(db_session, world)
     office = as_user(world.director)
 
-    office.post(f"{DAY}/andra", data=office.get(f"{DAY}/andra").form() | {"is_remote": "y"})
+    office.post(
+        f"{DAY}/andra",
+        data=office.get(f"{DAY}/andra").form() | {"is_remote": "y", "digital_link": "https://video.example/1"},
+    )
 
     db_session.refresh(meeting)
     assert format_time_and_place(meeting)["detaljer"].splitlines()[0] == "Alla deltar på distans."

@@ -226,3 +226,26 @@ def test_an_old_post_changes_the_chair_and_the_lock_warns_until_it_is_explained(
     browser.post(url, data=browser.get(url).form() | {"change": "slip"})
 
     assert "freeze.duties_changed" not in list_codes(db_session, meeting)
+
+
+@pytest.mark.parametrize("reason", [SignerAbsence.PREVENTED, SignerAbsence.DECEASED])
+def test_each_signer_is_told_what_a_stand_in_means_for_them(db_session, world, outbox, reason):
+    meeting, first = cycle.create_frozen_minutes(db_session, world)
+    _, secretary, attester = cycle.signers(world)
+    other = world.board_users[3]
+    cycle.sign(db_session, meeting, first, secretary)
+    count = len(outbox())
+    people = {"person_id": attester.person_id, "stand_in_id": other.person_id}
+
+    stand_ins.replace_signer(db_session, actor=None, meeting=meeting, reason=reason, **people)
+
+    def read(user):
+        return " ".join(
+            f"{mail.heading} {mail.body}" for mail in outbox()[count:] if mail.recipient == user.person.email
+        )
+
+    assert "Texten är densamma" in read(secretary)
+    assert f"Du justerar i stället för {attester.person.name}" in read(other)
+    assert "förra gången" not in read(other)
+    assert [words for words in ("rättas", "är ändrad", "Ny lydelse") if words in read(secretary) + read(other)] == []
+    assert ("Du behöver inte justera" in read(attester)) is (reason is SignerAbsence.PREVENTED)

@@ -130,7 +130,7 @@ def _forget_minutes(office, meeting):
 
 @action(2, meetings_in(*WRITING))
 def take_back_opening(office, meeting):
-    taking_back.take_back_opening(office.session, **office.about_meeting(meeting))
+    taking_back.take_back_opening(office.session, nothing_decided=True, **office.about_meeting(meeting))
     _forget_minutes(office, meeting)
 
 
@@ -139,7 +139,9 @@ def abandon(office, meeting):
     """Only the chair came."""
     office.test_clock.stop(f"{max(meeting.day, clock.today())}T17:00")
     came_ids, at = [office.world.chair.person_id], office.about_meeting(meeting)
-    not_held.record_not_held(office.session, cause=NotHeldCause.NO_QUORUM, came_ids=came_ids, **at)
+    not_held.record_not_held(
+        office.session, cause=NotHeldCause.NO_QUORUM, came_ids=came_ids, nothing_decided=True, **at
+    )
     _forget_minutes(office, meeting)
     meeting.was_not_held = True
 
