@@ -13,7 +13,9 @@ from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.services import adjourning, changes, freezing, not_held, redating, taking_back, untreated
 from app.meetings.minutes.services.session import set_times
-from tests.factories import cycle
+from tests.factories import board, cycle, meetings
+from tests.factories.people import create_person
+from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 
 
 def act(sitting, service, **values):
@@ -66,7 +68,15 @@ def test_application_is_decided_on_the_day_of_resumption(sitting, application, c
     assert list_findings(sitting.session) == []
 
 
-def test_applicant_is_told_the_day_that_the_application_is_adjourned_to(sitting, application, clock, outbox) -> None:
+def test_applicant_is_told_the_day_that_the_application_is_adjourned_to(db_session, world, clock, outbox) -> None:
+    applicant = create_person(db_session, "Fatima Hadad")
+    applicant.email = "fatima@medlefors.example"
+    application = board.create_ready_application(db_session, world, applicant=applicant)
+    meeting = meetings.create_meeting(db_session, world)
+    board.place_on_agenda(db_session, world, application, meeting)
+    meetings.send_summons(db_session, world, meeting)
+    cycle.open_with_duties(db_session, world, meeting)
+    sitting = HeldMeeting(db_session, world, meeting)
     go_to_after(sitting, clock, 0)
     held_on = sitting.meeting.held_on
     resumes_on = held_on + timedelta(days=14)
