@@ -1,6 +1,6 @@
 """Keep when a meeting resumes, or that it does not.
 
-Revision: 122, after 121
+Revision: 123, after 122
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "122"
-down_revision = "121"
+revision = "123"
+down_revision = "122"
 branch_labels = None
 depends_on = None
 
