@@ -5,6 +5,7 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 
 SUMMARIES = {
     "accounts": "Manage user accounts.",
+    "add-administrator": "Make EMAIL an administrator, for when nobody is left in the office.",
     "application": ("Export and import applications as JSON (docs/reference/application.schema.json)."),
     "approvers": "Manage the approvers of payments.",
     "archive": "Export and verify archive packages.",

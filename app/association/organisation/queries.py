@@ -15,7 +15,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
 from app.association.accounts.domain import LoginFactor
 from app.association.accounts.models import Person, User
 from app.association.organisation import domain, models
-from app.association.organisation.domain import BodyKind, BodyPattern, Charter, PartyType
+from app.association.organisation.domain import BodyKind, BodyPattern, Charter, PartyType, staffing
 from app.association.organisation.domain.board_size import (
     NO_FIXED_SIZE,
     BoardRegister,
@@ -103,6 +103,11 @@ class SeatRow(SeatFacts):
     def role_word(self) -> str:
         """Return the role in Swedish: "vice ordförande"."""
         return domain.ROLE_WORDS[self.role]
+
+
+@dataclass(frozen=True, slots=True)
+class SeatWithAccount(SeatRow):
+    has_account: bool  # an open one
 
 
 _RANK = {
@@ -266,14 +271,22 @@ def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
     return _fetch_seats(session, Seat.body_id == body_id)
 
 
-def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
-    """Return all seats ever of the board and committees that have not ended by a day."""
-    return db.fetch_all(session, SeatRow, _select_meeting_seats(day=day))
+def list_governing_seats(session: Session, day: date) -> list[SeatWithAccount]:
+    """Return all seats ever of the office, the auditors, and the board and committees that have not ended by a day."""
+    return db.fetch_all(session, SeatWithAccount, _select_governing_seats(day=day))
 
 
 @prepared
-def _select_meeting_seats(*, day: date) -> Statement:
-    return _select_seats().where(Body.kind.in_(sorted(domain.MEETS)), _not_ended_before(Body.ended_on, day))
+def _select_governing_seats(*, day: date) -> Statement:
+    has_account = sa.exists().where(User.person_id == Person.id, User.closed_at.is_(None))
+    meets = and_(Body.kind.in_(sorted(domain.MEETS)), _not_ended_before(Body.ended_on, day))
+    is_outside = Seat.role.in_(sorted({*OFFICE_ROLES, Role.AUDITOR}))
+    return _select_seats().add_columns(has_account.label("has_account")).where(or_(meets, is_outside))
+
+
+def find_last_staffed_day(seats: Sequence[SeatWithAccount]) -> date:
+    """Return the last day on which somebody in the office can log in."""
+    return staffing.find_last_day(seat for seat in seats if seat.role in OFFICE_ROLES and seat.has_account)
 
 
 def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:

@@ -8,6 +8,7 @@ from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
 from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
 from app.association.organisation.routes import board_size, features, leaving, numbers, papers, parts, terms
+from app.association.organisation.services import rescue
 from app.association.organisation.services.leaving import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
@@ -33,6 +34,7 @@ def init_app(app: Flask) -> None:
     app.before_request(routes.redirect_to_set_up)
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)
+    app.cli.add_command(add_administrator)
     menu.add_item(
         app,
         menu.USER_MENU,
@@ -55,3 +57,16 @@ def set_up_code() -> None:
             "Utan KLUBBA_ENV=production behövs ingen kod. Kör kommandot med serverns inställningar."
         )
     click.echo(startup.format_set_up_message(settings()))
+
+
+@click.command("add-administrator")
+@click.argument("email")
+@click.option("--name", default="", help="The full name, if nobody in the register has the address.")
+def add_administrator(email: str, name: str) -> None:
+    """Make EMAIL an administrator, for when nobody is left in the office."""
+    try:
+        with db.transaction() as session:
+            link = rescue.add_administrator(session, email=email.strip(), name=name)
+    except errors.DomainError as error:
+        raise click.ClickException(errors.format_error(error)) from None
+    click.echo(link)

@@ -33,7 +33,7 @@ SENTENCES = {
     "delegation.no_urgency": "Skriv varför beslutet inte kunde vänta till nästa sammanträde.",
     "delegation.in_future": "Beslutsdagen ligger framåt i tiden. Ange dagen då det beslutades.",
     "delegation.not_on_board": (
-        "{name} satt inte i styrelsen den dagen. Ett brådskande beslut fattas av ordföranden "
+        "{name} var inte ledamot i styrelsen den dagen. Ett brådskande beslut fattas av ordföranden "
         "eller en annan ledamot som styrelsen har utsett."
     ),
     "delegation.no_mandate": (

@@ -175,7 +175,7 @@ def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
         if seat.person_id == person.id and covers(seat, decision.decided_on)
     ]
     if decision.kind is DecisionKind.URGENT:
-        seats = [seat for seat in seats if seat.body_id == decision.body_id]
+        seats = [seat for seat in seats if seat.body_id == decision.body_id and seat.role is not Role.SUBSTITUTE]
         if not seats:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
     if not seats:

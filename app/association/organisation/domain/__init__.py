@@ -429,6 +429,13 @@ SENTENCES = {
     "association.nobody_left": (
         "Då finns ingen förbundschef eller administratör kvar som kan sköta förbundet. Lägg till en efterträdare först."
     ),
+    "association.nobody_left_soon": (
+        "Då kan snart ingen förbundschef eller administratör logga in och sköta förbundet. "
+        "Ge först någon annan ett uppdrag på kansliet, och bjud in den personen."
+    ),
+    "association.seats_below_members": "Varje medlem har minst en ledamot, så platserna är minst {members}.",
+    "association.office_staffed": "{name} hör till kansliet och har ett konto, och kan lägga till andra i Klubba.",
+    "association.name_needed": "Ingen i personregistret har adressen {email}. Ange namnet med --name.",
     "association.out_of_range": "Skriv ett tal från {low} till {high}.",
     "association.reminder_after_deadline": ("Påminnelsen skulle skickas efter sista dagen. Skriv högst {high} dagar."),
     "association.pattern_needs": "Mönstret ska innehålla {needed}, där numret skrivs.",

@@ -80,9 +80,13 @@ class BoardRegister:
         return (Confirmation(self._find_period_start(self.settings_saved_on), self.charter.board_seats),)
 
     def find_confirmation(self, day: date) -> Confirmation | None:
-        """Return the confirmation of a day. It lapses when the members change, or when more people sit."""
-        latest = next((each for each in reversed(self.list_confirmations()) if each.valid_from <= day), None)
-        if latest is None or not latest.seats or self._list_member_ids(day) != self._list_member_ids(latest.valid_from):
+        """Return the confirmation of a day. It lapses when the members change, or when more people sit.
+
+        Fewer seats than members never hold (rule F9).
+        """
+        latest = self._find_latest(day)
+        member_ids = self.list_member_ids(day)
+        if latest is None or latest.seats < len(member_ids) or member_ids != self.list_member_ids(latest.valid_from):
             return None
         return latest if _count_most_at_once(self.tenures, latest.valid_from, day) <= latest.seats else None
 
@@ -106,15 +110,28 @@ class BoardRegister:
         left = [each.last_day + ONE_DAY for each in self.memberships if each.last_day < day]
         return max([self.find_term_start(day), *joined, *left])
 
-    def _list_member_ids(self, day: date) -> list[int]:
+    def _find_latest(self, day: date) -> Confirmation | None:
+        latest = next((each for each in reversed(self.list_confirmations()) if each.valid_from <= day), None)
+        return latest if latest and latest.seats else None
+
+    def list_member_ids(self, day: date) -> list[int]:
         return sorted(each.member_id for each in self.memberships if each.first_day <= day <= each.last_day)
 
     def _propose_by_member(self, day: date) -> dict[int, int]:
-        """Give each member the most seats that it has held at once so far in the term, and at least one (rule F9)."""
-        start = self.find_term_start(day)
+        """Count from the start of the last term, since appointments are often late, or from a smaller confirmation."""
+        start = self.find_term_start(self.find_term_start(day) - ONE_DAY)
+        latest = self._find_latest(day)
+        if latest and latest.valid_from > start:
+            since = latest.valid_from
+            if len(self.list_member_ids(since)) <= latest.seats < sum(self._count_by_member(start, since).values()):
+                start = since
+        return self._count_by_member(start, day)
+
+    def _count_by_member(self, start: date, day: date) -> dict[int, int]:
+        """Give each member the most seats that it has held at once since ``start``, and at least one (rule F9)."""
         return {
             member_id: max(1, _count_most_at_once([t for t in self.tenures if t.member_id == member_id], start, day))
-            for member_id in self._list_member_ids(day)
+            for member_id in self.list_member_ids(day)
         }
 
 

@@ -75,6 +75,7 @@ class Shortcoming:
     rule: str
     text: str
     place: str  # members, board, term
+    leaver_id: int | None = None  # a person whose seat should be ended
 
 
 def list_shortcomings(
@@ -94,6 +95,7 @@ def list_shortcomings(
     return [
         *_check_party_types(members, outside_region),
         *_check_member_seats(members, seats),
+        *_check_former_members(members, seats),
         *_check_chairs(seats),
         *_check_vacancies(seats, size),
         *_check_substitute_count(seats),
@@ -131,6 +133,17 @@ def _check_member_seats(
         if lacking:
             text = f"{name} saknar {' och '.join(lacking)} i styrelsen."
             yield Shortcoming("F9", text, "board")
+
+
+def _check_former_members(member_ids: Collection[int], seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
+    """Rule F9: only members are represented in the board."""
+    for seat in seats:
+        if seat.member_organisation_id is not None and seat.member_organisation_id not in member_ids:
+            text = (
+                f"{seat.name} kallas och räknas fortfarande för {seat.member_organisation}, "
+                "som inte längre är medlem. Avsluta uppdraget."
+            )
+            yield Shortcoming("F9", text, "board", seat.person_id)
 
 
 def _check_chairs(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:

@@ -79,14 +79,16 @@ class MemberForm(InlineConflictForm):
         "Kommunen ingår inte i någon region",
         description="Gäller Gotland. Kommunen betalar då också regionens del av medlemsbidragen.",
     )
+    joined_on = DateField(
+        "Medlem från och med",
+        description="Lämna tomt om den har varit med från början. Före den dagen har den ingen plats i styrelsen, "
+        "och den prövar inte ansvarsfrihet för åren innan.",
+    )
 
 
 class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
-    joined_on = DateField(
-        "Medlem från och med", description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan."
-    )
     left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
     email = EmailField(
         "E-postadress",

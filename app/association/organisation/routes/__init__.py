@@ -1,6 +1,6 @@
 """The association's page, the set-up wizard, and its page header and tasks."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, TypeVar
@@ -14,6 +14,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.routes import start_session
 from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries, services
+from app.association.organisation.domain import staffing
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
@@ -40,7 +41,7 @@ from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.ops import startup
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import format_day, pluralize
 
 pages = Blueprint("association", __name__)
 
@@ -88,7 +89,7 @@ def _describe_board_size(session: Session, day: date) -> dict[str, Any]:
 def _list_missing_links(
     session: Session, seats: list[queries.SeatRow], members: Sequence[queries.MemberBoard]
 ) -> list[PanelLink]:
-    """List what the rules say is missing today, each with its place (F1, F9, F11). The task counts the same lines."""
+    """List what the rules say is missing today, each with its place (F1, F9, F11)."""
     board = queries.get_board(session)
     places = {
         "members": f"{url_for('association.index')}#medlemmar",
@@ -97,7 +98,13 @@ def _list_missing_links(
     }
     seated = [seat for seat in seats if seat.body_id == board.id]
     shortcomings = _list_shortcomings(session, members, seated, clock.today())
-    return [PanelLink(shortcoming.text, places[shortcoming.place], kind="warning") for shortcoming in shortcomings]
+    links = []
+    for shortcoming in shortcomings:
+        leaving = shortcoming.leaver_id and url_if_allowed("association.last_day", person_id=shortcoming.leaver_id)
+        links.append(PanelLink(shortcoming.text, leaving or places[shortcoming.place], kind="warning"))
+    if staffing.have_auditors_left(queries.list_seats_outside_bodies(session), clock.today()):
+        links.append(PanelLink("Förbundet saknar revisor.", url_for("association.office"), kind="warning"))
+    return links
 
 
 def _list_unfilled_links(
@@ -420,12 +427,13 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
     board = queries.get_board(session)
-    meeting_seats = queries.list_meeting_seats(session, today)
+    governing = queries.list_governing_seats(session, today)
+    meeting_seats = [seat for seat in governing if seat.body_id is not None]
     seats = [seat for seat in meeting_seats if seat.body_id == board.id]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     tasks = [
         Task(
-            text=_describe_ending_seats(names),
+            text=_describe_ending_seats(names, day, seats),
             href=url_for("association.new_term")
             if 2 * len(names) > len(sitting)
             else url_for("association.body", body_id=board.id),
@@ -446,6 +454,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         and (last_day := find_earlier_board_end(seat, seats))
         and last_day <= today + ASK_AHEAD
     ]
+    tasks += _list_staffing_tasks(governing, today)
     has_meetings = Feature.MEETINGS not in queries.get_hidden_features(session)
     if sitting and has_meetings and not queries.count_board_seats(session, today).is_confirmed:
         href = url_for("association.index", _anchor="platser")
@@ -468,7 +477,21 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     return tasks
 
 
-def _describe_ending_seats(names: list[str]) -> str:
+def _list_staffing_tasks(seats: Sequence[queries.SeatWithAccount], today: date) -> Iterator[Task]:
+    href = url_for("association.office")
+    last_day = queries.find_last_staffed_day(seats)
+    if today <= last_day < today + staffing.NOTICE:
+        rule = f"efter den {format_day(last_day)} kan ingen logga in och sköta förbundet"
+        yield Task(text="Ge någon ett uppdrag på kansliet och ett konto", href=href, due=today, rule=rule)
+    if staffing.have_auditors_left(seats, today):
+        yield Task(text="Begär att en ny revisor utses", href=href)
+
+
+def _describe_ending_seats(names: list[str], last_day: date, seats: Sequence[queries.SeatRow]) -> str:
     if len(names) == 1:
+        ending = next(seat for seat in seats if (seat.name, seat.valid_to) == (names[0], last_day))
+        if any(seat.person_id == ending.person_id and seat.valid_from > last_day for seat in seats):
+            place = "ersättare" if ending.role is Role.SUBSTITUTE else "ledamot"
+            return f"Begär att {ending.member_organisation} utser en ny {place} i styrelsen"
         return f"Begär att en efterträdare till {names[0]} utses i styrelsen"
     return f"Begär att {len(names)} nya utses i styrelsen: uppdragen löper ut"

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
-from flask import Response, render_template, request, url_for
+from flask import Response, flash, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
@@ -28,6 +28,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, wants_json
+from app.kernel.text.swedish import join_words
 
 
 @pages.route("/forbundet/medlemmar/ny", methods=GET_POST)
@@ -35,6 +36,9 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 def new_member() -> ViewResponse:
     """Add a member organisation."""
     form = forms.MemberForm()
+    # Before the board is registered, a member that is added was most likely forgotten in the set-up.
+    if not form.is_submitted() and queries.get_board_register(db.session()).tenures:
+        form.joined_on.data = clock.today()
     if form.run_on_submit(services.add_member):
         message = f"{form.name.data} är nu medlem."
         return flash_and_redirect(message, "association.index", _anchor="medlemmar")
@@ -48,8 +52,19 @@ def edit_member(member_id: int) -> ViewResponse:
     member = queries.get_row(db.session(), MemberOrganisation, member_id)
     form = forms.MemberEditForm(obj=member)
     if form.run_on_submit(services.edit_member, member_id=member_id):
+        _warn_of_remaining_seats(member_id, form.left_on.data)
         return flash_and_redirect("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
     return form.render("association/organisation/member.html", stored=member)
+
+
+def _warn_of_remaining_seats(member_id: int, left_on: date | None) -> None:
+    if left_on is None:
+        return
+    seats = queries.list_body_seats(db.session(), body_id=queries.get_board(db.session()).id)
+    remaining = (seat for seat in seats if (seat.valid_to or date.max) > left_on)
+    if names := sorted({seat.name for seat in remaining if seat.member_organisation_id == member_id}):
+        text = f"{join_words(names)} har uppdrag för medlemmen efter {left_on}. Välj Någon slutar på personens sida."
+        flash(text, "warning")
 
 
 @pages.post("/forbundet/medlemmar")

@@ -11,7 +11,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts, create_first_login
 from app.association.accounts.services.matching import find_or_create_person
 from app.association.organisation import domain, models, queries
-from app.association.organisation.domain import Series, parse_pattern_fields, settings
+from app.association.organisation.domain import Series, parse_pattern_fields, settings, staffing
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
 from app.association.organisation.domain.seats import SeatFacts, check_seat, normalize_organisation_number
 from app.association.organisation.services.board_size import follow_setting
@@ -50,7 +50,13 @@ def _apply_changes(row: Base, values: Mapping[str, object]) -> dict[str, str]:
 
 
 def add_member(
-    session: Session, *, actor: Actor | None, name: str, party_type: domain.PartyType, outside_region: bool = False
+    session: Session,
+    *,
+    actor: Actor | None,
+    name: str,
+    party_type: domain.PartyType,
+    outside_region: bool = False,
+    joined_on: date | None = None,
 ) -> models.MemberOrganisation:
     """Add a member organisation, last in lists; a kommun or region gets its notice board (rule F7).
 
@@ -61,7 +67,7 @@ def add_member(
     _check_outside_region(party_type, outside_region=outside_region)
     position = queries.get_last_member_position(session) + 1
     member = models.MemberOrganisation(
-        name=name, party_type=party_type, position=position, outside_region=outside_region
+        name=name, party_type=party_type, position=position, outside_region=outside_region, joined_on=joined_on
     )
     session.add(member)
     _record_audit(session, actor, member, "add_member", f"lade till medlemmen {name}")
@@ -295,11 +301,11 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     """
     seat = queries.get_row(session, models.Seat, seat_id)
     name = _validate_seat(session, values, seat_id=seat_id)
-    of_office = seat.role in OFFICE_ROLES
+    staffed_until = _find_last_staffed_day(session) if seat.role in OFFICE_ROLES else None
     before = _apply_changes(seat, asdict(values))
     session.flush()
-    if of_office:
-        _require_office_staff(session, field="valid_to")
+    if staffed_until:
+        _require_office_staff(session, staffed_until, field="valid_to")
     sentence = f"ändrade uppdraget för {name} som {_describe_seat(session, values)}"
     _record_audit(session, actor, seat, "edit_seat", sentence, before=before)
 
@@ -310,10 +316,17 @@ def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) 
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
-def _require_office_staff(session: Session, field: str | None = None) -> None:
-    """Reject a change that would leave nobody in the office."""
-    if not queries.list_office_seats(session, clock.today()):
+def _find_last_staffed_day(session: Session) -> date:
+    return queries.find_last_staffed_day(queries.list_governing_seats(session, clock.today()))
+
+
+def _require_office_staff(session: Session, staffed_until: date, field: str | None = None) -> None:
+    """Reject a change that leaves nobody in the office, today or soon. ``staffed_until`` is from before the change."""
+    today = clock.today()
+    if not queries.list_office_seats(session, today):
         raise DomainError("association.nobody_left", field=field)
+    if _find_last_staffed_day(session) < min(staffed_until, today + staffing.NOTICE):
+        raise DomainError("association.nobody_left_soon", field=field)
 
 
 def is_seat_used(session: Session, seat: models.Seat) -> bool:
@@ -347,10 +360,16 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     sentence = f"tog bort uppdraget för {name}, som hade lagts till av misstag"
     before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}
     _record_audit(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
+    delete_seat(session, seat)
+
+
+def delete_seat(session: Session, seat: models.Seat) -> None:
+    """Delete a seat, unless nobody would be left at the office. The caller logs why."""
+    staffed_until = _find_last_staffed_day(session) if seat.role in OFFICE_ROLES else None
     session.delete(seat)
     session.flush()
-    if seat.role in OFFICE_ROLES:
-        _require_office_staff(session)
+    if staffed_until:
+        _require_office_staff(session, staffed_until)
 
 
 def _describe_seat(session: Session, values: SeatValues) -> str:

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import models, queries
 from app.association.organisation.domain import Charter
-from app.association.organisation.domain.board_size import Confirmation
+from app.association.organisation.domain.board_size import BoardRegister, Confirmation
 from app.association.organisation.domain.settings import SETTINGS
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -33,12 +33,20 @@ def confirm_board_seats(session: Session, *, actor: Actor | None, seats: int, va
         raise DomainError("association.out_of_range", field="seats", low=1, high=most)
     if not _EARLIEST <= confirmation.valid_from <= today:
         raise DomainError("association.seats_day", field="valid_from", low=_EARLIEST, high=today)
-    if replace(register, confirmations=(confirmation,)).find_confirmation(confirmation.valid_from) is None:
-        raise DomainError("association.seats_too_few", field="seats", day=confirmation.valid_from)
+    _require_enough(register, confirmation, confirmation.valid_from, field="seats")
     latest = _store(session, confirmation)
     session.merge(models.Setting(name="board_seats", value=latest.seats, changed_at=clock.now()))
     sentence = f"bekräftade att styrelsen har {seats} ordinarie platser från {confirmation.valid_from}"
     _record_audit(session, actor, queries.get_association(session), "board_seats", sentence)
+
+
+def _require_enough(register: BoardRegister, confirmation: Confirmation, day: date, *, field: str) -> None:
+    """Refuse a number that would not hold on a day."""
+    members = len(register.list_member_ids(day))
+    if confirmation.seats < members:
+        raise DomainError("association.seats_below_members", field=field, members=members)
+    if replace(register, confirmations=(confirmation,)).find_confirmation(day) is None:
+        raise DomainError("association.seats_too_few", field=field, day=day)
 
 
 def follow_setting(session: Session, charter: Charter) -> None:
@@ -53,6 +61,9 @@ def follow_setting(session: Session, charter: Charter) -> None:
         first_day = max([register.suggest_first_day(today), *(each.valid_from for each in register.confirmations)])
     else:  # a number that was typed today is corrected
         first_day = confirmation.valid_from if register.settings_saved_on == today else today
+    if seats and replace(register, confirmations=(Confirmation(first_day, seats),)).find_confirmation(today) is None:
+        first_day = today
+        _require_enough(register, Confirmation(today, seats), today, field="board_seats")
     _store(session, Confirmation(first_day, seats))
 
 

@@ -207,8 +207,7 @@ def _remove_later_seat(session: Session, actor: Actor, row: SeatRow, *, error_fi
     else:
         sentence = f"tog bort uppdraget för {seat.person.name} som skulle ha börjat {seat.valid_from}"
         _record_audit(session, actor, seat.person, "seat_removed", sentence)
-        session.delete(seat)
-        session.flush()
+        services.delete_seat(session, seat)
     return {"is_added": False, "removed": values}
 
 

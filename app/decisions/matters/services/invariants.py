@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import list_body_seats
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
@@ -173,11 +174,12 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
 def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
     """Yield the violations (I4–I7, I20) in locked §§: quorum, decisions, assignments and requeueing."""
     commissions = assignments.list_for_meeting(session, facts.meeting_id)
+    seats = list_body_seats(session, body_id=facts.body_id)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:
             continue
         where = (paragraph.case_id, paragraph.id)
-        if lack := quorum.describe_missing_quorum(session, facts, paragraph):
+        if lack := quorum.describe_missing_quorum(session, facts, paragraph, seats):
             yield Violation(quorum.INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:

@@ -21,13 +21,13 @@ from app.documents.word import Rendered
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters
+from app.kernel.database import audit_log, counters, db
 from app.kernel.database.audit_log import HasIdentity
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import attending, freezing, sittings
+from app.meetings.minutes.domain import attending, freezing, sittings, unseated
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, list_signers
 from app.meetings.minutes.domain.immediate import (
@@ -63,11 +63,10 @@ def list_freezing_problems(
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     references = warn_of_references(session, facts, facts.paragraphs)
-    unseated = _check_seats_after_adjournment(session, facts)
     return [
         *freezing.freezing_problems(facts, left_out),
         *check_stand_ins(facts),
-        *unseated,
+        *_check_seats(session, facts),
         *effects,
         *immediate,
         *references,
@@ -77,22 +76,22 @@ def list_freezing_problems(
 def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
     references = warn_of_references(session, facts, [paragraph])
-    unseated = [each for each in _check_seats_after_adjournment(session, facts) if each.position == paragraph.place]
     return [
         *immediate_problems(facts, paragraph),
-        *unseated,
+        *(problem for problem in _check_seats(session, facts) if problem.position == paragraph.place),
         *_effect_problems(session, facts, [paragraph]),
         *references,
     ]
 
 
-def _check_seats_after_adjournment(session: Session, facts: MinutesFacts) -> list[Problem]:
-    seats_by_day = {
-        each.resumes_on: organisation.list_seats_on(session, body_id=facts.body_id, day=each.resumes_on)
-        for each in facts.day_breaks
-    }
-    seated = {day: {seat.person_id for seat in seats} for day, seats in seats_by_day.items()}
-    return list(sittings.check_seats(facts, seated))
+def _list_seats(session: Session, body_id: int) -> list[organisation.SeatRow]:
+    return db.memoize(session, f"seats:{body_id}", lambda: organisation.list_body_seats(session, body_id=body_id))
+
+
+def _check_seats(session: Session, facts: MinutesFacts) -> list[Problem]:
+    seats = _list_seats(session, facts.body_id)
+    seated = {each.resumes_on: unseated.collect_seated_ids(seats, each.resumes_on) for each in facts.day_breaks}
+    return [*unseated.check_quorum(facts, seats), *sittings.check_seats(facts, seated)]
 
 
 def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
@@ -117,8 +116,8 @@ def warn_of_earlier_meetings(session: Session, facts: MinutesFacts) -> list[Prob
 
 def warn_of_unseated(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return warnings for attendees whose seat has been ended since the opening (rule F11)."""
-    seats = organisation.list_seats_on(session, body_id=facts.body_id, day=facts.held_on)
-    return list(attending.check_unseated_attendees(facts, {seat.person_id for seat in seats}))
+    seated_ids = unseated.collect_seated_ids(_list_seats(session, facts.body_id), facts.held_on)
+    return list(attending.check_unseated_attendees(facts, seated_ids))
 
 
 def compute_fingerprint(session: Session, facts: MinutesFacts) -> str:

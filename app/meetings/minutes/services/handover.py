@@ -1,4 +1,4 @@
-"""The signatures that minutes still await from somebody who leaves."""
+"""The signatures that minutes still await from somebody who leaves, and where she served after her last day."""
 
 from typing import Any
 
@@ -8,6 +8,7 @@ from app.association.organisation.services.duties import Duty
 from app.kernel.core.hooks import PanelLink
 from app.meetings.minutes.models import Signer
 from app.meetings.minutes.queries.frozen import select_awaited_by_person
+from app.meetings.minutes.queries.served import select_served_after
 
 
 def _describe(row: Row[*tuple[Any, ...]]) -> PanelLink:
@@ -17,6 +18,21 @@ def _describe(row: Row[*tuple[Any, ...]]) -> PanelLink:
     return PanelLink(f"Paragraf {row.number}, {row.day.text}", f"{path}/paragraf/{row.number}")
 
 
+def _describe_meeting(row: Row[*tuple[Any, ...]]) -> PanelLink:
+    return PanelLink(f"Sammanträdet {row.day.text}", f"/sammantraden/{row.day.slug}/protokoll")
+
+
 def list_duties() -> list[Duty]:
     advice = "En justering lämnas inte över. Kan personen inte justera anger du på justeringens sida vem som gör det."
-    return [Duty("signatures", "Protokoll att justera", select_awaited_by_person, _describe, Signer.person_id, advice)]
+    return [
+        Duty("signatures", "Protokoll att justera", select_awaited_by_person, _describe, Signer.person_id, advice),
+        Duty(
+            "served",
+            "Står som tjänstgörande efter sista dagen",
+            select_served_after,
+            _describe_meeting,
+            advice="Den som saknar uppdrag räknas inte för beslutsförheten. Kontrollera sista dagen, och uppdatera "
+            "närvarolistan om protokollet inte är justerat. Är det justerat och för få återstår får du en uppgift.",
+            is_task=False,
+        ),
+    ]

@@ -7,6 +7,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation import queries, services
+from app.association.organisation.domain import PartyType
 from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.models import Seat
 from app.association.organisation.services.stepping_in import propose_substitute, step_in
@@ -112,3 +113,42 @@ def test_rule_f12_nobody_steps_in_at_the_end_of_the_term_or_before_a_successor(d
 
 def test_no_seats_are_invented_for_another_body(db_session, world):
     assert queries.count_body_seats(db_session, world.group.kind, LAST_DAY).seats == 0
+
+
+def test_rule_f9_fewer_seats_than_members_are_refused_in_both_forms(db_session, world, office):
+    for user in world.board_users[3:5]:
+        get_seat(db_session, user).valid_to = LAST_DAY
+    db_session.flush()
+    settings = "/forbundet/installningar"
+
+    for path, fault in ((SIZE, {"seats": "3", "valid_from": "2017-02-15"}), (settings, {"board_seats": "3"})):
+        refused = office.post(path, data=office.get(path).form() | fault)
+        assert (refused.status_code, "minst 5" in refused.words) == (422, True)
+
+
+def test_a_new_member_has_no_seat_before_its_first_day(db_session, office):
+    office.post(SIZE, data=office.get(SIZE).form())
+    path = "/forbundet/medlemmar/ny"
+
+    office.post(path, data=office.get(path).form() | {"name": "Sörsele kommun", "party_type": PartyType.MUNICIPALITY})
+
+    sizes = [queries.count_board_seats(db_session, day) for day in (LAST_DAY, date(2017, 2, 15))]
+    assert [(size.seats, size.is_confirmed) for size in sizes] == [(5, True), (6, False)]
+
+
+def test_rule_f9_the_people_of_a_member_that_has_left_lead_to_their_last_day(world, office):
+    path = f"/forbundet/medlemmar/{world.members[4].id}"
+
+    office.post(path, data=office.get(path).form() | {"left_on": "2017-01-31"})
+
+    page = office.get("/forbundet").text
+    assert [n for n, user in enumerate(world.board_users) if f"/personer/{user.person_id}/slutar" in page] == [4, 9]
+
+
+def test_a_successor_is_not_asked_for_by_the_name_of_somebody_who_stays(db_session, world, office):
+    user = world.board_users[2]
+    get_seat(db_session, user).valid_to = date(2017, 3, 31)
+    later = {"body": world.board, "member": world.members[2], "valid_from": date(2017, 4, 1)}
+    create_seat(db_session, user.person, Role.SUBSTITUTE, **later)
+
+    assert f"Begär att {world.members[2].name} utser en ny ledamot" in office.get("/oversikt/att-gora").words

@@ -82,6 +82,8 @@ def test_urgent_decision_requires_a_board_member(world, decide):
 
     with pytest.raises(DomainError, match=r"delegation\.not_on_board"):
         decide(**URGENT)
+    with pytest.raises(DomainError, match=r"delegation\.not_on_board"):
+        decide(**URGENT, decided_by_id=world.board_users[5].person_id)  # a substitute
 
 
 def test_another_member_than_a_chair_needs_a_ground_and_is_named(world, decide):

@@ -6,6 +6,7 @@ import pytest
 from sqlalchemy import update
 
 from app.association.organisation.models import Seat
+from app.association.organisation.services import duties
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.decisions.matters.services import audit
 from app.meetings.agenda.domain import ReplyAnswer
@@ -13,6 +14,7 @@ from app.meetings.agenda.services import replying
 from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.services import attendance, freezing
 from app.meetings.minutes.services.attendance import RosterMark
+from app.meetings.minutes.services.session import sync_roster_with_seats
 from tests.factories import cycle, immediately
 
 
@@ -94,3 +96,37 @@ def test_a_paragraph_that_is_attested_by_itself_keeps_its_number_of_seats(db_ses
     confirm_board_seats(db_session, actor=None, seats=7)
 
     assert list_codes(db_session, meeting) == before
+
+
+def change_seat(session, user, **days):
+    session.execute(update(Seat).filter_by(person_id=user.person_id).values(**days))
+
+
+@pytest.mark.parametrize("days", [{"valid_to": date(2016, 10, 31)}, {"valid_from": date(2018, 1, 1)}])
+def test_rule_f13_the_lock_stops_when_the_quorum_rests_on_somebody_without_a_seat(db_session, world, meeting, days):
+    change_seat(db_session, world.vice_chair, **days)
+    assert "freeze.unseated_quorum" in list_codes(db_session, meeting)
+
+    mark(db_session, meeting, world.board_users[8], present=True)
+    assert "freeze.unseated_quorum" not in list_codes(db_session, meeting)
+
+    sync_roster_with_seats(db_session, actor=None, meeting=meeting)
+    assert cycle.load_minutes_facts(db_session, meeting).table.quorum(1).text == "3 av 5, beslutsför"
+
+
+def test_a_last_day_before_a_signed_meeting_shows_in_the_handover_and_the_audit(db_session, world, meeting):
+    def list_served(last_day):
+        open_duties = duties.list_open_duties(db_session, world.vice_chair.person_id, last_day)
+        return [link.href for duty, links in open_duties if duty.key == "served" for link in links]
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+    change_seat(db_session, world.vice_chair, valid_from=date(2018, 1, 1))  # the register begins after the minutes
+    assert audit.list_findings(db_session) == []
+
+    change_seat(db_session, world.vice_chair, valid_from=date(2015, 4, 1), valid_to=date(2016, 10, 31))
+
+    (sentence,) = {finding.sentence for finding in audit.list_findings(db_session)}
+    assert "2 av 5" in sentence
+    assert f"{world.vice_chair.person.name} hade inget uppdrag" in sentence
+    assert list_served(date(2016, 10, 31)) == [f"/sammantraden/{meeting.day.slug}/protokoll"]
+    assert list_served(meeting.held_on) == []

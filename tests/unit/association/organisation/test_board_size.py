@@ -10,6 +10,7 @@ from app.association.organisation.domain.board_size import BoardRegister, BoardS
 
 START = date(2023, 4, 1)
 END = date(2027, 3, 31)
+NEW_TERM = date(2027, 4, 1)
 DAY = date(2026, 12, 29)
 MEMBERS = tuple(Membership(member, date.min, date.max) for member in (1, 2, 3))
 # Member 3 has two seats.
@@ -44,8 +45,31 @@ def test_a_seat_that_is_added_is_not_counted_before_it_began():
     assert register.suggest_first_day(DAY) == added
 
 
-def test_a_new_term_is_proposed_afresh_but_keeps_a_confirmed_number():
-    assert [register.count_seats(date(2027, 4, 1)).seats for register in (BOARD, CONFIRMED)] == [3, 5]
+def test_a_new_term_keeps_the_last_terms_seats_and_a_confirmed_number():
+    assert [register.count_seats(NEW_TERM).seats for register in (BOARD, CONFIRMED)] == [4, 5]
+    assert BOARD.count_seats(date(2031, 4, 1)).seats == 3
+
+
+def test_a_member_that_joins_at_the_new_term_adds_to_the_last_terms_seats():
+    joined = (*MEMBERS, Membership(4, NEW_TERM, date.max))
+    register = replace(BOARD, memberships=joined, confirmations=(Confirmation(START, 4),))
+    assert register.count_seats(NEW_TERM) == BoardSize(5, is_confirmed=False, vacant_member_ids=(1, 2, 3, 3, 4))
+
+
+def test_a_seat_that_is_confirmed_away_does_not_return_when_a_member_joins():
+    later = date(2028, 1, 1)
+    joined = (*MEMBERS, Membership(4, later, date.max))
+    register = replace(BOARD, memberships=joined, confirmations=(Confirmation(NEW_TERM, 3),))
+    assert [register.count_seats(day).seats for day in (NEW_TERM, later)] == [3, 4]
+
+
+@pytest.mark.parametrize(
+    "stored",
+    [{"confirmations": (Confirmation(DAY, 2),)}, {"charter": Charter(board_seats=2), "settings_saved_on": DAY}],
+)
+def test_rule_f9_fewer_seats_than_members_never_hold(stored):
+    register = replace(BOARD, tenures=SITTING[:2], **stored)
+    assert register.count_seats(DAY) == BoardSize(3, is_confirmed=False, vacant_member_ids=(3,))
 
 
 def test_a_confirmed_number_is_not_applied_before_its_first_day():

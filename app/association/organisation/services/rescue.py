@@ -1,0 +1,34 @@
+"""The operator's way to give an association an office again."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts import services as account_services
+from app.association.organisation import queries, services
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+
+
+def add_administrator(session: Session, *, email: str, name: str) -> str:
+    """Make somebody administrator from today, and return her invitation link. ``name`` is for a new person.
+
+    Raises:
+        DomainError: somebody in the office has an account, the name is lacking, or as when inviting.
+    """
+    today = clock.today()
+    people = accounts.list_people(session)
+    office_ids = {seat.person_id for seat in queries.list_office_seats(session, today)}
+    if staff := next((row for row in people if row.id in office_ids and row.user_id and not row.closed_at), None):
+        raise DomainError("association.office_staffed", name=staff.name)
+    matches = (row.id for row in people if email and email.lower() in {row.email.lower(), row.login_email})
+    person_id = next(matches, None)
+    if person_id is None:
+        given_name, _, family_name = name.strip().rpartition(" ")
+        if not family_name:
+            raise DomainError("association.name_needed", email=email)
+        facts = account_services.PersonFacts(given_name, family_name, email)
+        person_id = account_services.create_person(session, actor=None, facts=facts).id
+    if person_id not in office_ids:
+        services.add_seat(session, actor=None, values=services.SeatValues(person_id, Role.ADMINISTRATOR, today))
+    return account_services.invite(session, actor=None, person_id=person_id, email=email)

@@ -1,0 +1,55 @@
+"""Somebody who is minuted as serving without a seat does not count for the quorum (rules F11, F13). Pure."""
+
+from collections.abc import Container, Iterator, Sequence
+from datetime import date
+
+from app.association.organisation.domain.seats import SeatFacts
+from app.kernel.text.swedish import format_day, join_words
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import PresenceTable, Quorum
+from app.meetings.minutes.domain.terms import FixLocation, Problem
+from app.meetings.minutes.domain.wall import needs_quorum
+
+
+def collect_seated_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
+    return {seat.person_id for seat in seats if seat.valid_from <= day <= (seat.valid_to or date.max)}
+
+
+def collect_former_ids(seats: Sequence[SeatFacts], day: date) -> set[int]:
+    """Return who had left the body by a day. Of the time before somebody's first seat the register may know nothing."""
+    return {seat.person_id for seat in seats if (seat.valid_to or date.max) < day} - collect_seated_ids(seats, day)
+
+
+def count_lawfully_serving(table: PresenceTable, place: int, unseated_ids: Container[int]) -> int:
+    """Count those who serve with a seat, in the question of a § where they are fewest."""
+    return min(
+        sum(service.person.person_id not in unseated_ids for service in table.serving(place, question))
+        for question in table.questions_at(place)
+    )
+
+
+def describe_unseated(table: PresenceTable, place: int, unseated_ids: Container[int], day: date) -> str:
+    """Name those who serve at a § without a seat; empty if nobody does."""
+    names = [person.name for person in table.servers(place) if person.person_id in unseated_ids]
+    return f"{join_words(names)} hade inget uppdrag den {format_day(day)} och räknas inte." if names else ""
+
+
+def check_quorum(facts: MinutesFacts, seats: Sequence[SeatFacts]) -> Iterator[Problem]:
+    """Stop each § of the first day whose quorum rests on somebody without a seat. ``seats`` are all the body's."""
+    day = facts.held_on
+    unseated_ids = collect_former_ids(seats, day)
+    if seated_ids := collect_seated_ids(seats, day):  # else the minutes are older than the register
+        unseated_ids = {seat.person_id for seat in seats} - seated_ids
+    for paragraph in facts.paragraphs:
+        place = paragraph.place
+        is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
+        unseated = describe_unseated(facts.table, place, unseated_ids, day)
+        if not unseated or is_attested or facts.day_of(place) != day or not needs_quorum(facts, paragraph):
+            continue
+        quorum = Quorum(count_lawfully_serving(facts.table, place, unseated_ids), facts.table.seats)
+        if not quorum.reached:
+            sentence = (
+                f"{facts.body_name.lower()} är inte beslutsför ({quorum.serving} av {quorum.seats}). {unseated} "
+                "Uppdatera närvarolistan, eller rätta uppdraget under Förbundet."
+            )
+            yield paragraph.problem("unseated_quorum", sentence, FixLocation.ATTENDANCE)

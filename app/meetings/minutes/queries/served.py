@@ -1,0 +1,24 @@
+"""The meetings at which people are minuted as serving."""
+
+from datetime import date
+from typing import Any
+
+from sqlalchemy import Select, func, or_, select
+
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.terms import SEATED, ChangeKind
+from app.meetings.minutes.models import Attendance, AttendanceChange
+
+
+def select_served_after(day: date) -> Select[*tuple[Any, ...]]:
+    """Select each person and meeting, for the meetings that went on after a day."""
+    came = Attendance.present | Attendance.changes.any(
+        AttendanceChange.kind.in_([ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT])
+    )
+    has_seat = Attendance.capacity.in_(sorted(SEATED)) | Attendance.replaces_id.is_not(None)
+    serves = or_(came & has_seat, Attendance.changes.any(AttendanceChange.kind == ChangeKind.SERVING))
+    return (
+        select(Attendance.person_id, Meeting.id.label("row_id"), Meeting.held_on, Meeting.day)
+        .join(Meeting, Meeting.id == Attendance.meeting_id)
+        .where(serves, func.coalesce(Meeting.ends_on, Meeting.held_on) > day)
+    )
