@@ -11,6 +11,7 @@ from app.association.accounts.models import User
 from app.association.organisation.models import Seat, Setting
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import step_in
+from app.decisions.matters.services.quorum import list_per_capsulam_without_quorum
 from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.kernel.core.actor import Role
@@ -426,3 +427,16 @@ def test_the_handover_lists_a_question_until_she_has_answered(db_session, world,
     ]
     submit_answer(world.chair, sent_question)
     assert list_handover_links(db_session, world.chair, "per_capsulam") == []
+
+
+def test_the_audit_counts_no_answer_from_somebody_who_had_left(
+    db_session, world, sent_question, submit_answer, end_seat
+):
+    for user in world.board_users[:5]:
+        submit_answer(user, sent_question)
+    for user in world.board_users[2:5]:
+        end_seat(user)
+
+    ((sentence, _),) = list_per_capsulam_without_quorum(db_session)
+
+    assert "2 av 5" in sentence

@@ -132,7 +132,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
 def test_one_missing_thing_is_worded_in_the_singular(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
 ) -> None:
-    world.members[0].left_on = date(2017, 1, 1)
+    world.members[0].party_type = world.members[1].party_type  # so that one party is lacking
     sign_in(client, world.director)
     assert "En sak saknas bland medlemmar" in client.get("/oversikt").words
 
