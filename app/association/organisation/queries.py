@@ -593,9 +593,15 @@ def _list_silenced(session: Session) -> set[str]:
 
 @prepared
 def _select_silenced(*, today: date) -> Statement:
+    return select_silenced_addresses(today)
+
+
+def select_silenced_addresses(today: date) -> sa.CompoundSelect[Any]:
+    """Select the addresses that :func:`may_email` refuses, in lower case."""
     address = func.lower(Person.email).label("address")
     is_gone = has_left(Person.id, today)
-    return select(address).where(is_gone).except_(select(address).where(~is_gone))
+    addresses = select(address).correlate(None)
+    return addresses.where(is_gone).except_(addresses.where(~is_gone))
 
 
 def list_departures(session: Session, person_id: int) -> Sequence[Departure]:

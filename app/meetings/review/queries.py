@@ -8,7 +8,8 @@ from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, contains_eager
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import may_email
+from app.association.organisation.queries import select_silenced_addresses
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
@@ -97,13 +98,14 @@ def find_version_before(session: Session, version: MinutesVersion) -> MinutesVer
 
 def map_signer_emails(session: Session, version_id: int) -> dict[int, str]:
     """Return the e-mail address of each signer of a version, by person id; "" if she cannot be e-mailed."""
+    is_silenced = func.lower(Person.email).in_(select_silenced_addresses(clock.today()))
     rows = session.execute(
-        select(Signer.person_id, Person.email)
+        select(Signer.person_id, Person.email, is_silenced.label("is_silenced"))
         .join(Person, Person.id == Signer.person_id)
         .where(Signer.minutes_version_id == version_id)
         .order_by(Signer.id)
     ).all()
-    return {row.person_id: row.email if may_email(session, row.email) else "" for row in rows}
+    return {row.person_id: "" if row.is_silenced else row.email for row in rows}
 
 
 def map_paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:

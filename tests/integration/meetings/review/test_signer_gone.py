@@ -7,8 +7,9 @@ from app.association.organisation.services import duties
 from app.association.reminders import services as reminders
 from app.kernel.core import clock as kernel_clock
 from app.meetings.minutes.services import freezing
-from app.meetings.review.queries import list_waiting_signers
+from app.meetings.review.queries import list_waiting_signers, map_signer_emails
 from tests.factories import cycle
+from tests.factories.leaving import record_leaving
 
 
 def test_the_office_gets_the_task_instead(db_session, world, as_user, outbox, clock):
@@ -32,3 +33,12 @@ def test_the_office_gets_the_task_instead(db_session, world, as_user, outbox, cl
     assert ("Kontot är stängt" in words, "Bjud in" in words) == (True, False)
     assert "Har slutat eller stängt konto" in office.get("/paminnelser").words
     assert "Protokoll att justera" in office.get(f"/forbundet/personer/{gone.person_id}/slutar/lamna-over").words
+
+
+def test_a_signer_who_has_left_has_no_address_to_name(db_session, world):
+    _meeting, version = cycle.create_frozen_minutes(db_session, world)
+    record_leaving(db_session, cycle.office(world), world.chair.person_id)
+
+    addresses = map_signer_emails(db_session, version.id)
+
+    assert [person_id for person_id, address in addresses.items() if not address] == [world.chair.person_id]
