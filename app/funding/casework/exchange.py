@@ -221,6 +221,7 @@ APPLICATION = exchange.Format(
         "preparations": _build_child_part(
             models.Preparation,
             "number",
+            omitted={"is_due_day_untold": exchange.Omitted("a task of this office")},
             parts={
                 "opinions": exchange.FilePart(model=models.Opinion, parent="preparation_id", order=("position", "id")),
                 "position_years": exchange.FilePart(
