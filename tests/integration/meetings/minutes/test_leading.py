@@ -11,6 +11,7 @@ from app.association.organisation.models import Seat
 from app.meetings.minutes.domain.facts import BallotFacts, MotionFacts
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import Choice, MotionKind, Outcome
+from app.meetings.minutes.forms.attendance import SLIP
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.services import add_clause, deliberating
 from app.meetings.reader import services as reader
@@ -182,7 +183,7 @@ def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses
     common_args = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": paragraph.id}
     add_clause(opened.session, clause="justera digitalt", **common_args)
 
-    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")]})
+    chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")], "change": SLIP})
 
     elected, other = opened.facts.by_id(paragraph.id).clauses
     assert ("Göran Lidgren" in elected, other) == (True, "justera digitalt")
