@@ -13,6 +13,7 @@ from app.funding.casework.services import reminders
 from app.funding.preparation import documents, queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import briefs, recording, rounds
+from app.funding.preparation.services.notices import release_group
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.outbox import OutboxMessage
 from tests.factories.people import create_world
