@@ -1,7 +1,7 @@
 """Keeping secret what would lose its ground when an item or an annex goes or is moved (rule O3)."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -114,14 +114,19 @@ def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
 
 
 @contextmanager
-def keeping_sub_items_secret(session: Session, meeting_id: int) -> Iterator[None]:
-    """Wrap a change that may part sub-items from a secret item. Those that it parts get the provision as their own."""
-    statement = select(AgendaItem.id).filter_by(meeting_id=meeting_id, subordinate=True, secrecy="")
-    before = secrecy.map_grounds(session, AgendaItem, session.scalars(statement).all())
+def keeping_items_secret(session: Session, meeting_id: int, *, only_sub_items: bool = False) -> Iterator[None]:
+    """Wrap a change that may part items from a secret item or §. Those that it parts get the provision as their own."""
+    statement = select(AgendaItem.id).filter_by(meeting_id=meeting_id, secrecy="")
+    item_ids = session.scalars(statement.filter_by(subordinate=True) if only_sub_items else statement).all()
+    before = secrecy.map_grounds(session, AgendaItem, item_ids)
     yield
     for item_id in before.keys() - secrecy.map_grounds(session, AgendaItem, before).keys():
         if item := session.get(AgendaItem, item_id):
             item.secrecy = before[item_id][0].provision
+
+
+def keeping_sub_items_secret(session: Session, meeting_id: int) -> AbstractContextManager[None]:
+    return keeping_items_secret(session, meeting_id, only_sub_items=True)
 
 
 def describe_details(session: Session, item: AgendaItem, details: ItemDetails) -> ItemDetails:

@@ -16,6 +16,7 @@ from app.meetings.agenda.domain import MeetingEvent, MeetingState, SummonsKind
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.agenda.services.marks import keeping_items_secret
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import acts, roster
 from app.meetings.minutes.domain.ballots import compute_result
@@ -131,10 +132,11 @@ def drop_minutes(session: Session, actor: Actor | None, meeting: Meeting, *, not
         delete_adjournment(session, meeting, adjournment)
     _delete_acts(session, [row.id for row in rows])
     delete_roster(session, meeting)
-    for row in rows:
-        session.delete(row)
-    session.delete(minutes)
-    session.flush()
+    with keeping_items_secret(session, meeting.id):
+        for row in rows:
+            session.delete(row)
+        session.delete(minutes)
+        session.flush()
 
 
 def _delete_acts(session: Session, paragraph_ids: Sequence[int]) -> None:

@@ -22,6 +22,7 @@ SCRIPTS = {
     "left untreated": [*TWO_OF_FIVE, "leave_untreated_and_lock", "sign", "place", "send", "hold"],
     "opened by mistake": [*HELD, "move", "take_back_opening", "hold", "correct_day"],
     "withdrawn at the table": [*HELD, "withdraw_application", *SIGNED, "resume_application", *HELD],
+    "never resumed": [*HELD, "adjourn", "call_off_resumption", *SIGNED, "place", "send", "hold"],
     "adjourned": [*HELD, "adjourn", "lock", "replace_attester", "unlock"],
 }
 

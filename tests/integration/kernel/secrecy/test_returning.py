@@ -7,10 +7,11 @@ import pytest
 from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.queries import agenda as items
 from app.meetings.agenda.services import agenda, annexes, planning, summoning, waiting
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.services import not_held, outcomes
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
@@ -173,3 +174,21 @@ def test_a_decision_that_is_notified_elsewhere_leaves_the_reinstated_list(scene)
     planning.reinstate_meeting(scene.session, actor=scene.actor, meeting=scene.first)
 
     assert item.background.blocks == [{"punkt": "Inköp"}]
+
+
+def test_closed_doors_follow_a_matter_whose_draft_minutes_are_dropped(scene, clock):
+    matter = scene.enqueue()
+    item = scene.take_up(matter, scene.first)
+    send_summons(scene.session, scene.world, scene.first)
+    clock.stop(f"{scene.first.held_on}T12:00")
+    cycle.open_with_duties(scene.session, scene.world, scene.first)
+    (paragraph,) = (
+        p for p in cycle.load_minutes_facts(scene.session, scene.first).paragraphs if p.agenda_item_id == item.id
+    )
+    at = {"actor": scene.actor, "meeting": scene.first}
+    outcomes.set_closed_doors(scene.session, **at, paragraph_id=paragraph.id, closed=True)
+
+    not_held.record_not_held(scene.session, **at, cause=NotHeldCause.NOBODY_CAME, nothing_decided=True)
+
+    assert {each.heading: each.secrecy for each in scene.first.items if each.secrecy} == {"Lokalen": "stängda dörrar"}
+    assert scene.take_up(matter, scene.second).secrecy == "stängda dörrar"

@@ -221,6 +221,15 @@ def adjourn(office, meeting):
     meeting.resumed_on = meeting.day + DAY
 
 
+@action(6, meetings_in(*WRITING, where=lambda meeting: meeting.resumed_on))
+def call_off_resumption(office, meeting):
+    adjourning.call_off_resumption(office.session, **office.about_meeting(meeting))
+    meeting.resumed_on = None
+    for paragraph in office.paragraphs:
+        if paragraph.meeting is meeting and not paragraph.is_dropped:
+            paragraph.is_tabled, paragraph.is_untreated = False, True
+
+
 def _list_stand_ins(office):
     is_signing = {paragraph.meeting for paragraph in office.paragraphs if paragraph.at_once}
     meetings = meetings_in("frozen", where=lambda meeting: meeting.decides and meeting not in is_signing)(office)
