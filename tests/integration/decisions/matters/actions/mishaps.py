@@ -20,6 +20,7 @@ from app.meetings.minutes.domain.terms import SignerAbsence
 from app.meetings.minutes.services import adjourning, not_held, redating, stand_ins, taking_back, untreated
 from app.meetings.minutes.services.session import set_times
 from tests.factories.people import create_login, create_person, create_seat
+from tests.integration.decisions.matters.actions.deciding import take_back_assignment
 from tests.integration.decisions.matters.actions.preparing import mark_present
 from tests.integration.decisions.matters.actions.registry import (
     BEFORE_OPENING,
@@ -162,7 +163,11 @@ def leave_untreated_and_lock(office, meeting):
 
 
 def give_up(office, meeting):
-    """A meeting without a quorum has a way out, whatever has been written in it (I15)."""
+    """A meeting without a quorum has a way out, once its uppdrag are taken back (I15)."""
+    for paragraph in office.paragraphs:
+        while paragraph.meeting is meeting and paragraph.is_open and paragraph.assignments:
+            take_back_assignment(office, paragraph)
+            office.session.commit()
     refusals = []
     for way_out in (leave_untreated_and_lock, abandon):
         try:
