@@ -559,19 +559,19 @@ def has_given_up(
 ) -> ColumnElement[bool]:
     """Build the SQL condition that a person's last day has passed and that she did not keep a kind of duty.
 
-    Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` a new seat gives
-    her all of them.
+    Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` she has all that
+    still name her.
     """
     seat = aliased(Seat)
     own_seats = sa.exists().where(seat.person_id == Departure.person_id).correlate_except(seat)
     later_seats = own_seats.where(or_(seat.valid_to.is_(None), seat.valid_to > Departure.last_day))
     answers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
     answers = answers.correlate_except(Handover)
-    is_given_since: ColumnElement[bool] = own_seats.where(seat.valid_from > Departure.last_day)
+    is_lost: ColumnElement[bool] = ~later_seats
     if given_at is not None:
-        is_given_since = later_seats & (given_at > Departure.last_day)
+        is_lost |= answers & ~(given_at > Departure.last_day)
     departures = sa.exists().where(Departure.person_id == person_id).correlate_except(Departure)
-    has_gone = departures.where(Departure.last_day < _TODAY, answers | ~later_seats, ~is_given_since)
+    has_gone = departures.where(Departure.last_day < _TODAY, is_lost)
     return has_gone & ~departures.where(answers.where(Handover.outcome == Outcome.KEEP))
 
 

@@ -19,6 +19,9 @@ SENTENCES = {
         "Uppdraget som {role} från {first_day} har använts och kan inte tas bort. "
         "Ange {first_day} eller senare som sista dag för det, eller behåll det."
     ),
+    "leaving.other_day": (
+        "{name} har redan {last_day} som sista dag. Ångra det först, under Någon slutar på personens sida."
+    ),
     "leaving.later_seats_unanswered": "Välj om de senare uppdragen ska tas bort eller behållas.",
 }
 _ONE_HOLDER = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})  # whichever member has appointed her

@@ -67,7 +67,11 @@ class HandoverForm(ConfirmForm):
         closes: str | None,
         ends_all: bool,
     ) -> Self:
-        """Build the form. With ``ends_all`` every seat is ticked, and so is the substitute."""
+        """Build the form. With ``ends_all`` every seat is ticked, and so is the substitute.
+
+        Otherwise somebody who has another seat is proposed to keep her duties.
+        """
+        stays = not ends_all and bool(plan.later_seats or any(row.runs_on for row in plan.seats))
         fields: dict[str, Any] = {"plan": plan}
         for row in plan.seats:
             if row.runs_on:
@@ -76,11 +80,13 @@ class HandoverForm(ConfirmForm):
             if row.substitute:
                 fields[f"substitute-{row.seat.id}"] = create_stepping_in_field(row.substitute, is_ticked=ends_all)
         for seat in plan.later_seats:
-            label = f"Ta bort uppdraget som {describe_seat(seat)} från {seat.valid_from}"
-            fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)
+            if seat.id not in plan.used_seat_ids:
+                label = f"Ta bort uppdraget som {describe_seat(seat)} från {seat.valid_from}"
+                fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)
         for duty, _ in plan.open_duties:
             if duty.slot:
-                fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key))
+                kept = Answer(Outcome.KEEP) if stays and Outcome.KEEP in duty.outcomes else None
+                fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key, kept))
         if person.user_id and person.closed_at is None:
             fields["closes_account"] = RadioField(
                 "Ska kontot stängas efter sista dagen?",

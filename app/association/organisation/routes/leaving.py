@@ -48,6 +48,9 @@ def hand_over(person_id: int) -> ViewResponse:
     session = db.session()
     person = accounts.get_person(session, person_id)
     day = _parse_day() or leaving.find_last_day(session, person_id) or clock.today()
+    if other_day := leaving.find_conflicting_day(session, person_id, day):
+        flash(f"{person.name} har redan {other_day} som sista dag. Ångra det först, och ange sedan {day}.", "warning")
+        return redirect_to("association.last_day", person_id=person_id)
     plan = leaving.build_plan(session, person_id, day)
     not_offered = {person_id, *queries.list_ids_of_leavers(session)}
     people = [other for other in accounts.list_people(session) if other.id not in not_offered]

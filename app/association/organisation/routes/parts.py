@@ -21,7 +21,7 @@ from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
 from app.association.organisation.services import duties, leaving
-from app.association.organisation.services.stepping_in import propose_substitute, propose_substitute_for_leaver
+from app.association.organisation.services.stepping_in import propose_substitute_for_leaver
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
@@ -320,10 +320,9 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     fields: dict[str, Any] = {}
     if later_seats := leaving.list_later_seats(session, stored) if stored else []:
         fields["later_seats"] = create_later_seats_field(later_seats)
-    if stored is not None and substitute is not None:
-        # Ticked only if the seat does not end early as it is, so that saving another change seats nobody.
-        is_vacated = stored.valid_to and propose_substitute(session, seat_id=stored.id, last_day=stored.valid_to)
-        fields["steps_in"] = create_stepping_in_field(substitute, is_ticked=not is_vacated)
+    if substitute is not None:
+        # Not ticked: a seat is also ended to give its holder another.
+        fields["steps_in"] = create_stepping_in_field(substitute, is_ticked=False)
     form = (CommitteeMemberSeatForm if committee_seats else place.form).with_fields(fields, obj=stored, **defaults)
     form.set_choices(accounts.list_people(session), queries.list_members(session), place.roles)
     if form.validate_on_submit():
@@ -350,7 +349,7 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatVal
     ends_earlier = values.person_id == stored.person_id and (values.valid_to or date.max) < (
         stored.valid_to or date.max
     )
-    if not form.run_service(
+    substitute_name = form.run_for_result(
         leaving.save_seat,
         actor=require_actor(),
         seat_id=stored.id,
@@ -358,14 +357,27 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatVal
         ends_committee_seats="ends_committee_seats" in form and form["ends_committee_seats"].data,
         steps_in="steps_in" in form and form["steps_in"].data,
         later_seats=read_later_seats(form),
-    ):
+    )
+    if substitute_name is None:
         return None
-    if ends_earlier and values.valid_to and duties.list_open_duties(db.session(), values.person_id, values.valid_to):
-        message = "Uppdraget är sparat. Här är det som personen fortfarande står för."
+    message = "Uppdraget är sparat."
+    if substitute_name:
+        message += f" {substitute_name} träder in som ledamot."
+    if ends_earlier and values.valid_to and _needs_handover(values.person_id, values.valid_to):
+        message += " Här är det som personen fortfarande står för."
         return flash_and_redirect(
             message, "association.hand_over", person_id=values.person_id, dag=values.valid_to, uppdrag=stored.id
         )
-    return place.redirect_back("Uppdraget är sparat.")
+    return place.redirect_back(message)
+
+
+def _needs_handover(person_id: int, last_day: date) -> bool:
+    """Not for somebody who goes straight on to a new seat, or whose handover is recorded for another day."""
+    session = db.session()
+    first_days = {seat.valid_from for seat in queries.list_person_seats(session, person_id)}
+    if last_day + timedelta(days=1) in first_days or leaving.find_conflicting_day(session, person_id, last_day):
+        return False
+    return bool(duties.list_open_duties(session, person_id, last_day))
 
 
 def _suggest_last_day(place: _Place) -> date | None:

@@ -68,6 +68,19 @@ def find_last_day(session: Session, person_id: int) -> date | None:
     return max(days, default=None)
 
 
+def find_conflicting_day(session: Session, person_id: int, last_day: date) -> date | None:
+    """Return another last day that must be taken back first: one still to come, or an earlier one that left nothing."""
+    departures = queries.list_departures(session, person_id)
+    if any(row.last_day == last_day for row in departures):
+        return None
+    ends = [seat.valid_to or date.max for seat in queries.list_person_seats(session, person_id)]
+    for row in departures:
+        is_final = not row.keeps_duties and all(end <= row.last_day for end in ends)
+        if row.last_day >= clock.today() or (is_final and row.last_day < last_day):
+            return row.last_day
+    return None
+
+
 def build_plan(session: Session, person_id: int, last_day: date) -> Plan:
     """Gather her seats and duties. The successor is the holder of the same office on the next day, or else today."""
     own_seats = queries.list_person_seats(session, person_id)
@@ -136,10 +149,12 @@ def record_departure(session: Session, *, actor: Actor, person_id: int, last_day
     Pressing again for the same day adds to the same departure.
 
     Raises:
-        DomainError: on a duty's key, on ``closes_account``, or as when a seat is edited.
+        DomainError: on a duty's key, on ``closes_account``, ``leaving.other_day``, or as when a seat is edited.
     """
     person = accounts.get_person_entity(session, person_id)
     queries.lock_person(session, person_id)  # two presses are taken one after the other
+    if other_day := find_conflicting_day(session, person_id, last_day):
+        raise DomainError("leaving.other_day", name=person.name, last_day=other_day)
     earlier = queries.list_departures(session, person_id)
     departure = next((row for row in earlier if row.last_day == last_day), None)
     if departure is None:
@@ -149,6 +164,7 @@ def record_departure(session: Session, *, actor: Actor, person_id: int, last_day
     for duty in duties.list_duties():
         if duty.slot and duty.key in choices.answers:
             _add_handover(session, departure, earlier, duty, choices.answers[duty.key])
+    _forget_finished_duties(session, departure, earlier)
     every_departure = {departure, *earlier}
     keeps_duties = any(handover.outcome is Outcome.KEEP for row in every_departure for handover in row.handovers)
     for row in every_departure:
@@ -230,6 +246,16 @@ def _add_handover(
     for row in earlier:
         row.handovers = [handover for handover in row.handovers if handover.duty != duty.key or handover.moved]
     departure.handovers.append(Handover(duty=duty.key, outcome=answer.outcome, successor_id=answer.successor_id))
+
+
+def _forget_finished_duties(session: Session, departure: Departure, earlier: Sequence[Departure]) -> None:
+    """What she kept at an earlier last day, and has finished since, does not keep her from leaving now."""
+    open_keys = {duty.key for duty, _ in duties.list_open_duties(session, departure.person.id, departure.last_day)}
+    for row in earlier:
+        if row.last_day < departure.last_day:
+            row.handovers = [
+                each for each in row.handovers if each.outcome is not Outcome.KEEP or each.duty in open_keys
+            ]
 
 
 def _check_closing(session: Session, actor: Actor, departure: Departure) -> None:
@@ -375,22 +401,27 @@ def save_seat(
     ends_committee_seats: bool,
     steps_in: bool,
     later_seats: LaterSeats = LaterSeats.KEEP,
-) -> None:
-    """Save a seat and, if asked and it ends before its term, let the substitute step in.
+) -> str:
+    """Save a seat and, if asked and it ends before its term, let the substitute step in. Return her name, or "".
 
-    A seat that now ends earlier needs an answer about the later ones.
+    A seat that now ends earlier needs an answer about the later ones. None is extended past a coming departure.
     """
     stored = queries.get_row(session, Seat, seat_id)
+    for row in queries.list_departures(session, stored.person_id):
+        is_extended = (stored.valid_to or date.max) <= row.last_day < (values.valid_to or date.max)
+        if is_extended and row.last_day >= clock.today() and values.person_id == stored.person_id:
+            raise DomainError("leaving.other_day", field="valid_to", name=row.person.name, last_day=row.last_day)
     later = list_later_seats(session, stored) if values.person_id == stored.person_id else []
     ends_earlier = (values.valid_to or date.max) < (stored.valid_to or date.max)
     if later and ends_earlier and later_seats is LaterSeats.UNANSWERED:
         raise DomainError("leaving.later_seats_unanswered", field="later_seats")
     if later_seats is LaterSeats.REMOVE:
-        for row in later:
-            _remove_later_seat(session, actor, row, error_field="later_seats")
+        for seat in later:
+            _remove_later_seat(session, actor, seat, error_field="later_seats")
     edit = terms.edit_seat_with_committees if ends_committee_seats else services.edit_seat
     edit(session, actor=actor, seat_id=seat_id, values=values)
     if values.valid_to is None or not steps_in:
-        return
+        return ""
     if substitute := stepping_in.propose_substitute(session, seat_id=seat_id, last_day=values.valid_to):
         stepping_in.step_in(session, actor=actor, seat_id=seat_id, substitute_seat_id=substitute.id)
+    return substitute.name if substitute else ""

@@ -74,3 +74,14 @@ def test_an_item_that_she_writes(db_session, world, director, as_user, outcome, 
     record_leaving(db_session, director, user.person_id, author=outcome)
 
     assert as_user(user).get(f"/sammantraden/2017-02-24/dagordning/{item.id}/skriv").status_code == status
+
+
+@pytest.mark.parametrize("outcome", [Outcome.WAIT, Outcome.DROP])
+def test_somebody_who_stays_writes_an_item_that_she_is_given_later(db_session, world, director, as_user, outcome):
+    user = world.group_users[0]
+    item = meetings.create_meeting(db_session, world, held_on=date(2017, 2, 24)).items[0]
+    record_leaving(db_session, director, user.person_id, keeps_seats=True, author=outcome)
+
+    db_session.add(ItemAuthor(agenda_item_id=item.id, person_id=user.person_id))
+
+    assert as_user(user).get(f"/sammantraden/2017-02-24/dagordning/{item.id}/skriv").status_code == 200

@@ -17,6 +17,7 @@ from app.funding.applications.queries import list_collaborators
 from app.funding.approvers.models import ApproverConfirmation
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import InviteePart
 from app.meetings.agenda.models import ItemAuthor
 from app.meetings.agenda.queries import sending
@@ -271,7 +272,7 @@ def test_the_seats_form_asks_about_later_seats(
     elect(db_session, director, world.board_users[2], date(2017, 3, 1))
     seat = queries.list_person_seats(db_session, world.chair.person_id)[0]
 
-    response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, later_seats=answer)
+    response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, later_seats=answer, steps_in="y")
 
     assert (response.status_code, len(list_seats(db_session, world.chair))) == (status, seat_count)
     assert list_seats(db_session, world.board_users[5])[0][0] is substitute_role
@@ -290,15 +291,89 @@ def test_the_vice_chair_convenes_until_there_is_a_new_chair(db_session, world, d
     assert find_convener(db_session, meeting) == world.board_users[2].person
 
 
-def test_a_later_seat_that_has_been_used_leads_to_a_later_last_day(db_session, world, clerk):
+def test_a_later_seat_that_has_been_used_leads_to_a_later_last_day(db_session, world, director, clerk):
     meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
     user = world.board_users[2]
     (seat,) = queries.list_person_seats(db_session, user.person_id)
 
-    refused = press(clerk, build_path(user, "2014-01-01"), closes_account="no")
+    page = clerk.get(build_path(user, "2014-01-01"))
 
-    assert f"Uppdraget som ledamot från {seat.valid_from} har använts" in refused.words
-    assert build_path(user, seat.valid_from) in [link.get("href") for link in refused.tree.iter("a")]
+    assert f"började {seat.valid_from} och har använts" in page.words
+    assert "Ta bort uppdraget" not in page.words
+    assert build_path(user, seat.valid_from) in [link.get("href") for link in page.tree.iter("a")]
+    with pytest.raises(DomainError, match="seat_used"):
+        leaving.record_departure(
+            db_session,
+            actor=director,
+            person_id=user.person_id,
+            last_day=date(2014, 1, 1),
+            choices=leaving.Choices([seat.id]),
+        )
+
+
+@pytest.mark.parametrize("day", [PAST, FUTURE])
+def test_a_new_last_day_waits_until_the_first_is_taken_back(db_session, world, director, clerk, day):
+    user = world.group_users[0]
+    later = date(2017, 2, 28)
+    press(clerk, build_path(user, day), closes_account="no")
+
+    assert clerk.get(build_path(user, later)).location == build_path(user)
+    with pytest.raises(DomainError, match="other_day"):
+        leaving.record_departure(
+            db_session, actor=director, person_id=user.person_id, last_day=later, choices=leaving.Choices()
+        )
+
+    take_back(clerk, user)
+    press(clerk, build_path(user, later), closes_account="no")
+    assert list_seats(db_session, user) == [(Role.MEMBER, later)]
+
+
+def test_a_seat_is_not_extended_past_a_coming_last_day(db_session, world, clerk):
+    user = world.group_users[0]
+    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    press(clerk, build_path(user, FUTURE), closes_account="yes")
+
+    refused = press(clerk, f"/forbundet/platser/{seat.id}", valid_to="2017-02-28")
+
+    assert f"har redan {FUTURE} som sista dag" in refused.words
+    assert list_seats(db_session, user) == [(Role.MEMBER, date(2017, 2, 20))]
+
+
+def test_ending_one_of_two_seats_keeps_her_duties_until_she_leaves(db_session, world, director, clerk, case):
+    user = world.group_users[0]
+    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    create_seat(db_session, user.person, Role.AUDITOR)
+    case.responsible_id = user.person_id
+
+    press(clerk, press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST).location, closes_account="no")
+
+    (departure,) = queries.list_departures(db_session, user.person_id)
+    assert [(row.duty, row.outcome) for row in departure.handovers] == [("cases", "keep")]
+    register.close_case(db_session, actor=director, case_id=case.id)
+    press(clerk, build_path(user, "2017-02-14"), closes_account="yes")
+    assert user.closed_at is not None
+
+
+@pytest.mark.parametrize("ticks", [{}, {"steps_in": "y"}])
+def test_the_seats_form_seats_the_substitute_only_if_asked_and_says_so(db_session, world, clerk, ticks):
+    (seat,) = queries.list_person_seats(db_session, world.board_users[2].person_id)
+    substitute = world.board_users[7]
+
+    page = clerk.get(press(clerk, f"/forbundet/platser/{seat.id}", valid_to=FUTURE, **ticks).location)
+
+    assert (list_seats(db_session, substitute)[0][0] is Role.REGULAR) == bool(ticks)
+    assert (f"{substitute.person.name} träder in som ledamot." in page.words) == bool(ticks)
+
+
+def test_somebody_who_is_promoted_hands_nothing_over(db_session, world, clerk, case):
+    user = world.group_users[0]
+    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    create_seat(db_session, user.person, Role.ADMINISTRATOR, valid_from=date(2017, 2, 21))
+    case.responsible_id = user.person_id
+
+    response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=FUTURE)
+
+    assert response.location == f"/forbundet/organ/{seat.body_id}"
 
 
 def test_a_typed_presenter_is_pointed_out(db_session, world):

@@ -103,7 +103,7 @@ class TestSeats:
         address = f"/forbundet/platser/{seat.id}"
         form = client.get(address).form()
         assert form["person_id"] == str(world.chair.person_id)
-        del form["steps_in"]  # as an earlier release posted it
+        assert "steps_in" not in form  # as an earlier release posted it too
         assert client.post(address, data=form | {"valid_to": "2017-02-14"}).status_code == 303
         page = client.get(f"/forbundet/organ/{world.board.id}")
         assert "Tidigare (1)" in page.words
