@@ -31,6 +31,7 @@ def site(tmp_path):
     with clock.frozen_at(datetime(2017, 3, 10, 12, tzinfo=UTC)):
         upgrade = run(app, "db", "upgrade")
         assert upgrade.exit_code == 0, upgrade.output
+        assert "Kontrollen av beslut har 5 anmärkningar." in upgrade.stdout
         yield Installation(app, "maj.lindell", "inga.stolt")
     app.extensions["engine"].dispose()
 

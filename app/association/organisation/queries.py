@@ -271,6 +271,12 @@ def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
     return _fetch_seats(session, Seat.body_id == body_id)
 
 
+def list_seat_days(session: Session) -> list[tuple[int, date, date | None]]:
+    """Return the holder, first day and last day of every seat in a body."""
+    days = select(Seat.person_id, Seat.valid_from, Seat.valid_to).where(Seat.body_id.is_not(None)).order_by(Seat.id)
+    return [(row.person_id, row.valid_from, row.valid_to) for row in session.execute(days)]
+
+
 def list_governing_seats(session: Session, day: date) -> list[SeatWithAccount]:
     """Return all seats ever of the office, the auditors, and the board and committees that have not ended by a day."""
     return db.fetch_all(session, SeatWithAccount, _select_governing_seats(day=day))
@@ -284,9 +290,18 @@ def _select_governing_seats(*, day: date) -> Statement:
     return _select_seats().add_columns(has_account.label("has_account")).where(or_(meets, is_outside))
 
 
-def find_last_staffed_day(seats: Sequence[SeatWithAccount]) -> date:
-    """Return the last day on which somebody in the office can log in."""
-    return staffing.find_last_day(seat for seat in seats if seat.role in OFFICE_ROLES and seat.has_account)
+def find_last_staffed_day(seats: Sequence[SeatWithAccount], today: date) -> date:
+    """Return the last day before the office is first without anybody who can log in."""
+    staff = (seat for seat in seats if seat.role in OFFICE_ROLES and seat.has_account)
+    return staffing.find_last_unbroken_day(staff, today)
+
+
+def find_last_staffed_day_without(session: Session, person_id: int, today: date) -> date | None:
+    """Return the last staffed day if a person's account were closed; None unless that empties the office soon."""
+    seats = list_governing_seats(session, today)
+    before = find_last_staffed_day(seats, today)
+    after = find_last_staffed_day([seat for seat in seats if seat.person_id != person_id], today)
+    return after if staffing.empties_office(before=before, after=after, today=today) else None
 
 
 def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:

@@ -34,7 +34,7 @@ def init_app(app: Flask) -> None:
     ruling_corrected.subscribe(signed.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)
     hooks.tasks.subscribe(findings.list_tasks)
-    upgraded.subscribe(audit.run_check)
+    upgraded.subscribe(audit.check_after_upgrade)
     worker.long_jobs.subscribe(audit.run_check_if_due)
     menu.add_item(
         app,

@@ -172,7 +172,8 @@ def close_user(person_id: int) -> ViewResponse:
     if form.run_on_submit(services.close_user, person_id=person_id):
         message = f"Kontot för {person_row.name} är stängt."
         return flash_and_redirect(message, "accounts.person", person_id=person_id)
-    return form.render("association/accounts/close_login.html", person=person_row)
+    staffed_until = organisation.find_last_staffed_day_without(db.session(), person_id, clock.today())
+    return form.render("association/accounts/close_login.html", person=person_row, staffed_until=staffed_until)
 
 
 @pages.route(f"{_PERSON}/ta-bort", methods=GET_POST)

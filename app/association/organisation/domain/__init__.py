@@ -431,7 +431,7 @@ SENTENCES = {
     ),
     "association.nobody_left_soon": (
         "Då kan snart ingen förbundschef eller administratör logga in och sköta förbundet. "
-        "Ge först någon annan ett uppdrag på kansliet, och bjud in den personen."
+        "Ge först någon annan ett uppdrag på kansliet som tar vid direkt, och bjud in den personen."
     ),
     "association.seats_below_members": "Varje medlem har minst en ledamot, så platserna är minst {members}.",
     "association.office_staffed": "{name} hör till kansliet och har ett konto, och kan lägga till andra i Klubba.",

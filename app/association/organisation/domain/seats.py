@@ -85,16 +85,17 @@ def list_shortcomings(
     day: date,
     *,
     outside_region: Collection[int] = (),
+    joining: Collection[int] = (),
     size: BoardSize = NO_FIXED_SIZE,
 ) -> list[Shortcoming]:
     """List how the members and the board's seats deviate from F1, F9, F10, F11 and F13.
 
     ``members`` holds (name, party type) by id; ``outside_region`` are the ids of the kommuner
-    that belong to no region.
+    that belong to no region, and ``joining`` those of the members whose first day is ahead.
     """
     return [
         *_check_party_types(members, outside_region),
-        *_check_member_seats(members, seats),
+        *_check_member_seats({key: member for key, member in members.items() if key not in joining}, seats),
         *_check_former_members(members, seats),
         *_check_chairs(seats),
         *_check_vacancies(seats, size),
@@ -207,6 +208,21 @@ def _check_seats_within_term(seats: Sequence[SeatFacts], charter: Charter, day: 
         verb = "gick ut" if last_day < day else "går ut"
         text = f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
         yield Shortcoming("F11", text, "board")
+
+
+def check_returns(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
+    """Rule F11: somebody who left early has a coming seat, which may be forgotten. ``seats`` are all the board's."""
+    for coming in (seat for seat in seats if seat.valid_from > day):
+        earlier = (seat for seat in seats if seat.person_id == coming.person_id and seat.valid_from < coming.valid_from)
+        last = max(earlier, key=lambda seat: seat.valid_from, default=None)
+        if last is None or last.valid_to is None or (coming.valid_from - last.valid_to).days <= 1:
+            continue
+        if last.valid_to < domain.compute_term_end(last.valid_from, charter):
+            text = (
+                f"{last.name} har {last.valid_to} som sista dag i styrelsen, men kallas igen från {coming.valid_from}. "
+                "Ta bort det senare uppdraget om det inte gäller."
+            )
+            yield Shortcoming("F11", text, "board", last.person_id)
 
 
 _AHEAD = timedelta(days=90)  # so early that members have time to appoint anew

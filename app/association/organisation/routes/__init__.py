@@ -19,6 +19,7 @@ from app.association.organisation.domain.features import check_features, list_la
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
     Shortcoming,
+    check_returns,
     group_ending_seats,
     list_shortcomings,
     normalize_organisation_number,
@@ -57,6 +58,7 @@ def index() -> ViewResponse:
     association = queries.get_association(session)
     boards = queries.list_notice_boards(session, day)
     member_boards = queries.list_member_boards(session, day)
+    board_seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
     return render_template(
         "association/organisation/index.html",
         facts=association,
@@ -66,18 +68,17 @@ def index() -> ViewResponse:
         body_words=domain.BODY_WORDS,
         outside=[seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT],
         boards=boards,
-        missing=_list_missing_links(session, seats, member_boards),
+        missing=_list_missing_links(session, board_seats, member_boards),
         unfilled=_list_unfilled_links(session, member_boards, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
         may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
-        **_describe_board_size(session, day),
+        **_describe_board_size(session, board_seats, day),
     )
 
 
-def _describe_board_size(session: Session, day: date) -> dict[str, Any]:
+def _describe_board_size(session: Session, seats: list[queries.SeatRow], day: date) -> dict[str, Any]:
     register = queries.get_board_register(session)
     confirmation = register.find_confirmation(day)
-    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
     return {
         "size": register.count_seats(day) if seats else None,
         "confirmed_seats": confirmation.seats if confirmation else None,
@@ -87,7 +88,7 @@ def _describe_board_size(session: Session, day: date) -> dict[str, Any]:
 
 
 def _list_missing_links(
-    session: Session, seats: list[queries.SeatRow], members: Sequence[queries.MemberBoard]
+    session: Session, board_seats: list[queries.SeatRow], members: Sequence[queries.MemberBoard]
 ) -> list[PanelLink]:
     """List what the rules say is missing today, each with its place (F1, F9, F11)."""
     board = queries.get_board(session)
@@ -96,8 +97,7 @@ def _list_missing_links(
         "board": url_for("association.body", body_id=board.id),
         "term": f"{url_for('association.settings')}#term_starts",
     }
-    seated = [seat for seat in seats if seat.body_id == board.id]
-    shortcomings = _list_shortcomings(session, members, seated, clock.today())
+    shortcomings = _list_shortcomings(session, members, board_seats, clock.today())
     links = []
     for shortcoming in shortcomings:
         leaving = shortcoming.leaver_id and url_if_allowed("association.last_day", person_id=shortcoming.leaver_id)
@@ -144,14 +144,18 @@ def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tupl
 def _list_shortcomings(
     session: Session, members: Sequence[queries.MemberBoard], seats: Sequence[queries.SeatRow], day: date
 ) -> list[Shortcoming]:
-    return list_shortcomings(
+    """``seats`` are all that the board has had, has or will have."""
+    register = queries.get_board_register(session)
+    shortcomings = list_shortcomings(
         {member.member_id: (member.member_name, member.party_type) for member in members},
-        seats,
-        queries.get_charter(session),
+        [seat for seat in seats if seat.valid_from <= day <= (seat.valid_to or date.max)],
+        register.charter,
         day,
         outside_region={member.member_id for member in members if member.outside_region},
-        size=queries.count_board_seats(session, day),
+        joining={membership.member_id for membership in register.memberships if membership.first_day > day},
+        size=register.count_seats(day),
     )
+    return [*shortcomings, *check_returns(seats, register.charter, day)]
 
 
 @pages.route("/forbundet/andra", methods=GET_POST)
@@ -462,7 +466,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     members = queries.list_member_boards(session, today)
     # Until a board is registered, that is the first of the first steps.
     is_new = not seats and queries.get_association(session).shows_first_steps
-    if not is_new and (problems := _list_shortcomings(session, members, sitting, today)):
+    if not is_new and (problems := _list_shortcomings(session, members, seats, today)):
         count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
         text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
         tasks.append(Task(text=text, href=url_for("association.index")))
@@ -479,7 +483,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
 
 def _list_staffing_tasks(seats: Sequence[queries.SeatWithAccount], today: date) -> Iterator[Task]:
     href = url_for("association.office")
-    last_day = queries.find_last_staffed_day(seats)
+    last_day = queries.find_last_staffed_day(seats, today)
     if today <= last_day < today + staffing.NOTICE:
         rule = f"efter den {format_day(last_day)} kan ingen logga in och sköta förbundet"
         yield Task(text="Ge någon ett uppdrag på kansliet och ett konto", href=href, due=today, rule=rule)

@@ -317,7 +317,8 @@ def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) 
 
 
 def _find_last_staffed_day(session: Session) -> date:
-    return queries.find_last_staffed_day(queries.list_governing_seats(session, clock.today()))
+    today = clock.today()
+    return queries.find_last_staffed_day(queries.list_governing_seats(session, today), today)
 
 
 def _require_office_staff(session: Session, staffed_until: date, field: str | None = None) -> None:
@@ -325,7 +326,7 @@ def _require_office_staff(session: Session, staffed_until: date, field: str | No
     today = clock.today()
     if not queries.list_office_seats(session, today):
         raise DomainError("association.nobody_left", field=field)
-    if _find_last_staffed_day(session) < min(staffed_until, today + staffing.NOTICE):
+    if staffing.empties_office(before=staffed_until, after=_find_last_staffed_day(session), today=today):
         raise DomainError("association.nobody_left_soon", field=field)
 
 

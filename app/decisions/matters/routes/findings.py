@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
 from app.decisions.assignments import queries as assignments
-from app.decisions.matters.domain import REVIEW_FINDINGS
+from app.decisions.matters.domain import REVIEW_FINDINGS, FindingKind
 from app.decisions.matters.forms import CloseFindingsForm
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
@@ -103,14 +103,15 @@ def _build_url(session: Session, meeting_id: int, number: int | None, signed: De
     return url_for("minutes.read", day=meeting.day, _anchor=place)
 
 
-def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """List one task for each § with open findings."""
+def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """List one task for each § with open findings. A violation is due at once, before more is paid or signed."""
     is_wanted = actor.may(REVIEW_FINDINGS) and queries.find_pending(session).has_findings
     rows = queries.list_open(session) if is_wanted else ()
     return [
         Task(
             ", ".join(filter(None, (f"Kontrollera beslutet: {first.title}", first.reference))),
             url_for("findings.review", key=first.key),
+            due=today if any(row.kind is FindingKind.VIOLATION for row in (first, *others)) else None,
         )
-        for first, *_ in _group_by_paragraph(rows)
+        for first, *others in _group_by_paragraph(rows)
     ]

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
+from app.config import COMMAND
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
@@ -23,7 +24,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.database.audit_chain import NIGHTLY_CHECK_HOUR
 from app.kernel.jobs import worker
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
@@ -130,6 +131,19 @@ def run_check() -> None:
         store_findings(session, findings)
 
 
+def check_after_upgrade() -> str | None:
+    """Run the check, and return a line for the operator if anything is open."""
+    run_check()
+    with db.new_session(read_only=True) as session:
+        count = len(queries.list_open(session))
+    if not count:
+        return None
+    return (
+        f"Kontrollen av beslut har {pluralize(count, 'en anmärkning', 'anmärkningar')}. "
+        f"Meddela kansliet i dag. {COMMAND} audit decisions visar listan."
+    )
+
+
 def recheck_case(case_id: int) -> None:
     """Rerun the audit at once if a case that has just got a ruling has open findings."""
     with db.new_session(read_only=True) as session:
@@ -139,11 +153,12 @@ def recheck_case(case_id: int) -> None:
 
 
 def run_check_if_due() -> None:
-    """Check when the worker starts, each night, and when a listed case gets a ruling."""
+    """Check when the worker starts, each night, when a listed case gets a ruling, and when seats change."""
     now = clock.local_now()
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
-        mark = (night, queries.count_rulings_in_listed_cases(session))
+        seating = (organisation.get_board_register(session), organisation.list_seat_days(session))
+        mark = (night, queries.count_rulings_in_listed_cases(session), seating)
     worker.run_if_changed(run_check, mark)
 
 

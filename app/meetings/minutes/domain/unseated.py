@@ -5,7 +5,7 @@ from datetime import date
 
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.text.swedish import format_day, join_words
-from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import PresenceTable, Quorum
 from app.meetings.minutes.domain.terms import FixLocation, Problem
 from app.meetings.minutes.domain.wall import needs_quorum
@@ -34,13 +34,16 @@ def describe_unseated(table: PresenceTable, place: int, unseated_ids: Container[
     return f"{join_words(names)} hade inget uppdrag den {format_day(day)} och räknas inte." if names else ""
 
 
-def check_quorum(facts: MinutesFacts, seats: Sequence[SeatFacts]) -> Iterator[Problem]:
-    """Stop each § of the first day whose quorum rests on somebody without a seat. ``seats`` are all the body's."""
+def check_quorum(
+    facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts], seats: Sequence[SeatFacts]
+) -> Iterator[Problem]:
+    """Stop the §§ of the first day whose quorum rests on somebody without a seat. ``seats`` are all the body's."""
     day = facts.held_on
     unseated_ids = collect_former_ids(seats, day)
     if seated_ids := collect_seated_ids(seats, day):  # else the minutes are older than the register
         unseated_ids = {seat.person_id for seat in seats} - seated_ids
-    for paragraph in facts.paragraphs:
+    stopped: dict[str, list[ParagraphFacts]] = {}
+    for paragraph in paragraphs:
         place = paragraph.place
         is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
         unseated = describe_unseated(facts.table, place, unseated_ids, day)
@@ -52,4 +55,7 @@ def check_quorum(facts: MinutesFacts, seats: Sequence[SeatFacts]) -> Iterator[Pr
                 f"{facts.body_name.lower()} är inte beslutsför ({quorum.serving} av {quorum.seats}). {unseated} "
                 "Uppdatera närvarolistan, eller rätta uppdraget under Förbundet."
             )
-            yield paragraph.problem("unseated_quorum", sentence, FixLocation.ATTENDANCE)
+            stopped.setdefault(sentence, []).append(paragraph)
+    for sentence, (first, *others) in stopped.items():
+        also = f" Detsamma gäller {join_words([other.label for other in others])}." if others else ""
+        yield first.problem("unseated_quorum", sentence + also, FixLocation.ATTENDANCE)

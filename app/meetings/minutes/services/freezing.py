@@ -66,7 +66,7 @@ def list_freezing_problems(
     return [
         *freezing.freezing_problems(facts, left_out),
         *check_stand_ins(facts),
-        *_check_seats(session, facts),
+        *_check_seats(session, facts, facts.paragraphs),
         *effects,
         *immediate,
         *references,
@@ -78,7 +78,7 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
     references = warn_of_references(session, facts, [paragraph])
     return [
         *immediate_problems(facts, paragraph),
-        *(problem for problem in _check_seats(session, facts) if problem.position == paragraph.place),
+        *(problem for problem in _check_seats(session, facts, [paragraph]) if problem.position == paragraph.place),
         *_effect_problems(session, facts, [paragraph]),
         *references,
     ]
@@ -88,10 +88,10 @@ def _list_seats(session: Session, body_id: int) -> list[organisation.SeatRow]:
     return db.memoize(session, f"seats:{body_id}", lambda: organisation.list_body_seats(session, body_id=body_id))
 
 
-def _check_seats(session: Session, facts: MinutesFacts) -> list[Problem]:
+def _check_seats(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
     seats = _list_seats(session, facts.body_id)
     seated = {each.resumes_on: unseated.collect_seated_ids(seats, each.resumes_on) for each in facts.day_breaks}
-    return [*unseated.check_quorum(facts, seats), *sittings.check_seats(facts, seated)]
+    return [*unseated.check_quorum(facts, paragraphs, seats), *sittings.check_seats(facts, seated)]
 
 
 def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:

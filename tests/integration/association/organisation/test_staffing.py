@@ -3,10 +3,11 @@
 from datetime import date
 
 import pytest
-from sqlalchemy import update
+from sqlalchemy import select, update
 
 from app.association.organisation import queries
-from app.association.organisation.models import Seat
+from app.association.organisation.domain import PartyType
+from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.organisation.services.leaving import Choices, record_departure
 from app.association.organisation.services.rescue import add_administrator
 from app.kernel.core.actor import OFFICE_ROLES, Role
@@ -71,3 +72,52 @@ def test_the_operator_adds_an_administrator_only_to_an_empty_office(db_session, 
     assert [(seat.role, seat.has_account) for seat in seats if seat.name == nora["name"]] == [
         (Role.ADMINISTRATOR, True)
     ]
+
+
+def test_a_successor_who_begins_months_later_does_not_staff_the_office(db_session, world, as_user):
+    successor = create_person(db_session, "Nora Vidmark", email="nora@alvbygden.example")
+    end_seats(db_session, [Role.DIRECTOR], date(2017, 3, 1))
+    create_seat(db_session, successor, Role.DIRECTOR, valid_from=date(2017, 8, 1))
+    create_login(db_session, successor)
+    person_id = world.administrator.person_id
+    choices = Choices({seat.id for seat in queries.list_person_seats(db_session, person_id)})
+    actor = world.actor(world.director, Role.DIRECTOR)
+
+    with pytest.raises(DomainError, match="nobody_left_soon"), db_session.begin_nested():
+        record_departure(db_session, actor=actor, person_id=person_id, last_day=date(2017, 3, 31), choices=choices)
+
+    end_seats(db_session, [Role.ADMINISTRATOR], date(2017, 3, 31))
+    assert "Ge någon ett uppdrag på kansliet" in as_user(world.director).get(TASKS).words
+
+
+def test_closing_the_account_that_the_office_depends_on_gives_a_warning(db_session, world, as_user):
+    office = as_user(world.director)
+    path = f"/forbundet/personer/{world.administrator.person_id}/stang-inloggningen"
+    assert "sköta förbundet" not in office.get(path).words
+
+    end_seats(db_session, [Role.DIRECTOR], date(2017, 3, 1))
+
+    assert "kan ingen logga in och sköta förbundet efter 2017-03-01" in office.get(path).words
+
+
+@pytest.mark.parametrize(("last_day", "is_named"), [(date(2017, 1, 31), True), (date(2017, 3, 31), False)])
+def test_somebody_who_has_resigned_and_has_a_coming_seat_is_named(db_session, world, as_user, last_day, is_named):
+    person = world.board_users[3].person
+    seat = db_session.scalars(select(Seat).filter_by(person_id=person.id, role=Role.REGULAR)).one()
+    seat.valid_to = last_day
+    place = {"body_id": seat.body_id, "member_organisation_id": seat.member_organisation_id}
+    db_session.add(Seat(person_id=person.id, role=seat.role, valid_from=date(2017, 4, 1), **place))
+    db_session.flush()
+
+    words = as_user(world.director).get("/forbundet").words
+
+    assert (f"{person.name} har {last_day} som sista dag i styrelsen, men kallas igen" in words) is is_named
+
+
+@pytest.mark.parametrize(("first_day", "is_named"), [(TODAY, True), (date(2017, 4, 1), False)])
+def test_a_member_lacks_nobody_before_its_first_day(db_session, world, as_user, first_day, is_named):
+    kommun = MemberOrganisation(name="Nyby kommun", party_type=PartyType.MUNICIPALITY, position=9, joined_on=first_day)
+    db_session.add(kommun)
+    db_session.flush()
+
+    assert ("Nyby kommun saknar ledamot" in as_user(world.director).get("/forbundet").words) is is_named

@@ -8,6 +8,7 @@ from sqlalchemy import update
 from app.association.organisation.models import Seat
 from app.association.organisation.services import duties
 from app.association.organisation.services.board_size import confirm_board_seats
+from app.decisions.matters.routes import findings
 from app.decisions.matters.services import audit
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.services import replying
@@ -105,7 +106,9 @@ def change_seat(session, user, **days):
 @pytest.mark.parametrize("days", [{"valid_to": date(2016, 10, 31)}, {"valid_from": date(2018, 1, 1)}])
 def test_rule_f13_the_lock_stops_when_the_quorum_rests_on_somebody_without_a_seat(db_session, world, meeting, days):
     change_seat(db_session, world.vice_chair, **days)
-    assert "freeze.unseated_quorum" in list_codes(db_session, meeting)
+    problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
+    (problem,) = (each for each in problems if each.code == "freeze.unseated_quorum")
+    assert "Detsamma gäller § " in problem.sentence
 
     mark(db_session, meeting, world.board_users[8], present=True)
     assert "freeze.unseated_quorum" not in list_codes(db_session, meeting)
@@ -130,3 +133,18 @@ def test_a_last_day_before_a_signed_meeting_shows_in_the_handover_and_the_audit(
     assert f"{world.vice_chair.person.name} hade inget uppdrag" in sentence
     assert list_served(date(2016, 10, 31)) == [f"/sammantraden/{meeting.day.slug}/protokoll"]
     assert list_served(meeting.held_on) == []
+
+
+def test_the_worker_makes_an_urgent_task_as_soon_as_a_last_day_takes_a_quorum_away(app, db_session, world, meeting):
+    def list_due_days():
+        db_session.commit()
+        audit.run_check_if_due()
+        with app.test_request_context():
+            return {task.due for task in findings.list_tasks(db_session, cycle.office(world), meeting.held_on)}
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+    assert list_due_days() == set()
+
+    change_seat(db_session, world.vice_chair, valid_to=date(2016, 10, 31))
+
+    assert list_due_days() == {meeting.held_on}
