@@ -56,7 +56,7 @@ OPEN_VALUES = {
 }  # fmt: skip
 NEUTRAL_VALUES = {
     "chair", "comments", "first_day", "is_late", "last_day", "link", "meeting", "paragraphs", "sender", "title",
-    "resumed_at", "version.paragraph_id", "is_called_off", "is_changed", "was_asked", "replaced_name",
+    "resumed_at", "version.paragraph_id", "is_called_off", "is_changed", "was_asked", "replaced_name", "remote_link",
 }  # fmt: skip
 
 

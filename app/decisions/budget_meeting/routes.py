@@ -159,7 +159,7 @@ def list_announcement_tasks(session: Session, actor: Actor, today: date) -> list
         return []
     return [
         Task(
-            f"Registrera anslagen om budgetsammanträdet den {ui.long_date(meeting.day)}",
+            f"Registrera anslagen om budgetsammanträdet den {ui.long_date(meeting.hours.get_next_day(today))}",
             url_for("budget_meeting.announcement", day=meeting.day),
             meeting.hours.get_next_day(today),
             "sammanträdet är offentligt",

@@ -36,6 +36,17 @@ SENTENCES = {
         "så står besluten före ajourneringen kvar."
     ),
     "opening.has_decisions": "Protokollet har beslut. Bekräfta att inget av dem har fattats, eller skriv klart det.",
+    "opening.resumption_stands": (
+        "De kallade räknar med att sammanträdet återupptas {day}. Registrera först att det inte återupptas, "
+        "och meddela dem. Är det redan registrerat finns beskedet under Ajournera till en annan dag."
+    ),
+    "break.has_decisions": (
+        "Protokollet har beslut efter ajourneringen. Bekräfta att inget av dem har fattats, eller skriv klart det."
+    ),
+    "break.has_postponed": (
+        "Ärendet ”{heading}” är bordlagt eller återremitterat efter ajourneringen. "
+        "Skriv klart protokollet om det stämmer. Ta annars först bort utfallet i paragrafen."
+    ),
     "break.none_to_call_off": "Sammanträdet är inte ajournerat till en annan dag.",
     "break.called_off": "Det är registrerat att sammanträdet inte återupptas. Ångra det först.",
     "not_held.no_note": "Skriv varför sammanträdet inte kunde hållas.",

@@ -62,6 +62,7 @@ class Draft:
     postponements: tuple[Postponement, ...] = ()
     confirmation: Confirmation | None = None
     last_key: int = 0  # a key is never used again
+    outcome_before: Outcome = Outcome.NONE  # what an untreated § gets back
 
     @property
     def parts(self) -> dict[int, str]:
@@ -128,11 +129,17 @@ class Draft:
             and (rest := tuple(key for key in other.keys if key not in chosen))
         ]
         postponements = (Postponement(ending, chosen), *others)
-        return replace(self, outcome=Outcome.NONE, postponements=postponements)
+        return replace(self.with_outcome(Outcome.NONE), postponements=postponements)
 
     def with_outcome(self, outcome: Outcome) -> Self:
         """Return the draft with this outcome, and without its postponements."""
-        return replace(self, outcome=outcome, postponements=())
+        return replace(self, outcome=outcome, postponements=(), outcome_before=Outcome.NONE)
+
+    def as_untreated(self) -> Self:
+        """Return the draft without a decision. It keeps an outcome that its att-satser alone would not bring back."""
+        is_kept = self.outcome in {Outcome.FILED, Outcome.NOTED}
+        before = self.outcome if is_kept else self.outcome_before
+        return replace(self.with_outcome(Outcome.UNTREATED), outcome_before=before)
 
     def to_json(self) -> dict[str, Any]:
         confirmed = self.confirmation
@@ -152,6 +159,7 @@ class Draft:
             and {"digest": confirmed.digest, "name": confirmed.name, "statement": confirmed.statement}
             | ({"upholds": True} if confirmed.upholds else {}),
             "last_key": self.last_key,
+            **({} if self.outcome_before is Outcome.NONE else {"outcome_before": str(self.outcome_before)}),
         }
 
     @classmethod
@@ -170,6 +178,7 @@ class Draft:
             ),
             confirmation=Confirmation(**stored["confirmation"]) if stored["confirmation"] else None,
             last_key=int(stored["last_key"]),
+            outcome_before=Outcome(stored.get("outcome_before", Outcome.NONE)),
         )
 
 

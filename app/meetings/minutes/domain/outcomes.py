@@ -85,11 +85,11 @@ def list_untreatable(facts: MinutesFacts) -> list[ParagraphFacts]:
     ]
 
 
-def list_decided(facts: MinutesFacts) -> list[ParagraphFacts]:
+def list_decided(facts: MinutesFacts, first_place: int = 1) -> list[ParagraphFacts]:
     """List the §§ whose decision somebody has confirmed or written, and that have a quorum."""
     return [
         paragraph
-        for paragraph in facts.paragraphs
+        for paragraph in facts.paragraphs[first_place - 1 :]
         if paragraph.clauses
         and not paragraph.from_proposal
         and paragraph.standing is not StandingPart.ATTESTERS  # it follows the choice of signers
@@ -135,7 +135,7 @@ CLOSED_DOORS = "Ärendet behandlas inom stängda dörrar."
 
 def course_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a §'s first sentences: that it is out of agenda order, or behind closed doors."""
-    doors = [CLOSED_DOORS] if facts.at(place).behind_closed_doors else []
+    doors = [CLOSED_DOORS] if facts.at(place).behind_closed_doors and not facts.is_never_reached(place) else []
     return [*_describe_out_of_order(facts, place), *doors]
 
 

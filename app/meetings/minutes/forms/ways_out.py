@@ -68,3 +68,4 @@ class CallOffForm(forms.Form):
 
     tell = forms.TellField()
     is_known = BooleanField("Alla som berörs har redan fått veta det")
+    nothing_decided = BooleanField("Inget av de här besluten har fattats")

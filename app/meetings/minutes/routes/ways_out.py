@@ -246,6 +246,7 @@ def call_off_resumption(day: date) -> ViewResponse:
         meeting=meeting,
         facts=facts,
         planned=sittings.format_moment(day_break.resumes_on, day_break.ends_at),
+        decided=outcomes.list_decided(facts, day_break.place),
         remaining=facts.span_of(day_break.place, len(facts.paragraphs)),
         names=list_names(holders, is_emailed=True),
         by_hand=list_names(holders, is_emailed=False),

@@ -15,7 +15,9 @@ from app.meetings.agenda.domain.telling import Resumption
 from app.meetings.agenda.services import resumption
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sittings
+from app.meetings.minutes.domain.endings import RETURNS
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.outcomes import list_decided
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Adjournment
 from app.meetings.minutes.queries import writing
@@ -87,32 +89,46 @@ def adjourn_to_day(
 
 
 def call_off_resumption(
-    session: Session, *, actor: Actor | None, meeting: Meeting, tell: bool = False, is_known: bool = False
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    tell: bool = False,
+    is_known: bool = False,
+    nothing_decided: bool = False,
 ) -> None:
     """Record that the meeting does not resume after its last adjournment, so that the later §§ stay untreated.
 
     Called again, it only tells people. ``tell`` and ``is_known`` are as in :func:`adjourn_to_day`.
+    ``nothing_decided`` is the office's word that the decisions in those §§ were never made.
 
     Raises:
-        DomainError: ``break.none_to_call_off``; ``minutes.not_open``; when one of those §§ is locked.
+        DomainError: ``break.none_to_call_off``; ``break.has_postponed``; on ``nothing_decided``;
+            ``minutes.not_open``; when one of those §§ is locked.
     """
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
-    adjournment = writing.find_called_off(session, meeting.id) or _call_off_last(session, actor, meeting)
+    adjournment = writing.find_called_off(session, meeting.id) or _call_off_last(
+        session, actor, meeting, nothing_decided=nothing_decided
+    )
     adjournment.is_known = adjournment.is_known or is_known
     _announce(session, actor, meeting, adjournment, tell=tell)
 
 
-def _call_off_last(session: Session, actor: Actor | None, meeting: Meeting) -> Adjournment:
+def _call_off_last(session: Session, actor: Actor | None, meeting: Meeting, *, nothing_decided: bool) -> Adjournment:
     access.require_writable(session, meeting)
     rows = writing.list_day_adjournments(session, [meeting.id])
     if not rows:
         raise DomainError("break.none_to_call_off")
     adjournment = rows[-1]
     paragraphs = _list_moved(session, adjournment)
+    if postponed := next((each for each in paragraphs if each.outcome in RETURNS), None):  # no undo could restore it
+        raise DomainError("break.has_postponed", heading=postponed.heading)
+    if not nothing_decided and list_decided(queries.load_minutes(session, meeting.id), paragraphs[0].place):
+        raise DomainError("break.has_decisions", field="nothing_decided")
     for paragraph in paragraphs:
         access.get_editable_paragraph(session, meeting, paragraph.id).at_once = False
         if paragraph.outcome is not Outcome.WITHDRAWN:
-            untreated.set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
+            untreated.set_untreated(session, meeting, paragraph.id, is_untreated=True)
     end_at_adjournment(session, meeting, adjournment)
     _set_called_off(session, actor, meeting, adjournment, is_called_off=True)
     return adjournment
@@ -131,7 +147,7 @@ def undo_call_off(session: Session, *, actor: Actor | None, meeting: Meeting) ->
         return
     for paragraph in _list_moved(session, adjournment):
         if paragraph.outcome is Outcome.UNTREATED:
-            untreated.set_outcome(session, meeting, paragraph.id, Outcome.NONE)
+            untreated.set_untreated(session, meeting, paragraph.id, is_untreated=False)
     _set_called_off(session, actor, meeting, adjournment, is_called_off=False)
 
 

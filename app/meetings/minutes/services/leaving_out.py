@@ -55,14 +55,14 @@ def can_record_withdrawal(session: Session, case_id: int, received_on: date | No
         and not whole.has_any_act(session, paragraph.id)
         and not frozen.has_immediate_version(session, paragraph.id)
         for treatment in treatments
-        if (paragraph := treatment.paragraph) and treatment.ruling
+        if (paragraph := treatment.paragraph) and treatment.ruling and paragraph.outcome is not Outcome.UNTREATED
     )
 
 
 def record_withdrawal(session: Session, *, actor: Actor, case_id: int) -> None:
-    """Let the open §§ that were to decide an application say that it is withdrawn."""
+    """Let the open §§ that were to decide an application say that it is withdrawn. An untreated § stays so."""
     for treatment in queries.list_open_treatments(session, case_id):
-        if treatment.paragraph and treatment.ruling:
+        if treatment.paragraph and treatment.ruling and treatment.paragraph.outcome is not Outcome.UNTREATED:
             paragraph = set_outcome(
                 session,
                 actor=actor,

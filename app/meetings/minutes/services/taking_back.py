@@ -8,13 +8,16 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState, SummonsKind
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.sent import withdrawn_cases
 from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.agenda.services.marks import keeping_items_secret
 from app.meetings.minutes import models, queries
@@ -61,6 +64,10 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     rows = queries.list_paragraphs(session, meeting.id)
     if any(row.number is not None for row in rows):  # rule NUM; nothing is signed or sent without a number
         return DomainError("opening.numbered")
+    for each in writing.list_adjournments(session, meeting.id):
+        is_expected = each.is_known != each.is_called_off  # told of the day, or not yet told that it is off
+        if is_expected and each.resumes_on and each.resumes_on >= clock.today():
+            return DomainError("opening.resumption_stands", day=f"den {format_day(each.resumes_on)}")
     annexes = item_queries.list_annex_entities(session, meeting.id)
     with_files = {annex.paragraph_id for annex in annexes}
     if row := next((row for row in rows if row.id in with_files), None):
@@ -159,6 +166,16 @@ def has_standing_summons(session: Session, meeting: Meeting) -> bool:
     return newest is not None and newest.kind is not SummonsKind.CANCELLATION and newest.file_version_id is not None
 
 
+def _take_off_withdrawn(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Remove the applications that kept their items because they were withdrawn after the opening."""
+    items = item_queries.list_item_entities(session, meeting.id)
+    case_ids = {item.case.number: item.case.id for item in items if item.ruling and item.case}
+    for answer in withdrawn_cases(session, set(case_ids)) if case_ids else ():
+        for number, is_withdrawn in answer.items():
+            if is_withdrawn:
+                agenda_services.take_case_off_agenda(session, actor, case_ids[number])
+
+
 def take_back_opening(
     session: Session, *, actor: Actor | None, meeting: Meeting, nothing_decided: bool = False
 ) -> None:
@@ -179,5 +196,6 @@ def take_back_opening(
             event=MeetingEvent.TAKE_BACK_OPENING if is_summoned else MeetingEvent.TAKE_BACK_RECORD,
             sentence="ångrade att sammanträdet öppnades",
         )
+    _take_off_withdrawn(session, actor, meeting)
     for case_id in sorted(case_ids.union(item_queries.list_case_ids_on_agenda(session, meeting.id))):
         agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)

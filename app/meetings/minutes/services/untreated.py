@@ -33,7 +33,7 @@ def leave_untreated(session: Session, *, actor: Actor | None, meeting: Meeting, 
     if first is None or not paragraphs or facts.table.quorum(first.place).reached:
         raise DomainError("untreated.has_quorum", field="from_paragraph_id")
     for paragraph in paragraphs:
-        set_outcome(session, meeting, paragraph.id, Outcome.UNTREATED)
+        set_untreated(session, meeting, paragraph.id, is_untreated=True)
     spans = facts.spans(paragraph.place for paragraph in paragraphs)
     sentence = f"antecknade att {spans} inte behandlades, eftersom för få var närvarande"
     access.record_audit(session, actor, meeting, "left_untreated", sentence)
@@ -53,13 +53,15 @@ def resume_treatment(session: Session, *, actor: Actor | None, meeting: Meeting)
         if each.outcome is Outcome.UNTREATED and not facts.is_never_reached(each.place)
     ]
     for paragraph in paragraphs:
-        set_outcome(session, meeting, paragraph.id, Outcome.NONE)
+        set_untreated(session, meeting, paragraph.id, is_untreated=False)
     if paragraphs:
         sentence = f"ångrade anteckningen om att {facts.spans(each.place for each in paragraphs)} inte behandlades"
         access.record_audit(session, actor, meeting, "treatment_resumed", sentence)
 
 
-def set_outcome(session: Session, meeting: Meeting, paragraph_id: int, outcome: Outcome) -> None:
+def set_untreated(session: Session, meeting: Meeting, paragraph_id: int, *, is_untreated: bool) -> None:
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
-    store_decision(session, row, paragraph.draft.with_outcome(outcome))
-    row.from_proposal = outcome is Outcome.NONE and row.texts == paragraph.proposal
+    draft = paragraph.draft
+    draft = draft.as_untreated() if is_untreated else draft.with_outcome(draft.outcome_before)
+    store_decision(session, row, draft)
+    row.from_proposal = draft.outcome is Outcome.NONE and row.texts == paragraph.proposal

@@ -21,11 +21,13 @@ from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.revising import plan_revision
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import access, freezing, leaving_out, outcomes
+from app.meetings.minutes.services import access, freezing, leaving_out, outcomes, taking_back, untreated
 from app.meetings.packets.services import request_packet
 from tests.factories import board, cycle
 from tests.factories.meetings import send_summons
 from tests.factories.people import create_world
+from tests.integration.meetings.minutes.outcome_help import HeldMeeting
+from tests.integration.meetings.minutes.test_lost_quorum import lose_quorum
 
 DAY = "/sammantraden/2017-02-24"
 REPORT = {"received_via": "telephone", "received_on": "2017-02-24", "reason": "Ordföranden ringde"}
@@ -141,6 +143,38 @@ def test_the_office_records_it_until_the_lock(as_user, db_session, world, applic
         cycle.close(db_session, world, meeting)
     cycle.freeze_and_sign(db_session, world, meeting)
     assert application.state is ApplicationState.WITHDRAWN
+
+
+@pytest.mark.parametrize("is_locked", [False, True])
+def test_an_untreated_one_can_be_withdrawn_before_the_signing(
+    db_session, world, application, meeting, clock, is_locked
+):
+    open_on_its_day(db_session, world, meeting, clock)
+    held = HeldMeeting(db_session, world, meeting)
+    first = find_paragraph(db_session, meeting, application)
+    lose_quorum(held, first.heading)
+    untreated.leave_untreated(db_session, actor=held.actor, meeting=meeting, from_paragraph_id=first.id)
+    cycle.close(db_session, world, meeting)
+    if is_locked:
+        freezing.freeze_minutes(db_session, actor=held.actor, meeting=meeting)
+
+    withdraw(db_session, world, application)
+
+    assert find_paragraph(db_session, meeting, application).outcome is Outcome.UNTREATED
+    if not is_locked:
+        cycle.freeze_and_sign(db_session, world, meeting)
+    assert application.state is ApplicationState.WITHDRAWN
+
+
+def test_it_leaves_the_agenda_when_the_opening_is_taken_back(db_session, world, application, meeting, clock):
+    open_on_its_day(db_session, world, meeting, clock)
+    withdraw(db_session, world, application)
+
+    taking_back.take_back_opening(db_session, actor=cycle.office(world), meeting=meeting)
+    cycle.open_with_duties(db_session, world, meeting)
+
+    assert application.case_id not in {row.case_id for row in cycle.load_minutes_facts(db_session, meeting).paragraphs}
+    assert get_agenda_notes(db_session, meeting).endswith(f"behandlas inte. {WITHDRAWN}")
 
 
 def test_one_that_comes_after_the_meeting_is_too_late(db_session, world, application, meeting, clock):

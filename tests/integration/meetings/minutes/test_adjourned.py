@@ -18,9 +18,10 @@ from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.calendar.notifications import build_feed
 from app.meetings.minutes import documents, exchange
-from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE
+from app.meetings.minutes.domain.outcomes import NEVER_REACHED_SENTENCE, course_sentences
+from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.queries.writing import list_day_adjournments, list_untold_resumptions
-from app.meetings.minutes.services import adjourning, freezing, not_held, redating, taking_back
+from app.meetings.minutes.services import adjourning, freezing, not_held, outcomes, redating, taking_back
 from app.meetings.minutes.services.session import close_meeting, remove_adjournment
 from tests.factories import cycle
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -149,7 +150,7 @@ def test_first_day_stands_when_the_meeting_never_resumes(sitting, db_session, wo
     not_held_values = {"cause": NotHeldCause.NOBODY_CAME, "nothing_decided": True}
     assert refusal(sitting, not_held.record_not_held, **not_held_values) == "not_held.adjourned"
 
-    act(sitting, adjourning.call_off_resumption)
+    act(sitting, adjourning.call_off_resumption, nothing_decided=True)
 
     assert refusal(sitting, not_held.record_not_held, **not_held_values) == "not_held.adjourned"
     if not was_closed:
@@ -190,6 +191,40 @@ def test_second_day_is_called_off_in_advance_told_and_undone(sitting, db_session
     office.post(url, data={"do": "undo"})
     db_session.expire_all()
     assert (sitting.meeting.ends_on, sitting.about("Förlängning").clauses) == (RESUMED, decided)
+
+
+def test_calling_off_asks_about_decisions_and_its_undo_changes_no_outcome(sitting, world, as_user) -> None:
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
+    sitting.do(outcomes.set_outcome, outcome=Outcome.TABLED)
+    assert refusal(sitting, adjourning.call_off_resumption, nothing_decided=True) == "break.has_postponed"
+    sitting.do(outcomes.set_outcome, outcome=Outcome.FILED)
+    sitting.do(outcomes.set_closed_doors, closed=True)
+    filed = sitting.about("Förlängning")
+    assert refusal(sitting, adjourning.call_off_resumption) == "break.has_decisions"
+    office = as_user(world.director)
+    url = f"{DAY}/protokoll/aterupptas-inte"
+    assert filed.heading in office.get(url).words
+
+    assert office.post(url, data={"nothing_decided": "y"}).status_code == 303
+
+    sitting.session.expire_all()
+    assert (sitting.row().outcome, course_sentences(sitting.facts, filed.place)) == (Outcome.UNTREATED, [])
+    act(sitting, adjourning.undo_call_off)
+    assert (sitting.row().outcome, sitting.row().texts) == (Outcome.FILED, filed.clauses)
+
+
+def test_opening_stands_while_people_expect_the_second_day(sitting, outbox) -> None:
+    sitting.meeting.digital_link = "https://video.example.org/styrelsen"
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting, tell=True))
+    assert f"Delta digitalt: {sitting.meeting.digital_link}" in outbox()[-1].body
+    assert refusal(sitting, taking_back.take_back_opening) == "opening.resumption_stands"
+    act(sitting, adjourning.call_off_resumption)
+    assert refusal(sitting, taking_back.take_back_opening) == "opening.resumption_stands"
+    act(sitting, adjourning.call_off_resumption, tell=True)
+
+    act(sitting, taking_back.take_back_opening)
+
+    assert sitting.meeting.state == "summoned"
 
 
 def test_days_between_show_the_resumption_and_not_today(sitting, world, as_user, clock) -> None:

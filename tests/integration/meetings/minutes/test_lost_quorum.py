@@ -16,9 +16,9 @@ from tests.factories.meetings import create_meeting
 from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, refusal
 
 
-def lose_quorum(held_meeting) -> int:
+def lose_quorum(held_meeting, heading: str = "Förlängning") -> int:
     """Let all but the chair and the attester go before the first matter; return its id."""
-    first = held_meeting.about("Förlängning").id
+    first = held_meeting.about(heading).id
     for person in held_meeting.facts.attendees:
         if person.seated and not (person.chairs or person.attests):
             span = {"from_paragraph_id": first, "to_paragraph_id": None}

@@ -16,6 +16,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.endings import RETURNS
 from app.meetings.minutes.domain.terms import SignerAbsence
 from app.meetings.minutes.services import adjourning, not_held, redating, stand_ins, taking_back, untreated
 from app.meetings.minutes.services.session import set_times
@@ -226,9 +227,17 @@ def adjourn(office, meeting):
     meeting.resumed_on = meeting.day + DAY
 
 
-@action(6, meetings_in(*WRITING, where=lambda meeting: meeting.resumed_on))
+def _list_resumed_without_postponement(office):
+    return [
+        meeting
+        for meeting in meetings_in(*WRITING, where=lambda meeting: meeting.resumed_on)(office)
+        if not any(each.outcome in RETURNS for each in minutes.load_minutes(office.session, meeting.id).paragraphs)
+    ]
+
+
+@action(6, _list_resumed_without_postponement)
 def call_off_resumption(office, meeting):
-    adjourning.call_off_resumption(office.session, **office.about_meeting(meeting))
+    adjourning.call_off_resumption(office.session, nothing_decided=True, is_known=True, **office.about_meeting(meeting))
     meeting.resumed_on = None
     for paragraph in office.paragraphs:
         if paragraph.meeting is meeting and not paragraph.is_dropped:
