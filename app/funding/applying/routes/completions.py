@@ -168,7 +168,9 @@ def completion_withdraw(application: Application, _: Access, number: int) -> Vie
         return render_template(template, application=application, completion_request=completion_request)
     with db.transaction() as session:
         completions.withdraw_request(session, actor=require_actor(), application_id=application.id, number=number)
-    message = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
+    message = "Begäran är återkallad. Ingen hos den sökande kan nås med e-post, så meddela dem själv."
+    if any(recipient.email for recipient in notifications.list_recipients(db.session(), application)):
+        message = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
     return routes.redirect_to_page("applications.workspace", application.id, message)
 
 
