@@ -22,7 +22,6 @@ SENTENCES = {
     "leaving.other_day": (
         "{name} har redan {last_day} som sista dag. Ångra det först, under Någon slutar på personens sida."
     ),
-    "leaving.later_seats_unanswered": "Välj om de senare uppdragen ska tas bort eller behållas.",
 }
 _ONE_HOLDER = frozenset({Role.DIRECTOR, Role.ADMINISTRATOR, Role.CHAIR})  # whichever member has appointed her
 
@@ -41,7 +40,6 @@ class Outcome(StrEnum):
 class LaterSeats(StrEnum):
     """What the office has answered, on a seat's form, about its holder's later seats in the same body."""
 
-    UNANSWERED = ""
     REMOVE = "remove"
     KEEP = "keep"
 

@@ -31,17 +31,17 @@ def describe_seat(seat: SeatRow) -> str:
     return f"{seat.role_word} i {format_mid_sentence(seat.body_name)}" if seat.body_name else seat.role_word
 
 
+def describe_coming_seats(seats: Sequence[SeatRow]) -> str:
+    return join_words(f"{seat.role_word} från {seat.valid_from}" for seat in seats)
+
+
 def create_later_seats_field(seats: Sequence[SeatRow]) -> SelectField:
-    listed = join_words(f"{seat.role_word} från {seat.valid_from}" for seat in seats)
     return SelectField(
         "Senare uppdrag",
         [Optional()],
-        choices={
-            LaterSeats.UNANSWERED.value: "Välj",
-            LaterSeats.REMOVE.value: "Ta bort",
-            LaterSeats.KEEP.value: "Behåll",
-        },
-        description=f"Personen är också registrerad som {listed}. Svara om du tidigarelägger sista dagen.",
+        choices={LaterSeats.KEEP.value: "Behåll", LaterSeats.REMOVE.value: "Ta bort"},
+        default=LaterSeats.KEEP.value,
+        description=f"Personen är också registrerad som {describe_coming_seats(seats)}.",
     )
 
 

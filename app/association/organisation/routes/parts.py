@@ -15,6 +15,7 @@ from app.association.organisation.domain.seats import find_next_vacancy
 from app.association.organisation.forms.leaving import (
     create_later_seats_field,
     create_stepping_in_field,
+    describe_coming_seats,
     read_later_seats,
 )
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
@@ -363,6 +364,8 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: services.SeatVal
     message = "Uppdraget är sparat."
     if substitute_name:
         message += f" {substitute_name} träder in som ledamot."
+    if ends_earlier and (later_seats := leaving.list_later_seats(db.session(), stored)):
+        flash(f"{stored.person.name} är fortfarande registrerad som {describe_coming_seats(later_seats)}.", "warning")
     if ends_earlier and values.valid_to and _needs_handover(values.person_id, values.valid_to):
         message += " Här är det som personen fortfarande står för."
         return flash_and_redirect(

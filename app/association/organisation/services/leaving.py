@@ -404,7 +404,7 @@ def save_seat(
 ) -> str:
     """Save a seat and, if asked and it ends before its term, let the substitute step in. Return her name, or "".
 
-    A seat that now ends earlier needs an answer about the later ones. None is extended past a coming departure.
+    No seat is extended past a coming departure.
     """
     stored = queries.get_row(session, Seat, seat_id)
     for row in queries.list_departures(session, stored.person_id):
@@ -412,9 +412,6 @@ def save_seat(
         if is_extended and row.last_day >= clock.today() and values.person_id == stored.person_id:
             raise DomainError("leaving.other_day", field="valid_to", name=row.person.name, last_day=row.last_day)
     later = list_later_seats(session, stored) if values.person_id == stored.person_id else []
-    ends_earlier = (values.valid_to or date.max) < (stored.valid_to or date.max)
-    if later and ends_earlier and later_seats is LaterSeats.UNANSWERED:
-        raise DomainError("leaving.later_seats_unanswered", field="later_seats")
     if later_seats is LaterSeats.REMOVE:
         for seat in later:
             _remove_later_seat(session, actor, seat, error_field="later_seats")

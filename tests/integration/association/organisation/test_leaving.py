@@ -262,19 +262,18 @@ def test_leaving_when_one_seat_ends_takes_the_later_ones_too(db_session, world, 
 
 
 @pytest.mark.parametrize(
-    ("answer", "status", "seat_count", "substitute_role"),
-    [("", 422, 2, Role.SUBSTITUTE), ("remove", 303, 1, Role.REGULAR)]
-    + [(answer, 303, 2, Role.SUBSTITUTE) for answer in ("keep", None)],
+    ("answer", "seat_count", "substitute_role"),
+    [("remove", 1, Role.REGULAR), ("keep", 2, Role.SUBSTITUTE), (None, 2, Role.SUBSTITUTE)],
 )
-def test_the_seats_form_asks_about_later_seats(
-    db_session, world, director, clerk, answer, status, seat_count, substitute_role
-):
+def test_the_seats_form_asks_about_later_seats(db_session, world, director, clerk, answer, seat_count, substitute_role):
     elect(db_session, director, world.board_users[2], date(2017, 3, 1))
     seat = queries.list_person_seats(db_session, world.chair.person_id)[0]
 
     response = press(clerk, f"/forbundet/platser/{seat.id}", valid_to=PAST, later_seats=answer, steps_in="y")
 
-    assert (response.status_code, len(list_seats(db_session, world.chair))) == (status, seat_count)
+    assert (response.status_code, len(list_seats(db_session, world.chair))) == (303, seat_count)
+    is_warned = "är fortfarande registrerad som ledamot från 2017-03-01" in clerk.get(response.location).words
+    assert is_warned is (seat_count == 2)
     assert list_seats(db_session, world.board_users[5])[0][0] is substitute_role
 
 
