@@ -17,6 +17,7 @@ from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_wee
 from app.meetings.agenda.domain.telling import Audience, Holder
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.told import get_announced_time
+from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries.writing import find_adjournment_of
 
@@ -34,6 +35,14 @@ def get_announced_occasion(session: Session, meeting: Meeting) -> str:
     if row is not None and row.resumes_on:
         time = {**time, "dag": format_day_with_weekday(row.resumes_on), "klockslag": f"kl. {format_time(row.ends_at)}"}
     return domain.describe_occasion(time, is_remote=meeting.is_remote)
+
+
+def is_budget_untreated(session: Session, meeting: Meeting) -> bool:
+    """Return whether the meeting never got to the budget that it was announced for."""
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    item_ids = summons.data.get("budgetarenden", ()) if summons else ()
+    outcomes = session.scalars(select(Paragraph.outcome).where(Paragraph.agenda_item_id.in_(item_ids)))
+    return set(outcomes) == {Outcome.UNTREATED}
 
 
 def map_holders(session: Session, meeting: Meeting) -> dict[NoticeBoard, Holder]:

@@ -59,6 +59,7 @@ def proposal(day: date) -> ViewResponse:
         "decisions/budget_meeting/proposal.html",
         meeting=meeting,
         occasion=occasion,
+        is_untreated=queries.is_budget_untreated(db.session(), meeting),
         annexes=queries.list_proposal_annexes(db.session(), meeting),
     )
 

@@ -79,7 +79,8 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         return render_template("finance/budget/no_budget.html", **year_context)
     budget = budget or versions[0]
     plan = queries.load_plan(session, budget)
-    case_meetings = agenda_queries.list_meetings_for_case(session, budget_year.case_id or 0) if budget.clause else ()
+    case_id = budget_year.case_id or 0
+    case_meetings = agenda_queries.list_meetings_for_case(session, case_id, only_unsigned=True) if budget.clause else ()
     adopted_version = next((version for version in versions if version.state is rules.BudgetState.ADOPTED), None)
     since = (
         adopted_version.decided_on + timedelta(days=1) if adopted_version and adopted_version.decided_on else date.min

@@ -33,7 +33,7 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     session = db.session()
     upcoming_meetings, placements = (
         proposals.list_open_meetings(session),
-        proposals.list_meetings_with_case(session, application),
+        proposals.list_meetings_with_case(session, application, only_unsigned=True),
     )
     form = AgendaForm(
         data={

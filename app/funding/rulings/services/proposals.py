@@ -145,11 +145,13 @@ def list_open_meetings(session: Session) -> tuple[MeetingAhead, ...]:
     return agenda_queries.list_meetings_ahead(session, clock.today())
 
 
-def list_meetings_with_case(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
+def list_meetings_with_case(
+    session: Session, application: Application, *, only_unsigned: bool = False
+) -> tuple[MeetingAhead, ...]:
     """List the meetings that have the application's case on their agenda, latest first."""
     if application.case_id is None:
         return ()
-    return agenda_queries.list_meetings_for_case(session, application.case_id)
+    return agenda_queries.list_meetings_for_case(session, application.case_id, only_unsigned=only_unsigned)
 
 
 def meeting_has_begun(session: Session, application: Application) -> bool:

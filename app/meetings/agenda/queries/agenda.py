@@ -447,9 +447,13 @@ def list_meetings_ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]
     return _to_meetings_ahead(list_meetings_with_open_agenda(session, day))
 
 
-def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
+_UNSIGNED = (*sorted(NOT_OVER), MeetingState.MINUTES_DRAFTING, MeetingState.FROZEN)
+
+
+def list_meetings_for_case(session: Session, case_id: int, *, only_unsigned: bool = False) -> tuple[MeetingAhead, ...]:
     """Return the meetings that have a case on their agenda, the latest first."""
-    return _to_meetings_ahead(list_meetings_about_case(session, case_id))
+    meetings = list_meetings_about_case(session, case_id)
+    return _to_meetings_ahead(meeting for meeting in meetings if not only_unsigned or meeting.state in _UNSIGNED)
 
 
 def _to_meetings_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
@@ -468,11 +472,10 @@ def _to_meetings_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
 
 def list_unsigned_election_texts(session: Session, meeting: Meeting) -> list[str]:
     """Return the headings and offices of the elections at this and earlier meetings that are not yet signed."""
-    states = [*sorted(NOT_OVER), MeetingState.MINUTES_DRAFTING, MeetingState.FROZEN]
     rows = session.execute(
         select(AgendaItem.heading, AgendaItem.election_of)
         .join(AgendaItem.meeting)
-        .where(Meeting.body_id == meeting.body_id, Meeting.held_on <= meeting.held_on, Meeting.state.in_(states))
+        .where(Meeting.body_id == meeting.body_id, Meeting.held_on <= meeting.held_on, Meeting.state.in_(_UNSIGNED))
         .where(AgendaItem.kind == ItemKind.ELECTION, AgendaItem.standing == StandingPart.NONE)
     )
     return [text for row in rows for text in row]

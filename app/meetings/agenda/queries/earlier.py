@@ -19,8 +19,10 @@ class AtTheTable(NamedTuple):
     """What an item's § says."""
 
     is_decided: bool
+    is_signed: bool
     heading: str
     background: str
+    free_texts: Sequence[str]  # the proposal beside a ruling, as it read when the § was left untreated
 
 
 at_the_table: Hook[[Session, int], AtTheTable | None] = Hook()
@@ -46,6 +48,34 @@ def list_for_case(session: Session, case_id: int) -> list[AgendaItem]:
         if item.kind is ItemKind.DECISION:
             items.append(item)
     return items
+
+
+def find_outdated_ids(session: Session, item: AgendaItem, matter_ids: Collection[int], case_id: int | None) -> set[int]:
+    """Return the other items that no longer say whether this one is secret.
+
+    A later item has replaced them, and got their mark then; or the same body has decided and signed them.
+    """
+    lines = [
+        [each.id for each in list_for_matters(session, [matter_id]) if each is not item] for matter_id in matter_ids
+    ]
+    outdated = {item_id for line in lines for item_id in line[1:]} - {line[0] for line in lines if line}
+    of_case = [each for each in list_for_case(session, case_id) if each is not item] if case_id else []
+    copied = select(ItemCopy.original_id).where(ItemCopy.agenda_item_id.in_([each.id for each in of_case]))
+    outdated.update(session.scalars(copied) if of_case else ())
+    subjects = set()
+    for each in of_case:
+        subject = (each.meeting.body_id, None if each.ruling else each.heading)
+        paragraph = find_at_the_table(session, each) if each.meeting.body_id == item.meeting.body_id else None
+        if subject in subjects or (paragraph and paragraph.is_decided and paragraph.is_signed):
+            outdated.add(each.id)
+        subjects.add(subject)
+    return outdated
+
+
+def list_paragraph_annexes(session: Session, paragraph_id: int) -> Sequence[Annex]:
+    """List what was uploaded to a § at the meeting."""
+    statement = select(Annex).filter_by(paragraph_id=paragraph_id, ruling_digest=None)
+    return session.scalars(statement.order_by(Annex.number)).all()
 
 
 def list_left_marks(session: Session, matter_ids: Collection[int], case_id: int | None) -> Sequence[LeftMark]:
@@ -85,8 +115,8 @@ def list_differences(session: Session, rows: Sequence[ItemRow]) -> list[Differen
         row = ruled[item_id]
         titles = {annex.title for annex in row.annexes}
         lacking = [annex.title for annex in list_item_annexes(session, earlier) if annex.title not in titles]
-        background = (find_at_the_table(session, earlier) or earlier).background
-        has_other_text = str(background) not in row.background or not set(earlier.free_texts) <= set(row.clauses)
+        last = find_at_the_table(session, earlier) or earlier
+        has_other_text = str(last.background) not in row.background or not set(last.free_texts) <= set(row.clauses)
         if lacking or has_other_text:
             differences.append(Difference(row.label, earlier.meeting, has_other_text, lacking))
     return differences

@@ -41,6 +41,7 @@ def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> 
     """Give an item and its annexes the marks that its matters or its case had on other agendas.
 
     Every way back to an agenda ends here. An item that is not new takes only those of later items.
+    The item's own mark is the one that it last had. An annex gets any mark that it has had.
     """
     session.flush()
     matter_ids = [matter.id for matter in item_queries.list_matters_of_item(session, item.id)]
@@ -49,12 +50,14 @@ def follow_marks(session: Session, item: AgendaItem, *, is_new: bool = True) -> 
         *earlier.list_for_matters(session, matter_ids),
         *(earlier.list_for_case(session, case_id) if case_id else ()),
     ]
-    found = [
-        mark
+    marked = [
+        (other.id, mark)
         for other in others
         if other is not item and (is_new or other.id > item.id)
         for mark in _list_marks(session, other)
     ]
+    outdated_ids = earlier.find_outdated_ids(session, item, matter_ids, case_id) if marked else set()
+    found = [mark for other_id, mark in marked if mark.annex_title is not None or other_id not in outdated_ids]
     for left in earlier.list_left_marks(session, matter_ids, case_id):
         found.append(_Mark(left.provision, left.annex_title, left.document_id))
         session.delete(left)

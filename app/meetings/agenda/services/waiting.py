@@ -52,10 +52,11 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     is_new = item is None or bool(matter.ruling and not item.ruling)
     former = _find_former_item(session, matter.case_id) if item is None else None
     if former and matter.ruling and former.ruling == matter.ruling.to_json():  # its text is about this proposal
-        background = matter.background or (earlier.find_at_the_table(session, former) or former).background
+        last = earlier.find_at_the_table(session, former) or former
+        background = matter.background or last.background
         presenter = matter.presenter or former.presenter
         matter = replace(
-            matter, background=background, presenter=presenter, clauses=matter.clauses or former.free_texts
+            matter, background=background, presenter=presenter, clauses=matter.clauses or tuple(last.free_texts)
         )
     item_values: agenda.ItemValues = {
         "heading": matter.heading,
@@ -180,7 +181,7 @@ def _copy_item(
     with_annexes: bool,
     paragraph: earlier.AtTheTable | None = None,
 ) -> AgendaItem:
-    clauses = [clause.text for clause in source.clauses]
+    clauses = [*source.ruling_texts, *(paragraph or source).free_texts]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
     details = replace(agenda.get_item_details(source), secrecy=marks.choose_mark_of_copy(session, source))
     heading, background = (paragraph.heading, paragraph.background) if paragraph else ("", None)
@@ -317,7 +318,7 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     else:
         earlier_item = matter.earlier_item
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
-        papers = item_queries.list_item_annexes(session, earlier_item) if earlier_item else ()
+        papers = _list_returning_annexes(session, matter)
         is_secret_report = is_secret and matter.reason is WaitingReason.COMMISSION
         heading = f"Redovisning av uppdrag, {matter.told}" if is_secret_report else ""
         item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers, heading)
@@ -334,6 +335,12 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     matter_taken_up(session, actor, matter)
     marks.follow_marks(session, item)
     return item
+
+
+def _list_returning_annexes(session: Session, matter: WaitingMatter) -> Sequence[Annex]:
+    if matter.earlier_item:
+        return item_queries.list_item_annexes(session, matter.earlier_item)
+    return earlier.list_paragraph_annexes(session, matter.paragraph_id) if matter.paragraph_id else ()
 
 
 def _copy_carried_item(session: Session, actor: Actor | None, meeting: Meeting, source: AgendaItem) -> AgendaItem:

@@ -1,8 +1,11 @@
 """Putting what a § tabled or referred back in the queue for a later meeting."""
 
+from collections.abc import Sequence
+
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -13,8 +16,9 @@ from app.meetings.agenda.queries.earlier import AtTheTable
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
 from app.meetings.minutes.domain.decision import list_returning
+from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import Paragraph
 
 _REASONS = {Outcome.TABLED: WaitingReason.TABLED, Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK}
@@ -92,4 +96,14 @@ def describe_item_at_the_table(session: Session, item_id: int) -> AtTheTable | N
     if row is None:
         return None
     is_decided = row.outcome not in {*_REASONS, Outcome.UNTREATED, Outcome.WITHDRAWN}
-    return AtTheTable(is_decided, row.heading, row.background)
+    return AtTheTable(is_decided, row.record_id is not None, row.heading, row.background, _list_free_texts(row))
+
+
+def _list_free_texts(row: Paragraph) -> Sequence[str]:
+    """List the proposal's own att-satser, with the changes made to a § that was then left untreated."""
+    item = db.require(row.agenda_item)
+    draft = Draft.from_json(row.draft) if row.draft and row.outcome is Outcome.UNTREATED else None
+    if draft is None or bool(draft.ruling) != bool(item.ruling):
+        return item.free_texts
+    typed = {ClauseSource.FREE, ClauseSource.ASSIGNMENT}
+    return [clause.text for clause in draft.clauses if clause.source in typed or clause.text in item.free_texts]

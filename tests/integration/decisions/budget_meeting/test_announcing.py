@@ -8,6 +8,7 @@ import pytest
 
 from app.decisions.budget_meeting import queries, services
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.services import annexes, planning, summoning
@@ -168,7 +169,7 @@ def test_a_told_move_is_announced_anew(desk, meeting, boards, outbox, new_client
 
 
 def test_rule_f19_the_day_that_the_budget_is_adjourned_to_is_announced(
-    desk, meeting, boards, outbox, new_client, clock
+    as_user, desk, meeting, boards, outbox, new_client, clock
 ):
     (item_id,) = summon(desk, meeting).data["budgetarenden"]
     count = len(list_registrar_emails(outbox))
@@ -200,6 +201,11 @@ def test_rule_f19_the_day_that_the_budget_is_adjourned_to_is_announced(
     assert "10 mars 2017 kl. 16.00" in list_registrar_emails(outbox)[-1].body
     assert list_registrar_emails(outbox)[-1].heading.startswith("Ta ned")
     assert "Inget sammanträde är utlyst" in new_client().get("/anslagstavla").words
+    assert "Budgeten behandlades inte vid sammanträdet den 24 februari" in new_client().get(PROPOSAL).words
+    office = as_user(desk.world.director)
+    assert "Förslaget står på dagordningen" in office.get("/budget/2018/1").words
+    meeting.state = MeetingState.ATTESTED
+    assert "står inte längre på någon dagordning" in office.get("/budget/2018/1").words
 
 
 def test_rule_f19_the_public_is_not_sent_to_the_room_of_a_remote_meeting(desk, meeting, boards, outbox, new_client):

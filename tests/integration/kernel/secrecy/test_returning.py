@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from app.association.register import services as register
 from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
@@ -48,6 +49,10 @@ class Scene:
 
     def cancel(self, meeting):
         summoning.cancel_meeting(self.session, actor=self.actor, meeting=meeting, reason="Snöoväder")
+
+    def clear(self, item):
+        on_item = {"actor": self.actor, "meeting": item.meeting, "item_id": item.id}
+        agenda.edit_item(self.session, **on_item, version=item.version_id, details=ItemDetails())
 
     def remove(self, item):
         agenda.remove_item(self.session, actor=self.actor, meeting=item.meeting, item_id=item.id)
@@ -119,7 +124,7 @@ def test_a_case_that_was_taken_off_keeps_the_marks_of_its_item_and_its_papers(sc
     assert (item.secrecy, scene.map_annex_marks(item)[title]) == (PROVISION, OF_ANNEX)
 
 
-def test_a_tabled_application_keeps_its_mark(scene, application, clock):
+def test_a_tabled_application_keeps_its_mark(as_user, scene, application, clock):
     scene.mark(scene.place(application, scene.first))
     board.summon_and_open(scene.session, scene.world, scene.first)
     clock.stop("2017-02-24 15:00")
@@ -136,6 +141,8 @@ def test_a_tabled_application_keeps_its_mark(scene, application, clock):
     item = scene.place(application, scene.second)
 
     assert (item.secrecy, scene.map_annex_marks(item)["Budet"]) == (PROVISION, OF_ANNEX)
+    page = as_user(scene.world.director).get(f"/ansokningar/{application.id}/dagordning").text
+    assert [f"/sammantraden/{day}/dagordning" in page for day in ("2017-02-24", "2017-03-24")] == [False, True]
 
 
 def test_the_agenda_says_what_did_not_come_along(as_user, scene, application):
@@ -192,3 +199,36 @@ def test_closed_doors_follow_a_matter_whose_draft_minutes_are_dropped(scene, clo
 
     assert {each.heading: each.secrecy for each in scene.first.items if each.secrecy} == {"Lokalen": "stängda dörrar"}
     assert scene.take_up(matter, scene.second).secrecy == "stängda dörrar"
+
+
+@pytest.mark.parametrize("is_cleared", [True, False])
+@pytest.mark.parametrize("is_application", [True, False])
+def test_the_latest_item_says_whether_a_matter_is_secret(scene, is_application, is_cleared):
+    subject = board.create_ready_application(scene.session, scene.world) if is_application else scene.enqueue()
+    place = scene.place if is_application else scene.take_up
+    scene.mark(place(subject, scene.first))
+    scene.cancel(scene.first)
+    second = place(subject, scene.second)
+    if is_cleared:
+        scene.clear(second)
+    scene.cancel(scene.second)
+
+    item = place(subject, create_meeting(scene.session, scene.world, held_on=date(2017, 4, 21)))
+
+    assert (item.secrecy, scene.map_annex_marks(item)["Budet"]) == ("" if is_cleared else PROVISION, OF_ANNEX)
+
+
+@pytest.mark.parametrize("is_decided", [True, False])
+def test_a_decided_item_does_not_mark_another_in_its_case(scene, clock, is_decided):
+    case_id = register.open_case(scene.session, actor=scene.actor, heading="Årsredovisning").id
+    values = {"heading": "Tvisten", "case_id": case_id, "clauses": ["godta budet"]}
+    scene.mark(agenda.add_item(scene.session, actor=scene.actor, meeting=scene.first, **values))
+    if is_decided:
+        board.summon_and_open(scene.session, scene.world, scene.first)
+        clock.stop("2017-02-24 15:00")
+        cycle.freeze_and_sign(scene.session, scene.world, cycle.close(scene.session, scene.world, scene.first))
+
+    waiting.put_case_on_agenda(scene.session, scene.actor, scene.second.id, AgendaMatter(case_id, "Årsredovisning"))
+
+    item = items.find_item_about_case(scene.session, meeting_id=scene.second.id, case_id=case_id)
+    assert item.secrecy == ("" if is_decided else PROVISION)

@@ -6,11 +6,12 @@ import json
 from datetime import date
 
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.queries.agenda import list_item_annexes
+from app.meetings.agenda.services import annexes, waiting
 from app.meetings.minutes import exchange
 from app.meetings.minutes.domain.outcomes import UNTREATED_SENTENCE
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
-from app.meetings.minutes.services import changes, untreated
+from app.meetings.minutes.services import changes, decisions, untreated, writing
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
 from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, refusal
@@ -65,6 +66,7 @@ def test_lock_leads_to_leaving_untreated_which_can_be_undone(held_meeting, db_se
 def test_an_untreated_item_returns_as_it_was_rewritten_at_the_table(held_meeting, db_session, world) -> None:
     held_meeting.row().background = "Omskrivet vid bordet."
     held_meeting.row().behind_closed_doors = True
+    decisions.replace_typed_clauses(db_session, held_meeting.row(), ["förlänga med ett halvår"])
     act(held_meeting, untreated.leave_untreated, from_paragraph_id=lose_quorum(held_meeting))
     cycle.freeze_and_sign(db_session, world, held_meeting.meeting)
     later = create_meeting(db_session, world, held_on=date(2017, 6, 9))
@@ -73,3 +75,21 @@ def test_an_untreated_item_returns_as_it_was_rewritten_at_the_table(held_meeting
     item = waiting.take_up_matter(db_session, actor=cycle.office(world), meeting=later, waiting_id=matter.id)
 
     assert (item.background, item.secrecy) == ("Omskrivet vid bordet.", "stängda dörrar")
+    assert item.free_texts == ("förlänga med ett halvår",)
+
+
+def test_an_untreated_paragraph_that_was_added_returns_with_its_annex(held_meeting, db_session, world) -> None:
+    added = act(held_meeting, writing.add_paragraph, heading="Lokalen", after_id=held_meeting.row().id)
+    upload = {"filename": "Bud.txt", "content": b"Bud", "title": "Budet", "secrecy": "19 kap. 3 § OSL"}
+    act(held_meeting, annexes.add_paragraph_annex, paragraph_id=added.id, item_id=None, **upload)
+    act(held_meeting, untreated.leave_untreated, from_paragraph_id=lose_quorum(held_meeting))
+    cycle.freeze_and_sign(db_session, world, held_meeting.meeting)
+    later = create_meeting(db_session, world, held_on=date(2017, 6, 9))
+    matters = agenda_queries.list_waiting_matters(db_session, body_id=later.body_id, day=later.held_on)
+    (matter,) = (each for each in matters if each.heading == "Lokalen")
+
+    item = waiting.take_up_matter(db_session, actor=cycle.office(world), meeting=later, waiting_id=matter.id)
+
+    assert [(each.title, each.secrecy) for each in list_item_annexes(db_session, item)] == [
+        ("Budet", "19 kap. 3 § OSL")
+    ]
