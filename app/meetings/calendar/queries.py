@@ -1,7 +1,6 @@
 """Queries on meeting plans, yearly duties and calendar feeds, in deterministic order."""
 
 from collections.abc import Sequence
-from dataclasses import asdict
 from datetime import date
 
 from sqlalchemy import func, select
@@ -32,7 +31,7 @@ def find_plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | Non
 
 def wrap_as_planned_day(meeting: Meeting) -> PlannedMeeting:
     """Wrap a meeting outside the plan as a PlannedMeeting; nothing is stored."""
-    return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
+    return PlannedMeeting(meeting=meeting, place=meeting.place, **meeting.hours.as_planned)
 
 
 def list_year_days(session: Session, plan: MeetingPlan | None, *, body_id: int, year: int) -> list[PlannedMeeting]:

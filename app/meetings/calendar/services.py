@@ -184,7 +184,7 @@ def _create_meeting_for_day(session: Session, actor: Actor | None, plan: Meeting
         if other.hours.overlaps(day.hours):
             day.meeting_id = other.id
             return False
-    time_and_place = {"place": day.place, **asdict(day.hours)}
+    time_and_place = {"place": day.place, **day.hours.as_planned}
     meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **time_and_place)
     day.meeting = meeting
     session.flush()

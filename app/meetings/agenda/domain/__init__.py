@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from enum import StrEnum
+from typing import Any
 
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
@@ -292,6 +293,11 @@ class Hours:
     ends_at: time
     ends_on: date | None = None
     resumes_at: time | None = None  # on ``ends_on``, of a meeting that is adjourned to that day
+
+    @property
+    def as_planned(self) -> dict[str, Any]:
+        """The values that a meeting or a day of a plan is made from."""
+        return {"held_on": self.held_on, "starts_at": self.starts_at, "ends_at": self.ends_at, "ends_on": self.ends_on}
 
     @classmethod
     def of(cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None) -> Hours:
