@@ -125,7 +125,7 @@ class FormerMeetingDay(Base):
 
 
 class ToldOccasion(Base):
-    """What some of those who hold a meeting's day were last told. Without a row, the summons says it (ADR 76)."""
+    """What some of those who hold a meeting's day were last told. Without a row, the summons says it (ADR 74)."""
 
     __tablename__ = "told_occasion"
     __table_args__ = (enum_check("audience", Audience),)

@@ -1,4 +1,4 @@
-"""Who holds a meeting's time and place, and what they must be told of a change (ADR 76). Pure."""
+"""Who holds a meeting's time and place, and what they must be told of a change (ADR 74). Pure."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""Who has been given a meeting's day, and who of them has an old version (ADR 76)."""
+"""Who has been given a meeting's day, and who of them has an old version (ADR 74)."""
 
 from collections.abc import Mapping
 from dataclasses import replace

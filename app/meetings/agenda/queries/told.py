@@ -1,4 +1,4 @@
-"""What people have been told about a meeting's time and place since its summons (ADR 76)."""
+"""What people have been told about a meeting's time and place since its summons (ADR 74)."""
 
 from collections.abc import Mapping
 

@@ -1,4 +1,4 @@
-"""Telling those who hold an old version that a meeting is moved, cancelled or held after all (ADR 76).
+"""Telling those who hold an old version that a meeting is moved, cancelled or held after all (ADR 74).
 
 The notice has the time and place only. The agenda and its annexes leave with a summons, which the office reviews.
 """

@@ -1,4 +1,4 @@
-"""Keeping track of what those who hold a meeting's day were last told (ADR 76)."""
+"""Keeping track of what those who hold a meeting's day were last told (ADR 74)."""
 
 from collections.abc import Iterable
 from dataclasses import asdict
