@@ -9,13 +9,13 @@ from playwright.sync_api import expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app.association.accounts.models import User
 from app.kernel.core import clock as kernel_clock
-from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import OUTAGE_PREFIX, SAVED_AS_FILE_NOTE, UNCERTAIN_NOTE
 from tests.browser.acts import House
 from tests.factories import meetings as make
-from tests.factories.people import create_world
+from tests.factories.people import actor_for, create_world
 
 REFUSED = (
     "Mottagarens server känner inte adressen. Svaret var: 550 5.1.1 The email account that you "
@@ -39,10 +39,12 @@ def load_sent_summons(session: Session) -> None:
 
 
 def test_office_corrects_an_address_and_resends_the_email(
-    open_house: Callable[..., House], enter: Callable[..., Any], clock: Any
+    app: Any, open_house: Callable[..., House], enter: Callable[..., Any], clock: Any
 ) -> None:
     office = open_house(load_sent_summons).visitor()
-    enter(office.page, Role.DIRECTOR)
+    with Session(app.extensions["engine"]) as session:  # a new director would have to be summoned too
+        director = actor_for(session.scalars(select(User).filter_by(email="maj.lindell@alvbygden.example")).one())
+    enter(office.page, director)
     office.goto("/sammantraden/2017-02-24/kallelse", "Kallelsen")
     expect(office.page.get_by_text("5 av 12 meddelanden har gått iväg")).to_be_visible()
     office.link("Skicka igen", "E-post som inte kom fram")

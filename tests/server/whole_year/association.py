@@ -87,8 +87,13 @@ def start_new_term(director: Person, chair: Person) -> None:
     (seat,) = director.page.tree.xpath("//select[option[@selected]='Alvik, Bengt']/@name")
     prefix = seat.removesuffix("person")
     newcomer = {"person": "Vakant", "given_name": given_name, "family_name": family_name, "email": chair.email}
-    newcomer["role"] = "Ordförande"  # the form suggests no chair
-    director.press("Granska ändringarna", {prefix + name: value for name, value in newcomer.items()})
+    (vice_chair,) = director.page.tree.xpath("//select[option[@selected]='Ekdal, Annika']/@name")
+    fields = {prefix + name: value for name, value in newcomer.items()}
+    fields |= {
+        prefix + "role": "Ordförande",
+        vice_chair.replace("person", "role"): "Vice ordförande",
+    }  # never suggested
+    director.press("Granska ändringarna", fields)
     director.press("Spara mandatperioden")
     director.start("Förbundet", "Personer", "Bjud in alla").press("Bjud in de markerade", people=chair.name)
 

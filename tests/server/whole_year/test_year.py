@@ -33,6 +33,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     association.set_up(director)
     association.import_people(director)
     association.enter_addresses(director)
+    association.confirm_seats(director, 4)
     for person in (old_chair, annika, kjell, sara, auditor):
         association.accept_invitation(person)
     budgets.request_contributions(director, 1_400_000)
