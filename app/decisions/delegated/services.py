@@ -35,7 +35,6 @@ from app.documents.word import parse_prose
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
-from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, counters
 from app.kernel.http import ui
 from app.kernel.mail.templating import queue_rendered, render_email
@@ -190,11 +189,7 @@ def _tell_decider(session: Session, actor: Actor | None, decision: DelegatedDeci
         return
     queue_rendered(
         session,
-        render_email(
-            "decisions/delegated/email/registered.txt",
-            title=decision.label,
-            link=absolute_url(f"/delegationsbeslut/{decision.id}"),
-        ),
+        render_email("decisions/delegated/email/registered.txt", title=decision.label),
         sender=get_association_name(session),
         address=person.email,
         name=person.name,
