@@ -15,6 +15,7 @@ from sqlalchemy import (
     Table,
     UniqueConstraint,
     exists,
+    false,
     func,
     literal_column,
     text,
@@ -172,7 +173,8 @@ class Adjournment(Base):
     resumes_on: Mapped[date | None]
     planned_ends_on: Mapped[date | None]  # the meeting's ``ends_on`` before it was adjourned to another day
     is_known: Mapped[bool] = mapped_column(default=False)  # those who are called have been told the new day
-    is_called_off: Mapped[bool] = mapped_column(default=False)  # it never resumed, so the meeting ended here
+    # it never resumed, so the meeting ended here
+    is_called_off: Mapped[bool] = mapped_column(default=False, server_default=false())
 
 
 class Room(Base):

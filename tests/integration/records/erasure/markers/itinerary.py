@@ -20,8 +20,7 @@ from tests.integration.records.erasure.markers.browser import OFFICE, Upload
 from tests.integration.records.erasure.markers.states import NUMBER
 
 APPLICANT, CHAIR, PREPARER = "fatima", "ingrid", "lena"
-RECUSALS = """
-SELECT '/sammantraden/beslut/arende/' || p.case_id || '/jav' FROM attendance_change AS c
+RECUSALS = """SELECT '/sammantraden/beslut/arende/' || p.case_id || '/jav' FROM attendance_change AS c
 JOIN paragraph AS p ON p.id = c.from_paragraph_id WHERE c.kind = 'recused' AND p.case_id IS NOT NULL ORDER BY c.id
 """
 
@@ -254,6 +253,7 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(OFFICE, SECRET_EXTRACT, values={"recipients-0-way": "mail", "recipients-0-address": "a@example.org"}),
     states.add_ground_for_secrecy,
     Visit(OFFICE, RESENT_EXTRACT, values={"release_reason": "{}"}),
+    states.add_recusal,
     Visit(OFFICE, RECUSALS, values={"cause": "mistake", "reason": "{}"}),
     states.add_decision_finding,
     Visit(OFFICE, "/sammantraden/beslut/kontroll/fynd", values={"note": "{}"}),

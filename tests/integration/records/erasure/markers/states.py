@@ -26,7 +26,7 @@ from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import create_meeting
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.models import AttendanceChange, Paragraph
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.writing import save_paragraph
 from app.reporting.annual_report.models import YearDocument
@@ -137,6 +137,16 @@ def add_ground_for_secrecy(session: Session) -> None:
     case = "SELECT case_id FROM paragraph p JOIN dispatch_recipient r ON paragraph_id = p.id WHERE r.position = 99"
     provision = "confidentiality_provision = confidentiality_provision || ' och 21 kap. 7 § OSL'"
     session.execute(text(f"UPDATE case_file SET {provision} WHERE id IN ({case})"))
+
+
+def add_recusal(session: Session) -> None:
+    """Of somebody who was absent, so that no quorum changes."""
+    absent = "SELECT p.id, a.id FROM paragraph p JOIN attendance a USING (meeting_id) WHERE NOT a.present"
+    paragraph_id, attendance_id = session.execute(
+        text(f"{absent} AND p.case_id IS NOT NULL ORDER BY 1 DESC, 2")
+    ).first()
+    span = {"from_paragraph_id": paragraph_id, "to_paragraph_id": paragraph_id}
+    session.add(AttendanceChange(attendance_id=attendance_id, kind="recused", ruling="undisputed", **span))
 
 
 def add_decision_finding(session: Session) -> None:
