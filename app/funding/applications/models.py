@@ -220,8 +220,8 @@ class Application(Base):
         """How the criteria that it was sent under compare with its call's today."""
         if self.call is None or self.submitted_at is None:
             return calls.CriteriaStatus.SAME
-        kept = None if self.criteria_words is None else self.criteria.words
-        return calls.compare_criteria(kept, self.call.criteria.words)
+        own_criteria = None if self.criteria_words is None else self.criteria.words
+        return calls.compare_criteria(own_criteria, self.call.criteria.words)
 
     @property
     def criteria_note(self) -> str:

@@ -85,8 +85,8 @@ def build_summons_context(session: Session, meeting: Meeting, previous_summons: 
 def _add_undone_notices(session: Session, meeting: Meeting, sent_time: Mapping[str, str]) -> dict[str, str]:
     """Return the time of a summons, with what a later notice has said and no longer holds."""
     present = get_present_occasion(meeting).as_time()
-    told = [occasion for (whom, _), occasion in map_told(session, meeting).items() if whom is Audience.SUMMONED]
-    undone = {key: text for occasion in told for key, text in occasion.as_time().items() if text != present[key]}
+    occasions = [occasion for (whom, _), occasion in map_told(session, meeting).items() if whom is Audience.SUMMONED]
+    undone = {key: text for occasion in occasions for key, text in occasion.as_time().items() if text != present[key]}
     return {**sent_time, **undone}
 
 

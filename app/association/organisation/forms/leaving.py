@@ -85,8 +85,8 @@ class HandoverForm(ConfirmForm):
                 fields[f"seat-{seat.id}"] = BooleanField(label, default=ends_all)
         for duty, _ in plan.open_duties:
             if duty.slot:
-                kept = Answer(Outcome.KEEP) if stays and Outcome.KEEP in duty.outcomes else None
-                fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key, kept))
+                default = Answer(Outcome.KEEP) if stays and Outcome.KEEP in duty.outcomes else None
+                fields[duty.key] = _create_successor_field(duty, plan, person, people, answered.get(duty.key, default))
         if person.user_id and person.closed_at is None:
             fields["closes_account"] = RadioField(
                 "Ska kontot stängas efter sista dagen?",

@@ -71,12 +71,14 @@ def _store(session: Session, new: Confirmation) -> Confirmation:
     """Add a confirmation, and return the latest. It replaces the later ones that it would itself reach."""
     register = queries.get_board_register(session)
     alone = replace(register, confirmations=(new,))
-    kept = [
+    standing = [
         each
         for each in register.list_confirmations()
         if each.valid_from < new.valid_from
         or (each.valid_from > new.valid_from and alone.find_confirmation(each.valid_from) is None)
     ]
     session.execute(delete(models.ConfirmedBoardSize))
-    session.add_all(models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*kept, new))
-    return max([*kept, new], key=lambda each: each.valid_from)
+    session.add_all(
+        models.ConfirmedBoardSize(valid_from=each.valid_from, seats=each.seats) for each in (*standing, new)
+    )
+    return max([*standing, new], key=lambda each: each.valid_from)

@@ -32,8 +32,8 @@ def map_holders(session: Session, meeting: Meeting) -> dict[Holder, Occasion]:
         for person in session.scalars(people.order_by(SummonsRecipient.id))
     ]
     holders += [holder for answer in other_holders(session, meeting) for holder in answer]
-    told = map_told(session, meeting)
-    return {holder: told.get(holder.channel) or _assume_known(meeting, summons, holder) for holder in holders}
+    by_channel = map_told(session, meeting)
+    return {holder: by_channel.get(holder.channel) or _assume_known(meeting, summons, holder) for holder in holders}
 
 
 def _assume_known(meeting: Meeting, summons: Summons, holder: Holder) -> Occasion:

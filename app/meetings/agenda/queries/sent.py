@@ -80,8 +80,8 @@ def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple
     """Mark the sent items whose cases have been withdrawn or settled between meetings, and removed applications."""
     gone = _list_gone(session, meeting, sent.items) if sent.kept_count < len(sent.items) else []
     # An application that is withdrawn during the meeting keeps its item.
-    asked = sent.items if meeting.state is MeetingState.IN_SESSION else gone
-    numbers = {item.case_number for item in asked if item.case_number}
+    candidates = sent.items if meeting.state is MeetingState.IN_SESSION else gone
+    numbers = {item.case_number for item in candidates if item.case_number}
     of_applications = withdrawn_cases(session, numbers) if numbers else []
     applications = {number: answer[number] for answer in of_applications for number in answer}
     withdrawn = {number for number in applications if applications[number]}
@@ -106,12 +106,12 @@ def _mark_settled(session: Session, meeting: Meeting, sent: SentPapers) -> tuple
 
 def _list_gone(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[ItemRow]:
     """List the sent items that have left the agenda. An imported summons has the ids of another installation."""
-    kept = session.execute(
+    present_rows = session.execute(
         select(AgendaItem.id, AgendaItem.sent_as).filter_by(meeting_id=meeting.id).where(_IS_SENT)
     ).all()
     if meeting.is_imported:
-        return [item for item in items if item.label not in {row.sent_as for row in kept}]
-    return [item for item in items if item.id not in {row.id for row in kept}]
+        return [item for item in items if item.label not in {row.sent_as for row in present_rows}]
+    return [item for item in items if item.id not in {row.id for row in present_rows}]
 
 
 def list_items_taken_off(session: Session, meeting: Meeting) -> list[ItemRow]:

@@ -36,6 +36,6 @@ def get_announced_time(
     present = get_present_occasion(meeting).as_time()
     if present.items() <= sent_time.items():
         return sent_time
-    told = [occasion.as_time() for (whom, _), occasion in map_told(session, meeting).items() if whom is audience]
-    later = [time for time in told if not time.items() <= sent_time.items()]
+    times = [occasion.as_time() for (whom, _), occasion in map_told(session, meeting).items() if whom is audience]
+    later = [time for time in times if not time.items() <= sent_time.items()]
     return {**sent_time, **(present if present in later else next(iter(later), {}))}
