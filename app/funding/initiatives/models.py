@@ -70,6 +70,8 @@ class Initiative(Base):
     direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]
     ends_on: Mapped[date]
+    # The agreement's last day, while the office has ended it on the earlier ``ends_on``.
+    agreed_ends_on: Mapped[date | None]
     # as the application had them; reports are written against them
     goals: Mapped[list[Any]] = mapped_column(info=holds.typed("Mål för en insats"))
     # What the office says of an own project in place of an application, by the fields of ``OwnAnswers``.

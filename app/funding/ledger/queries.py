@@ -46,6 +46,7 @@ from app.funding.payments.models import (
     RepaymentClaim,
     RequestLine,
     UndonePayment,
+    Waiver,
 )
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.rulings.domain import GRANTING
@@ -327,8 +328,20 @@ def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     )
 
 
+def _select_waivers(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    waiver = Waiver
+    application_id = Initiative.application_id
+    days = {"known_on": waiver.made_on, "voided_on": waiver.struck_on}
+    return (
+        _select_entries(Stage.WAIVED, waiver.id, application_id, waiver.year, waiver.ore, waiver.made_on, **days)
+        .join_from(waiver, Initiative, Initiative.id == waiver.initiative_id)
+        .where(_build_scope_filter(scope, keys, waiver.year, application_id))
+        .group_by(waiver.id, application_id)
+    )
+
+
 _Selector = Callable[[_Scope, Any], Select[*tuple[Any, ...]]]
-_DEBTS: tuple[_Selector, ...] = (_select_requested, _select_approved, _select_claims)
+_DEBTS: tuple[_Selector, ...] = (_select_requested, _select_approved, _select_claims, _select_waivers)
 
 
 @db.prepared
@@ -385,6 +398,8 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
         text = "Återföring till ramen"
     elif stage is Stage.CLAIMED:
         text = RepaymentClaim.name
+    elif stage is Stage.WAIVED:
+        text = Waiver.name
     elif row.request_number:
         text = f"Rekvisition {row.request_number}"
     else:

@@ -374,7 +374,23 @@ class ClaimYear(Base):
     disallowed_ore: Mapped[int | None] = mapped_column(BigInteger)
 
 
-VoidableEntry = Payment | LineChange | RepaymentClaim  # what the office enters itself
+class Waiver(_LineAmountMixin, Base):
+    """Eftergift: money that is owed on a line, and that the association does not claim (rule BACK)."""
+
+    __tablename__ = "waiver"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
+    note: Mapped[str] = mapped_column(info=holds.typed("Skäl till en eftergift"))
+    made_on: Mapped[date]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    struck_on: Mapped[date | None]
+
+    name = "Eftergift"
+
+
+VoidableEntry = Payment | LineChange | RepaymentClaim | Waiver  # what the office enters itself
 
 
 class Settlement(Base):
@@ -400,3 +416,4 @@ append_only(PaymentList)
 append_only(ClaimYear)
 append_only(LineChange, mutable=("struck_on", "overruled_on", "entered_on"), erasable={"note": ERASED_TEXT})
 append_only(RepaymentClaim, mutable=("struck_on",), erasable={"note": ERASED_TEXT})
+append_only(Waiver, mutable=("struck_on",), erasable={"note": ERASED_TEXT})

@@ -80,6 +80,8 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
+    for waiver in list_waivers(session, initiative) if parts else ():
+        sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
     used = reports.map_used_by_final_report(session, initiative)
     last_unknown = clock.today().year if initiative.payments_missing else 0
@@ -333,6 +335,13 @@ def list_line_changes(session: Session, initiative: Initiative) -> Sequence[Line
     """List the office's moves and releases for an initiative, oldest first."""
     query = select(LineChange).where(LineChange.initiative_id == initiative.id)
     return session.scalars(query.order_by(LineChange.id)).all()
+
+
+def list_waivers(session: Session, initiative: Initiative) -> list[models.Waiver]:
+    """List an initiative's waivers, oldest first, including voided ones. They are rare, so all are read at once."""
+    query = select(models.Waiver).order_by(models.Waiver.id)
+    waivers = db.memoize(session, "waivers", lambda: session.scalars(query).all())
+    return [waiver for waiver in waivers if waiver.initiative_id == initiative.id]
 
 
 def list_requests(session: Session, initiative: Initiative) -> Sequence[PaymentRequest]:
@@ -615,6 +624,7 @@ def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple
             if payment.kind in manual_kinds
         },
         **{("andring", line_change.id): line_change for line_change in changes},
+        **{("eftergift", waiver.id): waiver for waiver in list_waivers(session, initiative)},
         **{("aterkrav", claim.id): claim for claim in list_outstanding_claims(session, initiative)},
     }
     return {key: entry for key, entry in entries.items() if not entry.struck_on}

@@ -42,6 +42,8 @@ class LineAccount:
     approved: int = 0  # and not yet paid
     paid: int = 0  # less what has been repaid
     used: int | None = None  # by the accepted final report
+    waived: int = 0  # owed, and not claimed back
+    ceiling: int | None = None  # the most that may be paid in all, since the initiative was ended early
     unknown: bool = False  # it may have been paid before the association had payments here
 
     @property
@@ -71,12 +73,17 @@ class LineAccount:
     @property
     def left(self) -> int:
         """The requestable amount; after the final report, capped by usage (rule PAY)."""
-        return max(self._balance, 0)
+        return max(self._balance if self.ceiling is None else min(self._balance, self.ceiling - self.taken), 0)
+
+    @property
+    def excess(self) -> int:
+        """The amount paid but not used, or no longer granted."""
+        return max(-self._balance - self.approved, 0)
 
     @property
     def owed(self) -> int:
-        """The amount paid but not used, or no longer granted (rule BACK)."""
-        return max(-self._balance - self.approved, 0)
+        """The excess that has not been waived (rule BACK)."""
+        return max(self.excess - self.waived, 0)
 
     @property
     def spare(self) -> int:

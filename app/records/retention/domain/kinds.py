@@ -168,6 +168,7 @@ KINDS = (
             "payment_list",
             "line_change",
             "repayment_claim",
+            "waiver",
             "contribution_year",
         ),
         disposal=Disposal(
