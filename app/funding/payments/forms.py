@@ -203,7 +203,22 @@ class ReleaseForm(LinesForm, NoteForm):
     """Unpaid amounts to release back to the frame."""
 
 
-class EarlierForm(LinesForm, PaidForm):
+class VatForm(Form):
+    """The moms on an amount that the office enters."""
+
+    vat = MoneyField(
+        "Moms",
+        [Optional()],
+        description="Utöver beloppet ovan, som anges utan moms. Momsen påverkar inte insatsens kostnad.",
+    )
+
+    @property
+    def vat_ore(self) -> int:
+        """Zero if the field is empty, or was removed since the grant has had no moms."""
+        return (self.vat.data or 0) if "vat" in self else 0
+
+
+class EarlierForm(LinesForm, PaidForm, VatForm):
     """An earlier payment that is already in the books."""
 
     note = TextField("Verifikation eller anteckning", "Skriv var betalningen finns i bokföringen.", description=_MAILED)
@@ -233,7 +248,7 @@ class MoveForm(NoteForm):
 _AS_OWED = "owed"
 
 
-class ClaimForm(NoteForm, _GiroForm):
+class ClaimForm(NoteForm, _GiroForm, VatForm):
     """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])

@@ -14,7 +14,8 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
-from app.kernel.core.money import format_kronor, sum_by_key
+from app.funding.payments.domain.vat import format_with_vat
+from app.kernel.core.money import sum_by_key
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -119,8 +120,7 @@ class PaymentRequest(Base):
     @property
     def amount_words(self) -> str:
         """Return "12 500 kr (varav moms 2 500 kr)"."""
-        vat = f" (varav moms {format_kronor(self.vat_ore)})" if self.vat_ore else ""
-        return format_kronor(self.gross_ore) + vat
+        return format_with_vat(self.ore, self.vat_ore)
 
     @property
     def frozen(self) -> dict[str, Any]:
@@ -206,7 +206,7 @@ class PaymentList(Base):
 
 
 def _sum_gross(payments: list[Payment]) -> int:
-    return sum(payment.request.gross_ore for payment in payments if payment.request)
+    return sum(payment.gross_ore for payment in payments)
 
 
 class Payment(Base):
@@ -233,6 +233,8 @@ class Payment(Base):
     # Who has asked to void it, and why; another person does the voiding (rule PAY).
     doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     doubt: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl att makulera en betalning", personal=True))
+    # Moms on a payment that has no request, if the office stated any; negative for a repayment.
+    entered_vat_ore: Mapped[int | None] = mapped_column(BigInteger)
 
     initiative: Mapped[Initiative] = relationship()
     doubted_by: Mapped[Person | None] = relationship()
@@ -242,8 +244,18 @@ class Payment(Base):
 
     @property
     def ore(self) -> int:
-        """The total in öre; negative for a repayment."""
+        """The total in öre, without moms; negative for a repayment."""
         return sum(part.ore for part in self.parts)
+
+    @property
+    def vat_ore(self) -> int:
+        """The moms on top of ``ore``. It is no cost and takes nothing from the grant."""
+        return self.request.vat_ore if self.request else self.entered_vat_ore or 0
+
+    @property
+    def gross_ore(self) -> int:
+        """The öre on the bank statement."""
+        return self.ore + self.vat_ore
 
     @property
     def by_year(self) -> dict[int, int]:
@@ -327,6 +339,7 @@ class RepaymentClaim(Base):
     made_on: Mapped[date]
     due_on: Mapped[date]
     struck_on: Mapped[date | None]
+    vat_ore: Mapped[int | None] = mapped_column(BigInteger)  # on top of ``ore``, if the office stated any
 
     initiative: Mapped[Initiative] = relationship()
     payments: Mapped[list[Payment]] = relationship(viewonly=True, lazy="selectin")
@@ -345,6 +358,17 @@ class RepaymentClaim(Base):
         """The öre still to be repaid."""
         repaid_ore = sum(payment.ore for payment in self.payments if not payment.struck_on)
         return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
+
+    @property
+    def outstanding_vat(self) -> int:
+        """The moms to be repaid together with what is outstanding."""
+        repaid_vat = sum(payment.vat_ore for payment in self.payments if not payment.struck_on)
+        return max((self.vat_ore or 0) + repaid_vat, 0) if self.outstanding else 0
+
+    @property
+    def amount_words(self) -> str:
+        """Return what the owner is to transfer: "12 500 kr (varav moms 2 500 kr)"."""
+        return format_with_vat(self.outstanding, self.outstanding_vat)
 
     @property
     def disallowed_ore(self) -> int:

@@ -8,6 +8,7 @@ from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import initiative_panels
 from app.funding.payments import domain, notifications, routes
 from app.funding.payments.domain.columns import sum_column
+from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.routes import accounts, paying, requesting
 from app.funding.payments.services import adjusting
 from app.kernel.core import errors
@@ -17,7 +18,7 @@ from app.kernel.http import menu
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    app.jinja_env.globals.update(sum_column=sum_column)
+    app.jinja_env.globals.update(sum_column=sum_column, sum_paid=sum_paid)
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.on_agreement_signed)

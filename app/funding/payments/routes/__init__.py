@@ -95,7 +95,7 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
     for claim in queries.list_outstanding_claims(session):
-        text = f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} för {claim.initiative.name}"
+        text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)
         yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
 
@@ -152,7 +152,7 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
     if actor.person_id not in reports.load_writer_access(session, initiative).owner_side:
         return
     for claim in queries.list_outstanding_claims(session, initiative):
-        text = f"Återbetala {format_kronor(claim.outstanding)} för {initiative.name}"
+        text = f"Återbetala {claim.amount_words} för {initiative.name}"
         yield Task(text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True)
     open_request = queries.find_open_request(session, initiative)
     if open_request is None:

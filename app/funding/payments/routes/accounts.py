@@ -136,7 +136,12 @@ def earlier(initiative_id: int) -> ViewResponse:
         return redirect_to(".show", initiative_id=initiative.id)
     form = forms.build_lines_form(forms.EarlierForm, account.lines, {})
     if form.validate_on_submit() and _run_adjustment(
-        form, adjusting.record_earlier_payment, initiative, amounts=form.amounts, day=form.day.data
+        form,
+        adjusting.record_earlier_payment,
+        initiative,
+        amounts=form.amounts,
+        day=form.day.data,
+        vat_ore=form.vat_ore,
     ):
         return flash_and_redirect("Utbetalningen är registrerad.", ".show", initiative_id=initiative.id)
     may_be_unrecorded = queries.may_have_unrecorded_payments(db.session(), initiative, account)
@@ -159,6 +164,14 @@ def release(initiative_id: int) -> ViewResponse:
     return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="release")
 
 
+def _offer_vat(form: forms.VatForm, initiative: Initiative, suggested_ore: int = 0) -> None:
+    """Ask for moms only where the grant has had some."""
+    if not any(payment.vat_ore for payment in queries.list_payments(db.session(), initiative)):
+        del form.vat
+    elif not form.is_submitted():
+        form.vat.data = suggested_ore or None
+
+
 @pages.route("/aterbetalning", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def repayment(initiative_id: int) -> ViewResponse:
@@ -168,6 +181,7 @@ def repayment(initiative_id: int) -> ViewResponse:
     matches_claims = all(open_claim.outstanding == account.owed for open_claim in claims)
     owed = {line.key: line.owed for line in account.lines if matches_claims}
     form = forms.build_lines_form(forms.RepaymentForm, account.lines, owed)
+    _offer_vat(form, initiative, sum(open_claim.outstanding_vat for open_claim in claims if matches_claims))
     if form.validate_on_submit() and _run_adjustment(
         form,
         adjusting.record_repayment,
@@ -175,23 +189,27 @@ def repayment(initiative_id: int) -> ViewResponse:
         amounts=form.amounts,
         day=form.day.data,
         to_frame=form.goes_to.data == "frame",
+        vat_ore=form.vat_ore,
     ):
         return flash_and_redirect("Återbetalningen är registrerad.", ".show", initiative_id=initiative.id)
     return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="repayment", claims=claims)
 
 
-def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm:
+def _build_claim_form(initiative: Initiative, account: rules.Account, note: str = "") -> forms.ClaimForm:
     initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
     initial["disallowed"] = 0 if account.owed else None  # what is owed is unused or no longer granted
     form = forms.ClaimForm(data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
+    _offer_vat(form, initiative)
     form.offer_years(list(account.paid_by_year), list(account.owed_by_year))
     return form
 
 
 def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
     giro = form.giro_kind.data, form.giro.data or ""
-    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro, form.chosen_year, form.disallowed.data or 0)
+    return adjusting.Claim(
+        form.amount.data or 0, form.day.data, *giro, form.chosen_year, form.disallowed.data or 0, vat_ore=form.vat_ore
+    )
 
 
 @pages.route("/aterkrav", methods=GET_POST)
@@ -199,7 +217,7 @@ def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
 def claim(initiative_id: int) -> ViewResponse:
     """Register a claim for repayment from the owner."""
     initiative, account = _load_initiative_and_account(initiative_id)
-    form = _build_claim_form(account)
+    form = _build_claim_form(initiative, account)
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.claim_repayment, initiative, claim=_read_claim(form)
     ):
@@ -225,7 +243,7 @@ def settle(initiative_id: int) -> ViewResponse:
     if account.owed and not claims:
         waived = "utan-krav" in request.args
         default_note = "Enligt slutrapporten har medlen inte använts."
-        form = forms.NoteForm() if waived else _build_claim_form(account, default_note)
+        form = forms.NoteForm() if waived else _build_claim_form(initiative, account, default_note)
     if form.validate_on_submit():
         new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None
         if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim):

@@ -15,9 +15,10 @@ from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers
+from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers, validate_vat
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.vat import format_with_vat, validate_returned_vat
 from app.funding.payments.models import ClaimYear, LineChange, Payment, RepaymentClaim, Settlement, VoidableEntry
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -49,6 +50,7 @@ class Claim:
     giro: str
     year: int | None = None
     disallowed_ore: int = 0  # of ``ore``, what is for costs that are not accepted
+    vat_ore: int = 0  # on top of ``ore``
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
@@ -155,7 +157,7 @@ def _mark_payments_known(initiative: Initiative) -> None:
 
 
 def record_earlier_payment(
-    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date
+    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date, vat_ore: int = 0
 ) -> Payment:
     """Record a payment made without a request in Klubba, so it cannot be requested again.
 
@@ -164,12 +166,21 @@ def record_earlier_payment(
     account = _lock_and_load_account(session, adjustment)
     services.raise_first(rules.check_within_grant(account, amounts))
     _validate_payment_day(adjustment.initiative, day)
+    validate_vat(vat_ore, sum(amounts.values()))
     parts = rules.allocate_to_grants(account, amounts)
     _mark_payments_known(adjustment.initiative)
     payment = services.add_payment(
-        session, adjustment.actor, adjustment.initiative, PaymentKind.EARLIER, parts, paid_on=day, note=adjustment.note
+        session,
+        adjustment.actor,
+        adjustment.initiative,
+        PaymentKind.EARLIER,
+        parts,
+        paid_on=day,
+        note=adjustment.note,
+        entered_vat_ore=vat_ore or None,
     )
-    _log_adjustment(session, adjustment, "earlier", f"registrerade att {format_kronor(payment.ore)} betalades ut {day}")
+    total = format_with_vat(payment.ore, vat_ore)
+    _log_adjustment(session, adjustment, "earlier", f"registrerade att {total} betalades ut {day}")
     return payment
 
 
@@ -181,7 +192,7 @@ def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None
 
 
 def record_repayment(
-    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date, to_frame: bool
+    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date, to_frame: bool, vat_ore: int = 0
 ) -> Payment:
     """Record a repayment, for the frame or for the initiative, and e-mail the owner."""
     account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
@@ -191,6 +202,7 @@ def record_repayment(
     paid = sum(payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day)
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
+    validate_returned_vat(vat_ore, sum(amounts.values()), queries.list_payments(session, initiative))
     repayment = services.add_payment(
         session,
         adjustment.actor,
@@ -199,12 +211,13 @@ def record_repayment(
         rules.allocate_repayment(account, amounts),
         paid_on=day,
         note=adjustment.note,
+        entered_vat_ore=-vat_ore or None,
         claim_id=next((claim.id for claim in queries.list_outstanding_claims(session, initiative)), None),
     )
     if to_frame:
         releasable = rules.compute_releasable(queries.get_account(session, initiative), amounts)
         _add_line_changes(session, adjustment, releasable, payment_id=repayment.id)
-    total = format_kronor(-repayment.ore)
+    total = format_with_vat(-repayment.ore, vat_ore)
     _log_adjustment(session, adjustment, "repaid", f"registrerade att {total} betalades tillbaka {day}")
     email = render_email(
         "funding/payments/email/repayment_received.txt",
@@ -229,6 +242,7 @@ def _create_claim(
         raise DomainError("payment.claim_open")
     if not 0 < claim.ore <= account.paid:
         raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(account.paid))
+    validate_returned_vat(claim.vat_ore, claim.ore, queries.list_payments(session, adjustment.initiative))
     if claim.due_on <= clock.today():
         raise DomainError("payment.claim_day", field="day")
     if claim.year:
@@ -239,6 +253,7 @@ def _create_claim(
     repayment_claim = RepaymentClaim(
         initiative_id=adjustment.initiative.id,
         ore=claim.ore,
+        vat_ore=claim.vat_ore or None,
         giro=format_giro_account(claim.giro_kind, claim.giro),
         note=adjustment.note,
         made_on=clock.today(),
@@ -257,7 +272,7 @@ def send_claim(
 ) -> None:
     """Save a new claim, register it in the case and mail it to the owner. The ``changes`` have the same reason."""
     session.add(claim)
-    log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
+    log_text = f"begärde tillbaka {format_with_vat(claim.ore, claim.vat_ore or 0)} senast {claim.due_on}"
     if claim.disallowed_ore:
         log_text += f", varav {format_kronor(claim.disallowed_ore)} för kostnader som inte godtas"
     services.record_account_change(

@@ -13,6 +13,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.payments import domain, notifications, queries, services
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.vat import carry_over_vat
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
@@ -117,8 +118,9 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
     if ore == claimed:
         return
     today = clock.today()
+    vat_ore = carry_over_vat(sum(claim.outstanding_vat for claim in open_claims), claimed, ore)
     for claim in open_claims:
-        amount = format_kronor(claim.outstanding)
+        amount = claim.amount_words
         claim.struck_on = today
         services.record_account_change(
             session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}"
@@ -135,6 +137,7 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,
             ore=ore,
+            vat_ore=vat_ore or None,
             giro=queries.get_association_giro(session),
             note=reason,
             made_on=today,
