@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from sqlalchemy import extract, select
+from sqlalchemy import case, extract, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.finance.activities.domain import Activities
@@ -23,8 +23,9 @@ _YEARS_OF_LATE_BILLS = 2
 def _select_stored_activities() -> db.Statement:
     """Select the activities with their grant columns: one row per join, at least one."""
     stored, join, own = StoredActivity, ActivityJoin, aliased(Initiative)
+    ends_on = case((own.case_id.is_not(None), own.ends_on)).label("ends_on")  # only a described one has a period
     statement = (
-        select(stored.id, own.name, own.former_names, own.direction, join.year, join.target_id)
+        select(stored.id, own.name, own.former_names, own.direction, ends_on, join.year, join.target_id)
         .outerjoin_from(stored, join, join.activity_id == stored.id)
         .outerjoin(own, own.activity_id == stored.id)
         .outerjoin(Application, Application.id == stored.application_id)
@@ -45,7 +46,7 @@ class _ActivitiesById(Mapping[int, Activity]):
             self._built[activity_id] = (
                 to_activity(row)
                 if row.first_application_id
-                else build_project_activity(row.name, row.id, row.direction, row.former_names)
+                else build_project_activity(row.name, row.id, row.direction, row.former_names, row.ends_on)
             )
         return self._built[activity_id]
 

@@ -151,8 +151,20 @@ def list_own_forecasts(session: Session, *years: int) -> Sequence[models.OwnFore
 def find_plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
     """Return a year's adopted plan, else its draft; ``newest`` prefers the draft."""
     budgets = list_versions(session, year)
-    preferred = [budget for budget in budgets if newest or budget.state is BudgetState.ADOPTED]
-    return load_plan(session, (preferred or budgets)[0]) if budgets else None
+    if not budgets:
+        return None
+    return load_plan(session, budgets[0] if newest else max(budgets, key=_rank_version))
+
+
+def _rank_version(budget: Budget) -> tuple[bool, int]:
+    return budget.state is BudgetState.ADOPTED, budget.number
+
+
+def map_plans_by_year(session: Session) -> dict[int, BudgetPlan]:
+    """Return what ``find_plan`` does for every year that has a budget, in one statement."""
+    budgets = session.scalars(select(Budget).options(joinedload(Budget.lines))).unique()
+    budget_by_year = {budget.year: budget for budget in sorted(budgets, key=_rank_version)}
+    return {year: load_plan(session, budget) for year, budget in budget_by_year.items()}
 
 
 def build_revision_table(session: Session, budget_plan: BudgetPlan) -> Table | None:

@@ -135,6 +135,28 @@ def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledge
     return read_outlook(session, year, as_of).ledger
 
 
+def map_project_ledgers(session: Session, project: Activity) -> dict[int, Ledger]:
+    """Map each year in which an own project has money to its ledger, in order.
+
+    Grants and contributions are left out, since they change no amount of an own project.
+    """
+    known_years = budget.list_years(session)
+    years = range(min(known_years) - 1, max(known_years) + 1)  # the first books may have comparison figures
+    plans = budget.map_plans_by_year(session)
+    latest_books = {outcome.year: outcome for outcome in books.map_outcomes_by_end_date(session, years).values()}
+    estimates = list(_read_estimates(session, list(years)))
+    ledgers = {}
+    for year in years:
+        plan = plans.get(year)
+        booked = latest_books.get(year)
+        entries = [*(budget_entries(plan, year) if plan else ()), *estimates, *(booked.entries if booked else ())]
+        if any(entry.ore and entry.year == year and entry.activity == project for entry in entries):
+            booked_to = booked.ends_on if booked else None
+            outlook = build_outlook(year, Ledger.on(entries, None), books.load_lines(session), booked_to, plan)
+            ledgers[year] = outlook.ledger
+    return ledgers
+
+
 def read_ledger_known_on(session: Session, year: int, as_of: date | None, known_on: date) -> Ledger:
     """Return a year's ledger as Klubba knew it when a day ended.
 

@@ -3,9 +3,10 @@
 from flask import Flask
 
 from app.finance.ledger import cli, queries
-from app.funding.ledger.queries import whole_ledger
+from app.funding.ledger.queries import project_ledgers, whole_ledger
 
 
 def init_app(app: Flask) -> None:
     app.cli.add_command(cli.command)
     whole_ledger.subscribe(queries.read_ledger)
+    project_ledgers.subscribe(queries.map_project_ledgers)

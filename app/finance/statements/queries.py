@@ -11,6 +11,7 @@ from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
 from app.finance.books.domain.outcome import BookOutcome, Contingencies
 from app.finance.budget import queries as budget
+from app.finance.budget.domain import ended_projects
 from app.finance.budget.domain.analysis import list_grant_shortfalls
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
@@ -427,7 +428,8 @@ def _build_plan_statements(session: Session, year: int) -> domain.Statements:
         }
         ore = years[year].operations(plan.lines)
         shortfalls = list_grant_shortfalls(plan, ledger.map_committed_by_item(session, year))
-        missing_inputs += [domain.MissingInput(text, f"/budget/{year}", stops=False) for _, text in shortfalls]
+        warnings = [*(text for _, text in shortfalls), *ended_projects.list_warnings(plan, plan.years)]
+        missing_inputs += [domain.MissingInput(text, f"/budget/{year}", stops=False) for text in warnings]
         if equity := ledger.project_equity(session, plan):
             exhibits["budget"] += (equity.words,)
             if equity.warning:

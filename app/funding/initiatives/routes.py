@@ -25,9 +25,9 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import (
     build_initiative_activity,
     map_granted_totals,
+    project_ledgers,
     read_grants,
     read_initiative,
-    read_year,
     sum_granted,
 )
 from app.funding.reports.routes import panels as report_panels
@@ -80,9 +80,22 @@ def index() -> ViewResponse:
         page_count=page_count,
         status=_get_status,
         granted=granted,
+        may_create=actor.may(domain.HANDLE_INITIATIVE),
         has_grants=any(not initiative.is_own for initiative in initiatives),
         total=sum(granted.get(initiative.id, 0) for initiative in running),
     )
+
+
+@pages.route("/nytt-projekt", methods=GET_POST)
+@requires(domain.HANDLE_INITIATIVE)
+def new_project() -> ViewResponse:
+    """Create an own project, before any budget or books name it."""
+    form = forms.OwnProjectForm(data={"method": "", "first_report_year": clock.today().year})
+    if form.validate_on_submit() and (
+        project := form.run_for_result(services.add_own_project, actor=require_actor(), **form.service_kwargs)
+    ):
+        return flash_and_redirect("Projektet är skapat.", "followup.initiative", initiative_id=project.id)
+    return form.render("funding/initiatives/describe_own.html", initiative=None)
 
 
 @pages.get("/<int:initiative_id>")
@@ -127,14 +140,14 @@ def _build_own_values(session: Session, project: Initiative, actor: Actor) -> _P
 
 
 def _build_own_money_panel(session: Session, project: Initiative) -> InitiativePanel:
-    """Build the panel of this year's money, or that of the project's nearest year."""
-    year = clock.today().year
-    if project.is_described:
-        year = min(max(year, project.starts_on.year), project.ends_on.year)
-    ledger, activity = read_year(session, year), build_initiative_activity(project)
+    """Build the panel of every year in which the project has money."""
+    activity = build_initiative_activity(project)
+    (ledgers,) = project_ledgers(session, activity)
     measures = (Measure.BUDGET, Measure.BOOKED, Measure.FORECAST)
-    amounts = {measure.heading(year): ledger.amount(measure, year, activity) for measure in measures}
-    return InitiativePanel(20, "funding/initiatives/_own_money.html", {"year": year, "amounts": amounts})
+    amounts = {
+        year: [ledger.amount(measure, year, activity) for measure in measures] for year, ledger in ledgers.items()
+    }
+    return InitiativePanel(20, "funding/initiatives/_own_money.html", {"measures": measures, "amounts": amounts})
 
 
 def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> _PageValues:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
+from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -20,7 +21,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.initiatives import domain, queries
 from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import build_initiative_activity, sum_granted
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
@@ -35,6 +36,9 @@ if TYPE_CHECKING:
 
 initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook()
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
+
+own_project_named: Hook[[Session, Activity], int | None] = Hook()
+"""Answered by ``finance.activities``, which stores the project unless it has that name, with its ``activity_id``."""
 
 own_project_renamed: Hook[[Session, Actor, Activity], None] = Hook()
 """Tells those who keep a copy of an own project's name."""
@@ -241,6 +245,19 @@ def create_own_project(session: Session, *, activity_id: int, name: str, directi
     session.flush()
 
 
+def add_own_project(session: Session, *, actor: Actor, description: domain.OwnDescription) -> Initiative:
+    """Create and describe an own project. If a budget or the books have only named it, that one is described.
+
+    Raises:
+        DomainError: ``initiative.name_taken``, ``initiative.period``.
+    """
+    _require_free_name(session, description.name, Initiative.case_id.is_not(None))
+    (activity_id,) = own_project_named(session, build_project_activity(description.name))
+    project = db.require(queries.find_own_project(session, db.require(activity_id)))
+    describe_own_project(session, actor=actor, initiative_id=project.id, description=description)
+    return project
+
+
 def suggest_own_direction(session: Session, *, activity_id: int, direction: InitiativeDirection) -> None:
     """Set an own project's direction, unless the office has said what it is."""
     initiative = queries.find_own_project(session, activity_id)
@@ -282,12 +299,16 @@ def describe_own_project(
     session.flush()
 
 
-def _rename_own_project(session: Session, actor: Actor, project: Initiative, name: str) -> None:
-    """Rename a project and, unless the office has reworded it, its case. Budgets tell rows apart by name."""
+def _require_free_name(session: Session, name: str, among: ColumnElement[bool]) -> None:
     counters.lock(session, "activities")
-    for other in queries.list_with_extensions(session, Initiative.id != project.id):
+    for other in queries.list_with_extensions(session, among):
         if build_initiative_activity(other).is_called(name):
             raise DomainError("initiative.name_taken", field="name", name=other.name)
+
+
+def _rename_own_project(session: Session, actor: Actor, project: Initiative, name: str) -> None:
+    """Rename a project and, unless the office has reworded it, its case. Budgets tell rows apart by name."""
+    _require_free_name(session, name, Initiative.id != project.id)
     if (case := project.case) and case.heading == _CASE_HEADING.format(project.name):
         register.edit_case(
             session,

@@ -59,6 +59,9 @@ from app.kernel.database import db
 whole_ledger: Hook[[Session, int], Ledger] = Hook()
 """Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""
 
+project_ledgers: Hook[[Session, Activity], dict[int, Ledger]] = Hook()
+"""Answered by ``finance.ledger`` with an own project's budget, books and forecast, for each year that has any."""
+
 
 class _Scope(Enum):
     ALL = auto()
@@ -110,8 +113,9 @@ def to_activity(row: Any) -> Activity:
 
 def build_initiative_activity(initiative: Initiative) -> Activity:
     if initiative.is_own:
+        ends_on = initiative.ends_on if initiative.is_described else None
         return build_project_activity(
-            initiative.name, initiative.activity_id, initiative.direction, initiative.former_names
+            initiative.name, initiative.activity_id, initiative.direction, initiative.former_names, ends_on
         )
     return build_funded_activity(
         initiative.name,

@@ -232,6 +232,11 @@ class BudgetPlan:
         line = self.lines[item.line]
         return find_purpose(line, item.counts_as or self.line_activities.get(line.key))
 
+    def find_ended_project(self, item: BudgetItem, year: int) -> Activity | None:
+        """Return the own project that a row is a cost of, if its last day is before a year."""
+        project = self.purpose_of(item)
+        return project if project and project.ends_before(year) else None
+
     @property
     def adopted(self) -> bool:
         """Say whether the board has decided it."""
@@ -363,6 +368,7 @@ def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[
     """Roll an earlier budget forward to a year, repeating its last planned year as needed.
 
     An initiative ends with the plan, and its money goes to the unallocated part of its line.
+    That of an own project is not carried past the year of its last day.
     """
     last_offset = earlier_plan.planned_years[-1] - earlier_plan.year
     rolled_amounts: dict[BudgetItem, list[int]] = {}
@@ -371,7 +377,8 @@ def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[
             source_offset = year + year_offset - earlier_plan.year
             has_ended = source_offset > last_offset and item.line in FRAME_LINES
             row = rolled_amounts.setdefault(BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS])
-            row[year_offset] += years[min(source_offset, last_offset)]
+            if not earlier_plan.find_ended_project(item, year + year_offset):
+                row[year_offset] += years[min(source_offset, last_offset)]
     return {item: tuple(years) for item, years in rolled_amounts.items()}
 
 

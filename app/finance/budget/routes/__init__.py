@@ -9,7 +9,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
-from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, ended_projects
 from app.finance.budget.forms import ForecastForm, FormData, TieForm
 from app.finance.budget.services import following_up
 from app.finance.ledger.queries import Sources, read_outlook
@@ -66,6 +66,9 @@ def year(year: int) -> ViewResponse:
         money=outlook.table(lambda row, column: f"{row_url_prefix}{row}#{column}"),
         hindsight=sources.hindsight(year),
         unknown=outlook.paid_unknown,
+        ended_warnings=ended_projects.list_warnings(outlook.plan, [year])
+        if outlook.plan and not outlook.closed
+        else [],
         **year_context,
     )
 

@@ -14,7 +14,7 @@ from app.association.register.domain import CasePanel
 from app.decisions.matters.routes import list_between_notes, redirect_to_paragraph
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes, services
-from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, pasting
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, ended_projects, pasting
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting, outside
@@ -110,7 +110,11 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
         **year_context,
-        **(_build_warnings_context(session, plan) if budget is versions[0] else {"cautions": (), "equity": None}),
+        **(
+            _build_warnings_context(session, plan)
+            if budget is versions[0]
+            else {"cautions": (), "equity": None, "has_ended_projects": False}
+        ),
     )
 
 
@@ -123,7 +127,10 @@ def _build_warnings_context(session: Session, plan: rules.BudgetPlan) -> dict[st
     ]
     if equity and equity.warning:
         cautions.append({"text": equity.warning, "kind": "warning"})
-    return {"cautions": cautions, "equity": equity}
+    # The plan years of an adopted version are replaced by later budgets.
+    ended_warnings = ended_projects.list_warnings(plan, [plan.year] if plan.adopted else plan.years)
+    cautions += [{"text": text, "kind": "warning"} for text in ended_warnings]
+    return {"cautions": cautions, "equity": equity, "has_ended_projects": bool(ended_warnings)}
 
 
 def _iter_warnings(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
@@ -148,6 +155,11 @@ def _iter_warnings(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[s
 def begin(year: int) -> ViewResponse:
     """Create a new draft of a year's budget, and redirect to its edit page."""
     success_message = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
+    if earlier := queries.find_latest_adopted_until(db.session(), queries.require_budget_year(year)):
+        plan = queries.load_plan(db.session(), earlier)
+        left_out = ended_projects.map_amounts(plan, [plan_year for plan_year in plan.years if plan_year >= year])
+        if names := join_words(project.name for project in left_out):
+            success_message += f" Medel till {names} är inte med för åren efter slutdatum."
     routes.run_button_action(success_message, services.create_draft, versioned=False, year=year)
     draft = db.or_404(queries.find_open_version(db.session(), year))
     return redirect_to(".write", year=year, number=draft.number)
@@ -258,13 +270,14 @@ _BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
     "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw_proposal),
     "ta-tillbaka": ("Versionen är ett utkast igen.", outside.undo_external_adoption),
     "ta-bort": ("Utkastet är borttaget.", services.discard_draft),
+    "ta-bort-avslutade": ("Medlen för åren efter slutdatum är borttagna.", services.remove_ended_projects),
 }
 
 
 @pages.post(_VERSION_PATH)
 @requires(HANDLE_BUDGET)
 def act(year: int, number: int) -> ViewResponse:
-    """Unlock, revert or delete a budget version, depending on the button pressed."""
+    """Unlock, revert, trim or delete a budget version, depending on the button pressed."""
     if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of 0.1.0 and 0.2.0
         case_id = db.or_404(queries.find_budget_year(db.session(), year)).case_id
         return redirect_to_paragraph(case_id, url_for(".year", year=year))

@@ -14,6 +14,7 @@ from app.finance.books import queries as books
 from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget import queries
+from app.finance.budget.domain import ended_projects
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import YEAR_OFFSETS, ZERO_AMOUNTS, Amounts, BudgetItem, BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
@@ -97,6 +98,8 @@ def _attach_projects(session: Session, amounts: Amounts) -> Amounts:
 def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     """Create a year's next draft, from its adopted version or else from known figures.
 
+    An own project gets nothing for the years after its last day.
+
     Raises:
         DomainError: ``budget.open``.
     """
@@ -115,6 +118,7 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     draft = Budget(year=year, number=number, state=BudgetState.DRAFT)
     amounts, draft.reserved = rules.apply_new_names(amounts, latest_adopted.reserved if latest_adopted else [])
     _set_amounts(session, draft, amounts)
+    _set_amounts(session, draft, ended_projects.leave_out(queries.load_plan(session, draft)).amounts)
     session.add(draft)
     record_change(session, actor, budget_year, "begun", f"påbörjade version {number} av budgeten för {year}")
     return draft
@@ -218,6 +222,26 @@ def save_draft(
     previous_text = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
     message = f"ändrade version {budget.number} av budgeten för {budget.year}"
     _record_audit(session, actor, budget_year, "written", message, replaced=[("Före ändringen", previous_text)])
+
+
+def remove_ended_projects(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
+    """Remove what a draft gives own projects after their last day; the log keeps the amounts.
+
+    Raises:
+        DomainError: ``budget.changed``, ``budget.locked``.
+    """
+    lock_budget_year(session, budget.year, version)
+    plan = ended_projects.leave_out(queries.load_plan(session, budget))
+    amounts = {item: years for item, years in plan.amounts.items() if any(years)}
+    save_draft(
+        session,
+        actor=actor,
+        budget=budget,
+        version=version,
+        amounts=amounts,
+        comment=budget.comment,
+        reserved=budget.reserved,
+    )
 
 
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:

@@ -9,15 +9,21 @@ from app.funding.ledger.domain import Entry, Stage
 OVERLAP_TEXT = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
 
 
-def _compute_expected(row: LedgerRow) -> tuple[int, str]:
+def _compute_from_budget(row: LedgerRow, year: int) -> tuple[int, str]:
+    if row.is_unallocated:
+        return 0, "Det som inte är fördelat räknas in först när det beviljas"
+    if (project := row.item.activity) and project.ends_before(year):
+        return 0, f"Budgeten räknas inte in, eftersom projektets slutdatum är {project.ends_on}"
+    return row.budget or 0, "Budgeten"
+
+
+def _compute_expected(row: LedgerRow, year: int) -> tuple[int, str]:
     """Return a row's expected full-year öre, ignoring the books, and the reason."""
     committed, owner_estimates = row.committed, row.entries_at(Stage.OWNER_ESTIMATE)
     if office_estimates := row.entries_at(Stage.OFFICE_ESTIMATE):
         return office_estimates[-1].ore, f"Kansliets bedömning {office_estimates[-1].day}: {office_estimates[-1].text}"
     if committed is None:
-        if row.is_unallocated:
-            return 0, "Det som inte är fördelat räknas in först när det beviljas"
-        return row.budget or 0, "Budgeten"
+        return _compute_from_budget(row, year)
     if owner_estimates and owner_estimates[-1].ore < committed:
         return owner_estimates[-1].ore, f"Insatsägarens besked: {owner_estimates[-1].text}"
     if is_contribution(row.line.key):
@@ -25,12 +31,12 @@ def _compute_expected(row: LedgerRow) -> tuple[int, str]:
     return committed, "Det beviljade minus det återförda" if row.entries_at(Stage.RETURNED) else "Hela det beviljade"
 
 
-def _compute_forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
+def _compute_forecast(row: LedgerRow, year: int, *, is_closed: bool) -> tuple[int, str]:
     """Return (öre, reason): the booked amount if closed or higher, else the expected."""
     booked = row.sum(Stage.BOOKED)
     if is_closed:
         return booked or 0, "Det bokförda: hela året är inläst"
-    ore, reason = _compute_expected(row)
+    ore, reason = _compute_expected(row, year)
     if booked is not None and (booked > ore or not (ore or row.entries_at(Stage.OFFICE_ESTIMATE))):
         return booked, "Det som redan är bokfört, eftersom det är mer än väntat"
     return ore, reason
@@ -57,6 +63,6 @@ def add_forecast(rows: Sequence[LedgerRow], year: int, *, is_closed: bool) -> No
         row.entries.append(Entry(Stage.FORECAST, row.purpose, year, ore, reason, line=row.line.key))
 
     for row in rows:
-        add(row, *_compute_forecast(row, is_closed=is_closed))
+        add(row, *_compute_forecast(row, year, is_closed=is_closed))
     for row, ore in list(find_overlaps(rows, lambda row: row.sum(Stage.FORECAST))):
         add(row, -ore, OVERLAP_TEXT)

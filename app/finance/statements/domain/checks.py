@@ -63,6 +63,10 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("closing", "opening", "change"),
         ("investing", "equipment", "securities"),
     ],
+    "directions": [
+        *((f"{line}_total", line, f"{line}_out", f"{line}_in") for line in lines.FRAME_LINES),
+        ("total", *(f"{line}{part}" for line in lines.FRAME_LINES for part in ("", "_out", "_in")), "unknown"),
+    ],
     "note_fixed_assets": [
         ("acquisition", "acquisition_opening", "purchases"),
         ("accumulated", "accumulated_opening", "depreciation", "disposals"),
@@ -99,6 +103,8 @@ _EQUAL_CELLS = (
     ("balance_sheet.cash", "operating.cash"),
     ("balance_sheet.cash", "cash_flow.closing"),
     ("operating.initiatives", "-costs.total"),
+    ("directions.total", "costs.total"),
+    *((f"directions.{line}", f"note_2.{line}") for line in lines.FRAME_LINES),
     ("income_statement.result", "balance_requirement.result"),
     ("income_statement.depreciation", "-note_depreciation.total"),
     ("income_statement.depreciation", "note_fixed_assets.depreciation"),

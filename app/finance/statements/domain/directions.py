@@ -3,22 +3,34 @@
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from app.finance.books.domain.lines import FRAME_LINES
+from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL, STRUCTURAL
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
 from app.finance.statements.domain import Column, Item, MissingInput, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, format_period_heading
-from app.funding.applications.domain import InitiativeDirection
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.domain.prose import Caveat, ProseField
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
 from app.kernel.core.money import NBSP, sum_by_key
 
+# The rows "individual" and "structural" have the labels of the note on costs, and so must have its amounts.
 _ITEMS = (
-    Item(InitiativeDirection.INDIVIDUAL.value, "Individinriktade insatser"),
-    Item(InitiativeDirection.STRUCTURAL.value, "Strukturövergripande insatser"),
+    Item(INDIVIDUAL, "Individinriktade insatser"),
+    Item(f"{INDIVIDUAL}_out", "Avgår: den del som är strukturövergripande", rare=True),
+    Item(f"{INDIVIDUAL}_in", "Tillkommer: individinriktat på andra rader", rare=True),
+    total_item(f"{INDIVIDUAL}_total", "Summa individinriktat"),
+    Item(STRUCTURAL, "Strukturövergripande insatser"),
+    Item(f"{STRUCTURAL}_out", "Avgår: den del som är individinriktad", rare=True),
+    Item(f"{STRUCTURAL}_in", "Tillkommer: strukturövergripande på andra rader", rare=True),
+    total_item(f"{STRUCTURAL}_total", "Summa strukturövergripande"),
     Item("unknown", "Inte fördelat på inriktning", rare=True),
     total_item("total", "Summa insatser"),
+)
+_ADJUSTMENT_KEYS = tuple(f"{line}_{way}" for line in FRAME_LINES for way in ("out", "in"))
+_SUBTOTAL_KEYS = tuple(f"{line}_total" for line in FRAME_LINES)
+_ADJUSTMENT_REMARK = (
+    "Noten om verksamhetens kostnader följer kontona. Summorna här följer varje insats inriktning, "
+    "och omfattar också löner, hyror och andra kostnader som i noten står på andra rader."
 )
 _ALL_COSTS, _WITH_PARTICIPANTS = "kostnader.insatser", "kostnader.insatser_med_deltagare"
 
@@ -38,24 +50,37 @@ def _find_direction(activity: Activity, line: str) -> str:
     return line if line in FRAME_LINES else "unknown"
 
 
+def _iter_row_amounts(booked: BookOutcome) -> Iterator[tuple[str, int]]:
+    """Yield (row key, öre), leading from the line that a cost is booked on to its initiative's direction."""
+    for activity, line, ore in _list_costs(booked):
+        direction = _find_direction(activity, line)
+        yield "total", ore
+        if direction == "unknown":
+            yield direction, ore
+            continue
+        yield f"{direction}_total", ore
+        if line in FRAME_LINES:
+            yield line, ore
+        if line != direction:
+            yield f"{direction}_in", ore
+            if line in FRAME_LINES:
+                yield f"{line}_out", -ore
+
+
 def _build_column(booked: BookOutcome) -> Column:
-    ore = sum_by_key((_find_direction(activity, line), ore) for activity, line, ore in _list_costs(booked))
-    amounts = {item.key: ore[item.key] for item in _ITEMS} | {"total": ore.total()}
-    return Column(f"Utfall {format_period_heading(booked)}", amounts)
+    ore = sum_by_key(_iter_row_amounts(booked))
+    return Column(f"Utfall {format_period_heading(booked)}", {item.key: ore[item.key] for item in _ITEMS})
 
 
 def build_table(books: Books) -> Table | None:
-    """Build the split between individual and structural work, which no note gives."""
-    costs = _list_costs(books.now)
-    if not costs:
+    """Build the split between individual and structural work, starting from the note's two rows."""
+    if not _list_costs(books.now):
         return None
-    remark = (
-        "Här ingår insatsernas löner, hyror och andra kostnader, som i noterna står på egna rader."
-        if any(line not in FRAME_LINES for _, line, _ in costs)
-        else ""
-    )
     columns = [_build_column(booked) for booked in (books.now, books.before) if booked]
-    return build_amounts_table("directions", "Kostnad per inriktning", _ITEMS, columns, remark)
+    is_adjusted = any(column.ore[key] for column in columns for key in _ADJUSTMENT_KEYS)
+    items = [item for item in _ITEMS if is_adjusted or item.key not in _SUBTOTAL_KEYS]
+    remark = _ADJUSTMENT_REMARK if is_adjusted else ""
+    return build_amounts_table("directions", "Kostnad per inriktning", items, columns, remark)
 
 
 @dataclass(frozen=True, slots=True)

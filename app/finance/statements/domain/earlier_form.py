@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from app.finance.books.domain.lines import FRAME_LINES
 from app.finance.statements.domain.income_statement import BUDGET, FORECAST, SAME_PERIOD
 from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
@@ -46,10 +47,18 @@ def _restate_income_statement(table: Table) -> Table:
     return replace(table, columns=headings, rows=tuple(map(restate_row, table.rows)))
 
 
-# By table: a row that the statutory form always has and the earlier one never had, and the way back.
+def _restate_directions(table: Table) -> Table:
+    """Keep one row for each direction, with its whole cost."""
+    rows = {row.key: row for row in table.rows}
+    whole_costs = (replace(rows[line], cells=rows.get(f"{line}_total", rows[line]).cells) for line in FRAME_LINES)
+    return replace(table, rows=(*whole_costs, *(rows[key] for key in ("unknown", "total") if key in rows)))
+
+
+# By table: a row that the earlier form never had, and the way back for a frozen table without it.
 _RESTATEMENTS = {
     "balance_sheet": ("equity_heading", _restate_balance_sheet),
     "income_statement": ("net_cost", _restate_income_statement),
+    "directions": ("individual_total", _restate_directions),
 }
 
 
@@ -65,8 +74,8 @@ def restate(today: Iterable[Table], frozen: Iterable[Table]) -> list[Table]:
             if not table.key.startswith(_NEWER_TABLE_PREFIXES):
                 restated.append(table)
         elif table.key in _RESTATEMENTS:
-            statutory_row, restate_table = _RESTATEMENTS[table.key]
-            restated.append(table if statutory_row in frozen_rows[table.key] else restate_table(table))
+            newer_row, restate_table = _RESTATEMENTS[table.key]
+            restated.append(table if newer_row in frozen_rows[table.key] else restate_table(table))
         else:
             restated.append(table)
     return restated

@@ -35,6 +35,7 @@ class Activity:
     payments_known_on: date | None = field(compare=False, default=None)  # when the office entered those
     case_number: str = field(compare=False, default="")
     former_names: tuple[str, ...] = field(compare=False, default=())  # of an own project, oldest first
+    ends_on: date | None = field(compare=False, default=None)  # of an own project that is described
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -49,6 +50,10 @@ class Activity:
     def is_called(self, name: str) -> bool:
         """Say whether it has or has had a name."""
         return normalize_name(name) in map(normalize_name, self.names)
+
+    def ends_before(self, year: int) -> bool:
+        """Say whether it is an own project whose last day is in an earlier year."""
+        return self.ends_on is not None and self.ends_on.year < year
 
     def lacks_payments(self, known_on: date | None) -> bool:
         """Say whether its earlier payments were still to be entered when a day ended; None means now."""
@@ -95,10 +100,19 @@ def build_project_activity(
     project_id: int | None = None,
     direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL,
     former_names: Iterable[str] = (),
+    ends_on: date | None = None,
 ) -> Activity:
     """Build an activity that has no grant in Klubba; without an id it is not saved yet."""
     key = f"project-{project_id}" if project_id else f"new-{name}"
-    return Activity(key, ActivityKind.PROJECT, name, direction, project_id=project_id, former_names=tuple(former_names))
+    return Activity(
+        key,
+        ActivityKind.PROJECT,
+        name,
+        direction,
+        project_id=project_id,
+        former_names=tuple(former_names),
+        ends_on=ends_on,
+    )
 
 
 def label_activities(activities: Iterable[Activity]) -> dict[Activity, str]:

@@ -1,5 +1,6 @@
 """An own project is an initiative without an application."""
 
+from dataclasses import replace
 from datetime import date
 from zlib import crc32
 
@@ -19,6 +20,7 @@ from app.finance.budget.domain.pasting import map_items_by_name
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import adopting, outside
 from app.finance.ledger.queries import read_ledger
+from app.finance.statements.domain import Column, Frozen, Item, build_amounts_table, checks, total_item
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
@@ -196,7 +198,10 @@ def test_annual_report_has_the_project_and_sets_its_participants_against_its_cos
 
     assert read_rows(next(table for table in computed.tables if table.key == "directions")) == {
         "Individinriktade insatser": 300_000,
-        "Strukturövergripande insatser": 300_000,
+        "Summa individinriktat": 300_000,
+        "Strukturövergripande insatser": 100_000,
+        "Tillkommer: strukturövergripande på andra rader": 200_000,
+        "Summa strukturövergripande": 300_000,
         "Summa insatser": 600_000,
     }
     assert "insatser som står för 50\xa0% av kostnaden" in computed.exhibits["initiatives"][0]
@@ -335,3 +340,120 @@ def test_projects_are_described_and_reported_without_the_module_for_applications
     assert [lack.href for lack in lacks if "inte beskrivet" in lack.text] == [f"/insatser/{office.dialogue.id}"]
     sign_in(applicant := new_client(), Role.APPLICANT)
     assert applicant.get("/insatser").tree.xpath("//nav[@aria-label='Huvudmeny']//a[@href='/insatser']") == []
+
+
+def test_a_label_has_one_amount_when_a_project_is_booked_on_the_other_directions_account(office):
+    office.describe(office.team, direction="structural")
+
+    computed = build_statements(office.session, PaperKind.ANNUAL, 2016)
+
+    tables = {table.key: table for table in computed.tables}
+    assert read_rows(tables["note_2"])["Individinriktade insatser"] == 300_000
+    assert read_rows(tables["directions"]) == {
+        "Individinriktade insatser": 300_000,
+        "Avgår: den del som är strukturövergripande": -300_000,
+        "Summa individinriktat": 0,
+        "Strukturövergripande insatser": 100_000,
+        "Tillkommer: strukturövergripande på andra rader": 500_000,
+        "Summa strukturövergripande": 600_000,
+        "Summa insatser": 600_000,
+    }
+    assert [fault.text for fault in computed.faults if fault.rule == "ADD"] == []
+
+    def build_earlier_table(individual, structural):
+        ore = {"individual": individual, "structural": structural, "total": individual + structural}
+        items = [Item("individual", "Individ"), Item("structural", "Struktur"), total_item("total", "Summa")]
+        return build_amounts_table("directions", "Kostnad per inriktning", items, [Column("Utfall 2016", ore)])
+
+    earlier = build_earlier_table(0, 600_000_00)
+    assert [(fault.key, fault.stops) for fault in checks.check_sums([tables["note_2"], earlier])] == [
+        ("ADD:directions.individual.0=note_2.individual.0:-30000000", True),
+        ("ADD:directions.structural.0=note_2.structural.0:50000000", True),
+    ]
+    frozen = Frozen("Årsredovisning", "/", (earlier,))
+    assert list(checks.check_frozen_is_current(frozen, computed.tables)) == []
+    changed = replace(frozen, tables=(build_earlier_table(300_000_00, 300_000_00),))
+    assert [fault.rule for fault in checks.check_frozen_is_current(changed, computed.tables)] == ["LAST"]
+
+
+def read_years(budget):
+    return {row.name or row.line: (row.ore // 100, row.next_ore // 100, row.last_ore // 100) for row in budget.lines}
+
+
+def read_forecast(office, year):
+    return read_ledger(office.session, year).total(Measure.FORECAST, year, build_initiative_activity(office.team))
+
+
+def test_a_draft_remarks_on_an_ended_project_and_keeps_its_money_until_the_office_removes_it(office):
+    draft = office.write_budget(2018, {"Teamet": 320_000, "Dialogen": 50_000})
+    assert read_forecast(office, 2018) == 320_000_00
+
+    office.describe(office.team, ends_on="2017-10-31")
+
+    remark = "Projektet Teamet slutar den 31 oktober 2017, men har 320"
+    assert read_years(draft)["Teamet"] == (320_000,) * 3
+    assert read_forecast(office, 2018) == 0
+    assert remark in office.client.get("/ekonomi/2018").words
+    lacks = build_statements(office.session, PaperKind.PLAN, 2018).lacks
+    assert [(lack.href, lack.stops) for lack in lacks if remark in lack.text] == [("/budget/2018", False)]
+
+    office.describe(office.team, ends_on="2018-01-31")
+
+    assert read_forecast(office, 2018) == 320_000_00
+    page = office.client.get("/budget/2018")
+    assert "slutar den 31 januari 2018, men har 320 000 kr för 2019 och 320 000 kr för 2020" in page.words
+    [form] = page.tree.xpath("//form[.//input[@value='ta-bort-avslutade']]")
+    office.client.post(form.get("action"), data={field.get("name"): field.get("value") for field in form.iter("input")})
+    office.session.expire_all()
+    assert read_years(draft) == {"Teamet": (320_000, 0, 0), "Dialogen": (50_000,) * 3}
+    assert draft.reserved == ["Dialogen", "Teamet"]
+    assert "slutar den" not in office.client.get("/budget/2018").words
+
+
+def test_an_adopted_budget_keeps_an_ended_project_and_new_drafts_leave_it_out(office):
+    session = office.session
+    adopted = office.write_budget(2017, {"Teamet": 320_000})
+    outside.record_external_adoption(session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted))
+    office.describe(office.team, ends_on="2017-10-31")
+
+    version = office.budget_args(adopted)["version"]
+    office.client.post("/budget/2017/1", data={"do": "ta-bort-avslutade", "version": version})
+    page = office.client.post("/budget/2018", follow_redirects=True)
+    revision = budgeting.create_draft(session, actor=office.actor, year=2017)
+
+    assert read_years(adopted) == {"Teamet": (320_000,) * 3}
+    assert read_years(revision) == {"Teamet": (320_000, 0, 0)}
+    assert read_years(budgets.find_open_version(session, 2018)) == {}
+    assert "Medel till Teamet är inte med för åren efter slutdatum" in page.words
+
+
+def test_its_page_has_every_year_with_money(office):
+    adopted = office.write_budget(2017, {"Teamet": 320_000})
+    outside.record_external_adoption(
+        office.session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted)
+    )
+    office.describe(office.team)
+
+    words = office.client.get(f"/insatser/{office.team.id}").words
+
+    assert "Prognos 2016 – 300 000 kr 300 000 kr 2017 320 000 kr – 320 000 kr" in words
+
+
+def test_the_office_creates_a_project_that_a_budget_then_finds_by_name(office):
+    [path] = office.client.get("/insatser").tree.xpath("//a[normalize-space()='Skapa eget projekt']/@href")
+
+    def create(name, **values):
+        values = DESCRIPTION | {"name": name, "direction": "structural"} | values
+        return office.client.post(path, data=office.client.get(path).form() | values, follow_redirects=True)
+
+    assert create("Felet", ends_on="2014-01-01").status_code == 422
+    assert "Inget är budgeterat eller bokfört" in create("Bron").words
+    assert create("BRON").status_code == 422
+    assert create("Dialogen").request.path == f"/insatser/{office.dialogue.id}"
+    office.session.expire_all()
+    budget = office.write_budget(2017, {"Bron": 5_000})
+
+    projects = {row.name: row for row in queries.list_all_initiatives(office.session)}
+    assert sorted(projects) == ["Bron", "Dialogen", "Teamet"]
+    assert (projects["Bron"].direction, projects["Bron"].case.heading) == ("structural", "Eget projekt: Bron")
+    assert [row.activity_id for row in budget.lines] == [projects["Bron"].activity_id]

@@ -1,0 +1,47 @@
+"""Money that a budget gives an own project for the years after its last day. Pure, in öre."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection
+from dataclasses import replace
+
+from app.finance.budget.domain.plan import BudgetPlan
+from app.funding.ledger.domain.activities import Activity
+from app.kernel.core.money import format_kronor
+from app.kernel.text.swedish import format_day, join_words
+
+
+def map_amounts(plan: BudgetPlan, years: Collection[int]) -> dict[Activity, Counter[int]]:
+    """Map each project that has money after its end, in any of some years, to that money by year."""
+    ore_by_project: dict[Activity, Counter[int]] = defaultdict(Counter)
+    for item, amounts in plan.amounts.items():
+        for year, ore in zip(plan.years, amounts, strict=True):
+            if ore and year in years and (project := plan.find_ended_project(item, year)):
+                ore_by_project[project][year] += ore
+    return dict(ore_by_project)
+
+
+def leave_out(plan: BudgetPlan) -> BudgetPlan:
+    """Return a version without that money. It goes to no other row, as that would raise the frame unasked."""
+    amounts = {
+        item: tuple(
+            0 if plan.find_ended_project(item, year) else ore
+            for year, ore in zip(plan.years, yearly_amounts, strict=True)
+        )
+        for item, yearly_amounts in plan.amounts.items()
+    }
+    return replace(plan, amounts=amounts)
+
+
+def list_warnings(plan: BudgetPlan, years: Collection[int]) -> list[str]:
+    """List a warning for each project that has money after its end, in any of some years."""
+    advice = (
+        "Budgeten är fastställd, men prognosen räknar inte med medlen. Ändra slutdatum om projektet fortsätter."
+        if plan.adopted
+        else "Ta bort medlen ur budgeten, eller ändra slutdatum om projektet fortsätter."
+    )
+    warnings = []
+    for project, ore_by_year in map_amounts(plan, years).items():
+        amounts = join_words(f"{format_kronor(ore)} för {year}" for year, ore in sorted(ore_by_year.items()))
+        last_day = format_day(project.ends_on) if project.ends_on else ""
+        warnings.append(f"Projektet {project.name} slutar den {last_day}, men har {amounts} i budgeten. {advice}")
+    return warnings
