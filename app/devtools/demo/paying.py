@@ -13,6 +13,7 @@ from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import spread_over_lines
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services.reviewing import confirm_as_shown
 from app.kernel.core.actor import Actor, Role
 from app.kernel.text.table_writer import Ore, to_csv
 
@@ -35,7 +36,9 @@ def play_payments(cast: Cast, today: date) -> None:
         requested_on = _choose_request_day(session, initiative, ore, today)
         with frozen_on(requested_on):
             row = _create_checked_request(session, clerk, initiative, ore, "årets första period")
-            requesting.approve_request(session, actor=director, row=row, version=row.version_id)
+            requesting.approve_request(
+                session, actor=director, row=row, version=row.version_id, review=confirm_as_shown(session, row)
+            )
             payment_list = requesting.create_payment_list(session, actor=clerk)
         with frozen_on(day := requested_on + timedelta(days=3)):
             requesting.mark_list_paid(session, actor=clerk, listed=payment_list, day=day)
@@ -79,6 +82,7 @@ def _create_checked_request(
         content_entered=RequestContent(amounts, f"Kostnader för {period}.", kind, giro, payee.signatory),
         uploads=[("Kostnader.csv", book)],
     )
-    for step in (requesting.submit_request, requesting.mark_request_checked):
-        step(session, actor=clerk, row=row, version=row.version_id)
+    requesting.submit_request(session, actor=clerk, row=row, version=row.version_id)
+    review = confirm_as_shown(session, row)
+    requesting.mark_request_checked(session, actor=clerk, row=row, version=row.version_id, review=review)
     return row

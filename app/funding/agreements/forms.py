@@ -14,9 +14,11 @@ from wtforms.validators import InputRequired, Optional
 from app.funding.agreements.domain import SIGNED_WORDS, PlannedPayment, PlannedReport, SignedBy, Terms
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost, get_category_label
 from app.funding.applications.forms import NumbersForm
+from app.kernel.core.money import format_kronor
 from app.kernel.http import forms
 from app.kernel.text.notation import Notation
 from app.kernel.text.rich_text import RichText
+from app.kernel.text.swedish import join_words
 
 
 class ReportRow(Plain):
@@ -37,8 +39,8 @@ class PaymentRow(Plain):
 PARTS = {
     "budget": ("costs",),
     "redovisning": ("reports",),
-    "utbetalning": ("payments",),
-    "villkor": ("terms",),
+    "utbetalning": ("payments", "early_reason"),
+    "villkor": ("terms", "amounts_confirmed"),
     "underskrifter": ("our_signatory", "owner_signatory"),
 }
 _LISTS = ("costs", "reports", "payments")
@@ -60,6 +62,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
     parts: Collection[str] = ()
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
+    other_amounts: tuple[int, ...] = ()  # that the saved terms name beside the ruling
 
     @property
     def granted_ore(self) -> int:
@@ -75,8 +78,10 @@ class AgreementForm(NumbersForm, forms.EditForm):
 
     def to_terms(self) -> Terms:
         """Return the draft with the form's input, leaving out empty rows."""
-        names = ("terms", *PARTS["underskrifter"])
+        names = ("terms", "early_reason", *PARTS["underskrifter"])
         changes: dict[str, Any] = {name: self[name].data or "" for name in names if name in self}
+        if "amounts_confirmed" in self:
+            changes["confirmed_amounts"] = self.other_amounts if self["amounts_confirmed"].data else ()
         if "costs" in self:
             changes["budget"] = self._build_budget()
         if "reports" in self:
@@ -126,6 +131,7 @@ def build_agreement_form(
     *,
     version: int,
     agreement_id: int | None,
+    other_amounts: Sequence[int] = (),
 ) -> AgreementForm:
     """Build the form for these parts. A cost row has an amount for each year that is granted or budgeted."""
     years = sorted({*granted, *(int(year) for cost in draft.budget.costs for year in cost.amounts)})
@@ -139,14 +145,24 @@ def build_agreement_form(
         "costs": FieldList(FormField(type("CostRow", (Plain,), row_fields)), "Budget"),
         "reports": FieldList(FormField(ReportRow), "Rapporter"),
         "payments": FieldList(FormField(PaymentRow), "Utbetalningar"),
+        "early_reason": forms.TextField(
+            "Skäl till förskott",
+            limit=300,
+            description="Behövs bara om medel för ett senare år betalas ut tidigare. Står inte i överenskommelsen.",
+        ),
         "terms": forms.ProseField("Övriga villkor"),
         "our_signatory": forms.TextField("Undertecknar för förbundet", description="Namn och titel."),
         "owner_signatory": forms.TextField("Undertecknar för insatsägaren", description="Namn och titel."),
     }
+    if other_amounts:
+        named = join_words(map(format_kronor, other_amounts))
+        fields["amounts_confirmed"] = BooleanField(f"Texten om {named} ändrar inte beslutets belopp")
+    is_confirmed = set(other_amounts) <= set(draft.confirmed_amounts)
     form = AgreementForm.with_fields(
         {name: field for name, field in fields.items() if find_part(name) in parts}
-        | {"draft": draft, "parts": frozenset(parts), "years": tuple(years), "granted": granted},
-        data={**_build_form_data(draft), "version": version},
+        | {"draft": draft, "parts": frozenset(parts), "years": tuple(years), "granted": granted}
+        | {"other_amounts": tuple(other_amounts)},
+        data={**_build_form_data(draft), "version": version, "amounts_confirmed": is_confirmed},
         owner_id=agreement_id,
     )
     if not form.is_submitted():

@@ -63,6 +63,12 @@ class Agreement(Base):
             "Förbundets företrädare i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on"
         ),
     )
+    # Why the plan pays a later year's money early. It is not printed.
+    early_reason: Mapped[str] = mapped_column(
+        default="", server_default="", info=holds.typed("Skäl till förskott i en överenskommelse")
+    )
+    # The öre that the terms name beside the ruling, and that the office has said do not change it.
+    confirmed_amounts: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
     signed_on: Mapped[date | None]
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered

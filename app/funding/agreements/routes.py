@@ -206,6 +206,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         tailoring.get_form_cost_categories(application.form),
         version=row.version_id if row else 0,
         agreement_id=row.id if row else None,
+        other_amounts=drafts.list_other_amounts(session, application, draft),
     )
     action = request.form.get("do", "")
     if not form.add_row(action) and form.save_on_submit(services.save_agreement, application) is not None:

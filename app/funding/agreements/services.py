@@ -71,6 +71,8 @@ def write_terms(agreement: Agreement, terms: Terms) -> None:
     agreement.budget = budget.serialize_budget(terms.budget)
     agreement.terms = terms.terms
     agreement.owner_signatory, agreement.our_signatory = terms.owner_signatory, terms.our_signatory
+    agreement.early_reason = terms.early_reason
+    agreement.confirmed_amounts = list(terms.confirmed_amounts) or None
     agreement.reports = [AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports]
     agreement.payments = [AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments]
 
@@ -89,7 +91,11 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     if agreement.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
     services.require_no_personal_numbers(
-        session, get_screening_place(agreement.application), services.IN_DECISION, terms=terms.terms
+        session,
+        get_screening_place(agreement.application),
+        services.IN_DECISION,
+        terms=terms.terms,
+        early_reason=terms.early_reason,
     )
     days = [report.due_on for report in terms.reports]
     if len(set(days)) < len(days):

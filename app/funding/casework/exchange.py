@@ -243,7 +243,7 @@ APPLICATION = exchange.Format(
         "agreements": _build_child_part(
             Agreement,
             "number",
-            omitted=_OMITTED_COLUMNS,
+            omitted=_OMITTED_COLUMNS | {"confirmed_amounts": exchange.Omitted("this office's answer about a draft")},
             parts={
                 "reports": exchange.FilePart(model=AgreementReport, parent="agreement_id", order=("due_on",)),
                 "payments": exchange.FilePart(model=AgreementPayment, parent="agreement_id", order=("due_on", "id")),
@@ -266,6 +266,7 @@ APPLICATION = exchange.Format(
     lists=(SINGLE_FILES,),
     later={
         "agreement.restates": 2,
+        "agreement.early_reason": 5,
         "application.declined_on": 2,
         "application.delegated_body_id": 3,
         "application_decision.ends_on": 2,

@@ -16,6 +16,7 @@ from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
 from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentRequest
+from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.table_writer import Cell, Ore, to_xlsx
@@ -80,6 +81,20 @@ def _describe_invoice(request: PaymentRequest) -> Iterator[str]:
         yield f"Projektkod: {request.project_code}"
 
 
+def _iter_review_blocks(session: Session, request: PaymentRequest) -> Iterator[dict[str, str]]:
+    """Yield the reason for early money and the conditions in effect. A secret decision is only cited."""
+    if request.early_reason:
+        yield {"stycke": f"Skäl till förskott: {request.early_reason}"}
+    for decided in list_conditions_in_effect(session, request.initiative.application_ids):
+        if decided.is_secret:
+            yield {"stycke": f"Villkor finns i {decided.citation}, som har en sekretessmarkering."}
+        else:
+            yield {"stycke": f"Villkor enligt {decided.citation}:"}
+            yield from ({"punkt": text} for text in decided.texts)
+    if request.approved_conditions:
+        yield {"stycke": "Villkoren är bekräftade vid attesten."}
+
+
 def build_request_context(session: Session, request: PaymentRequest, sent: str = "") -> dict[str, Any]:
     """Build the REKVISITION template data for a request that is not yet a payment."""
     initiative = request.initiative
@@ -97,7 +112,10 @@ def build_request_context(session: Session, request: PaymentRequest, sent: str =
         "referens": request.reference,
         "beslutet": _cite_decisions(list_paying_grants(session, request)),
         **build_request_table(queries.get_account(session, initiative), request.amounts),
-        "avser": parse_prose("\n\n".join([request.purpose, *_describe_invoice(request)])),
+        "avser": [
+            *parse_prose("\n\n".join([request.purpose, *_describe_invoice(request)])),
+            *_iter_review_blocks(session, request),
+        ],
         "underlag": [attachment.file_version.filename for attachment in request.files],
         "intyg": ASSURANCE,
         "foretradare": request.signatory,

@@ -9,6 +9,7 @@ from wtforms.validators import InputRequired, Optional
 from app.funding.payments.documents import ASSURANCE
 from app.funding.payments.domain import GIROS, RequestContent, format_giro_account
 from app.funding.payments.domain.account import Key, LineAccount
+from app.funding.payments.domain.review import Review
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.forms import (
     DateField,
@@ -21,6 +22,7 @@ from app.kernel.http.forms import (
     TextField,
     UploadsField,
     ValidationError,
+    VersionField,
     VersionForm,
 )
 from app.kernel.text.swedish import join_words
@@ -56,11 +58,26 @@ class SendForm(StepForm):
 
 
 class AccountForm(StepForm):
-    """A step that may include confirming a new account."""
+    """A step that may include confirming a new account and the grant's conditions, and a reason for early money."""
 
     confirmed = BooleanField(
         "Jag har stämt av kontot med mottagaren", description="Ring ett nummer som förbundet har sedan tidigare."
     )
+    conditions_shown = VersionField()
+    conditions_confirmed = BooleanField("Jag har läst beslutets villkor, och de tillåter den här utbetalningen")
+    early_reason = TextField("Skäl till förskott", limit=300, description=_MAILED)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        version = self.conditions_shown.data if self.conditions_confirmed.data else None
+        return super().service_kwargs | {"review": Review(version, self.early_reason.data or "")}
+
+    def show_conditions(self, version: int) -> None:
+        """Tie the tick to the conditions on the page, and clear one that was made for others."""
+        if self.conditions_shown.data != version:
+            self.conditions_confirmed.data = False
+        self.conditions_shown.data = version
+        self.early_reason.flags.optional = False
 
 
 class ApprovalForm(AccountForm, ReauthForm):

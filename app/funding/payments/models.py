@@ -83,6 +83,13 @@ class PaymentRequest(Base):
     account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     approved_on: Mapped[date | None]
+    # The ids of the decisions whose conditions the checker and the approver confirmed.
+    checked_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
+    approved_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
+    # why a later year's money is paid
+    early_reason: Mapped[str] = mapped_column(
+        default="", server_default="", info=holds.typed("Skäl till förskott i en rekvisition")
+    )
     # why it was returned, refused or stopped
     remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets besked om en rekvisition"))
     returned_on: Mapped[date | None]

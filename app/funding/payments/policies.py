@@ -1,12 +1,17 @@
-"""Withhold the notes on money entries in a confidential case (rule O3)."""
+"""Withhold the notes on money entries, and a decision's conditions, in a confidential case (rule O3)."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any, TypeVar, cast
 
 from sqlalchemy.orm import Session
 
+from app.association.register.domain import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.domain import APPROVE_REQUEST
 from app.funding.payments.models import LineChange, Payment, RepaymentClaim
+from app.funding.rulings.queries.conditions import DecidedConditions
 from app.kernel.core.actor import Actor
 
 WITHHELD = "Texten har en sekretessmarkering."
@@ -24,6 +29,17 @@ class _WithoutNotes:
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._row, name)
+
+
+def withhold_conditions(
+    session: Session, actor: Actor, initiative: Initiative, conditions: list[DecidedConditions]
+) -> list[DecidedConditions]:
+    """Hide the wording of secret decisions from all but the office, the approvers and the owner."""
+    if not any(decided.is_secret for decided in conditions) or actor.may(READ_REGISTER) or actor.may(APPROVE_REQUEST):
+        return conditions
+    if actor.person_id in initiatives.load_access(session, initiative).owner_side:
+        return conditions
+    return [replace(decided, texts=(WITHHELD,)) if decided.is_secret else decided for decided in conditions]
 
 
 def withhold_notes(session: Session, actor: Actor, rows: Sequence[Row]) -> list[Row]:

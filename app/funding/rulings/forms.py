@@ -56,7 +56,7 @@ class RulingForm(NumbersForm, forms.EditForm):
     ends_on = forms.DateField("Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta.")
 
     lines: Sequence[AppliedLine] = ()
-    new_end: date | None = None  # that a change asks for
+    new_end: date | None = None  # that is applied for, if a ruling may give another
 
     @property
     def cells(self) -> list[Cell]:

@@ -89,7 +89,7 @@ class ApplicationDecision(Base):
         ),
     )
     table_to: Mapped[date | None]  # the meeting that it is tabled to
-    ends_on: Mapped[date | None]  # of a change, when the board gives another than was asked
+    ends_on: Mapped[date | None]  # when the board gives another than was asked
     meeting_on: Mapped[date | None]  # the meeting whose agenda it is on
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]

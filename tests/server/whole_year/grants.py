@@ -46,9 +46,12 @@ def pay(director: Person, approver: Person, *, project_code: str) -> bytes:
     director.start("Granska rekvisition")
     is_new_account = director.has("label", "Jag har stämt av kontot")
     confirmation = {"check-confirmed": True} if is_new_account else {}
+    has_conditions = director.has("label", "Jag har läst beslutets villkor")
+    confirmation |= {"check-conditions_confirmed": True} if has_conditions else {}
     director.press("Lämna .* till attest", confirmation | {"check-project_code": project_code})
     assert not director.has("button", "Attestera")
-    approver.start("Attestera").confirm("Attestera")
+    conditions = {"approve-conditions_confirmed": True} if has_conditions else {}
+    approver.start("Attestera").confirm("Attestera", **conditions)
     director.start("Skapa en utbetalningslista").press("Skapa en utbetalningslista")
     payment_list = director.download("Hämta som Excel")
     director.press("Registrera listan som betald", day=today())

@@ -154,7 +154,7 @@ class RuledMatter(Protocol):
         """List what an adoption takes from each year that has a frame, beyond the ruling in effect."""
 
     def list_cautions(self, ruling: MatterRuling) -> list[str]:
-        """Say where an adoption goes against what others have decided."""
+        """Say where an adoption goes against what others have decided, or may not be what is meant."""
 
     def describe_between_meetings(self) -> list[str]:
         """Say what has been asked or decided between meetings without settling it, while it is pending."""

@@ -90,6 +90,8 @@ def review_form(form: Form) -> Review:
         return Review()
     terms = {term.name: term.default for term in fields.matter.fields}
     terms |= {name: form[f"{FIELD_PREFIX}{name}"].data for name in _name_amounts(fields)}
+    days = {term.name: form[f"{FIELD_PREFIX}{term.name}"].data for term in fields.terms if term.type is TermType.DATE}
+    terms |= {name: day.isoformat() for name, day in days.items() if day}
     return review_ruling(fields.matter, fields.matter.build_ruling(Verdict.ADOPT, terms))
 
 

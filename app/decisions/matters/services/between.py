@@ -19,10 +19,11 @@ _POSTPONED_WORDS = {Outcome.TABLED: "bordlade", Outcome.REFERRED_BACK: "återrem
 
 
 class Review(NamedTuple):
-    """What is shown of a grant before it binds: its total, and the frames that it exceeds."""
+    """What is shown of a grant before it binds: its total, the frames that it exceeds and its cautions."""
 
     total: str = ""
     warnings: Sequence[str] = ()
+    exceeds_frame: bool = False
 
     @property
     def digest(self) -> str:
@@ -32,7 +33,8 @@ class Review(NamedTuple):
 def review_ruling(matter: RuledMatter | None, ruling: MatterRuling | None) -> Review:
     if matter is None or ruling is None or ruling.verdict is not Verdict.ADOPT:
         return Review()
-    return Review(matter.summarize(ruling), describe_excesses(matter.list_frame_uses(ruling)))
+    excesses = describe_excesses(matter.list_frame_uses(ruling))
+    return Review(matter.summarize(ruling), [*excesses, *matter.list_cautions(ruling)], bool(excesses))
 
 
 def find_undecided_matter(session: Session, case_id: int | None) -> Matter | None:

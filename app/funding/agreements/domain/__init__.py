@@ -92,6 +92,14 @@ SENTENCES = {
     "agreement.report_twice": "Två rapporter har samma datum.",
     "agreement.report_early": "En rapport kan inte lämnas innan insatsen börjar den {day}.",
     "agreement.payments": ("Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."),
+    "agreement.pays_early": (
+        "Planen betalar ut {amount} redan {year} av medel som är beviljade för ett senare år. "
+        "Flytta utbetalningen, eller skriv skälet till förskottet."
+    ),
+    "agreement.other_amounts": (
+        "Övriga villkor nämner {named}, men beslutet gäller {granted}. "
+        "Ändra texten, eller bekräfta att den inte ändrar beslutets belopp."
+    ),
     "agreement.payment_positive": "Varje utbetalning ska vara större än noll.",
     "agreement.no_owner_signatory": "Skriv vem som undertecknar för insatsägaren.",
     "agreement.no_our_signatory": "Skriv vem som undertecknar för förbundet.",
@@ -144,6 +152,8 @@ class Terms:
     terms: str = ""
     owner_signatory: str = ""
     our_signatory: str = ""
+    early_reason: str = ""
+    confirmed_amounts: tuple[int, ...] = ()
 
     @property
     def planned_ore(self) -> int:
@@ -260,7 +270,7 @@ def check_terms(
     return [
         *_check_budget(terms.budget, granted),
         *report_errors,
-        *_check_payments(terms.payments, sum(granted.values())),
+        *(_check_payments(terms.payments, sum(granted.values())) or _check_early_payments(terms, granted)),
         *_check_signatories(terms),
     ]
 
@@ -305,6 +315,19 @@ def _check_payments(payments: Sequence[PlannedPayment], granted: int) -> list[Do
         return []
     details = {"sum": format_kronor(planned), "granted": format_kronor(granted)}
     return [DomainError("agreement.payments", field="payments", **details)]
+
+
+def _check_early_payments(terms: Terms, granted: Mapping[int, int]) -> list[DomainError]:
+    """Ask for a reason if the plan has paid more by the end of a year than is granted until then."""
+    if terms.early_reason:
+        return []
+    for year in sorted({payment.due_on.year for payment in terms.payments}):
+        planned_ore = sum(payment.ore for payment in terms.payments if payment.due_on.year <= year)
+        early_ore = planned_ore - sum(ore for granted_year, ore in granted.items() if granted_year <= year)
+        if early_ore > 0:
+            amount = format_kronor(early_ore)
+            return [DomainError("agreement.pays_early", field="early_reason", amount=amount, year=year)]
+    return []
 
 
 def _check_signatories(terms: Terms) -> list[DomainError]:
@@ -411,6 +434,7 @@ def follow_ruling(draft: Terms, before: Terms, after: Terms) -> Terms:
         budget=budget,
         reports=after.reports if draft.reports == before.reports else draft.reports,
         payments=after.payments if draft.payments == before.payments else draft.payments,
+        confirmed_amounts=(),  # they were compared with the earlier ruling
     )
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
+from app.association.register.domain.amounts import list_named_amounts
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
 from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
@@ -22,7 +23,7 @@ from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
 from app.kernel.core.errors import DomainError
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +134,7 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
         terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
         our_signatory=signatory_queries.propose_signatory(session, application, old_terms.our_signatory),
+        early_reason=old_terms.early_reason,
     )
 
 
@@ -182,6 +184,8 @@ def read_terms(agreement: Agreement) -> Terms:
         terms=agreement.terms,
         owner_signatory=agreement.owner_signatory,
         our_signatory=agreement.our_signatory,
+        early_reason=agreement.early_reason,
+        confirmed_amounts=tuple(agreement.confirmed_amounts or ()),
     )
 
 
@@ -191,6 +195,7 @@ def list_open_points(session: Session, application: Application, terms: Terms) -
         *check_not_below_paid(session, application),
         *_check_lines_match_decision(session, application, terms),
         *_check_reports_follow_revision(session, application, terms),
+        *_check_other_amounts(session, application, terms),
         *signatory_queries.check_signatory(session, application, terms.our_signatory),
     ]
     return decision_errors + domain.check_terms(
@@ -199,6 +204,32 @@ def list_open_points(session: Session, application: Application, terms: Terms) -
         starts_on=application.starts_on or clock.today(),
         continues_earlier=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
     )
+
+
+def list_other_amounts(session: Session, application: Application, terms: Terms) -> list[int]:
+    """List the öre that Övriga villkor name, and that neither the ruling nor the call's own terms have."""
+    named = list_named_amounts([terms.terms])
+    if not named:
+        return []
+    granted = sum_granted_by_year(session, application)
+    conditions = get_conditions(session, application).texts
+    decided = {
+        sum(granted.values()),
+        *granted.values(),
+        *_get_decided_lines(session, application).values(),
+        *(cost.total for cost in _build_granted_budget(session, application, granted).costs),
+        *list_named_amounts([*conditions, application.form.terms or ""]),
+    }
+    return [ore for ore in named if ore not in decided]
+
+
+def _check_other_amounts(session: Session, application: Application, terms: Terms) -> list[DomainError]:
+    amounts = [ore for ore in list_other_amounts(session, application, terms) if ore not in terms.confirmed_amounts]
+    if not amounts:
+        return []
+    named = join_words(map(money.format_kronor, amounts))
+    granted = money.format_kronor(sum(sum_granted_by_year(session, application).values()))
+    return [DomainError("agreement.other_amounts", field="amounts_confirmed", named=named, granted=granted)]
 
 
 def check_not_below_paid(session: Session, application: Application) -> list[DomainError]:
@@ -239,7 +270,9 @@ def _get_decided_lines(session: Session, application: Application) -> Mapping[Li
 def _check_reports_follow_revision(session: Session, application: Application, terms: Terms) -> list[DomainError]:
     """Return an error if a revised ruling has moved the end past the draft's final report."""
     decision = ruling_queries.find_decision_in_effect(session, application.id)
-    ends_on = decision.ends_on if decision and decision.cause else None
+    ends_on = None
+    if decision and decision.cause:
+        ends_on = decision.ends_on if application.form.change else application.ends_on
     if ends_on and any(report.final and report.due_on < ends_on for report in terms.reports):
         return [DomainError("agreement.final_report_early", field="reports", day=ends_on.isoformat())]
     return []

@@ -116,6 +116,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
             ),
             terms=domain.merge_terms([agreement.terms for agreement in agreements]),
             our_signatory=agreements[-1].our_signatory,
+            early_reason=next((each.early_reason for each in reversed(agreements) if each.early_reason), ""),
         ),
         paid=paid,
         moved=moves,

@@ -222,6 +222,9 @@ SENTENCES = {
     "payment.no_original": (
         "Bifoga insatsägarens egen rekvisition eller faktura. Det behövs när kansliet registrerar."
     ),
+    "payment.conditions": "Läs beslutets villkor och kryssa i att de tillåter utbetalningen.",
+    "payment.conditions_changed": "Villkoren har ändrats sedan du öppnade sidan. Läs dem och bekräfta på nytt.",
+    "payment.early": "Rekvisitionen gäller {early}. Skriv skälet till förskottet, eller skicka tillbaka den.",
     "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
     "payment.listed": (
         "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa i att det är gjort."

@@ -18,8 +18,9 @@ from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
-from app.funding.payments.policies import withhold_notes
+from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.reports import queries as reports
+from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.money import format_kronor
@@ -177,9 +178,11 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     """Build the template values shared by the initiative's page and its money page."""
     account, payment_requests = (queries.get_account(session, initiative), queries.list_requests(session, initiative))
     can_write = can_write_request(session, actor, initiative)
+    conditions = list_conditions_in_effect(session, initiative.application_ids)
     open_request = next((each for each in payment_requests if each.state in domain.OPEN), None)
     return {
         "money": account,
+        "conditions": withhold_conditions(session, actor, initiative, conditions),
         "waiting": sum(
             payment_request.ore
             for payment_request in payment_requests

@@ -23,8 +23,11 @@ from app.funding.payments.domain.account import (
     compute_ahead_of_plan,
     spread_over_lines,
 )
+from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest
-from app.funding.payments.services import requesting
+from app.funding.payments.policies import withhold_conditions
+from app.funding.payments.services import requesting, reviewing
+from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -278,6 +281,10 @@ def _render_request_page(
         if reasons.get(event) == [] and not blockers_by_event.get(event)
     ]
     can_read_money = actor.may(domain.READ_MONEY, initiatives.load_access(session, initiative))
+    conditions = _list_conditions(session, payment_request) if can_read_money else []
+    for _, _, step_form in offered:
+        if isinstance(step_form, forms.AccountForm):
+            step_form.show_conditions(reviewing.compute_conditions_version(conditions))
     grants = documents.list_paying_grants(session, payment_request)
     is_reviewing = payment_request.state in domain.NEXT_STEP and _E.RETURN in reasons
     new_giro = is_reviewing and requesting.must_confirm_account(session, actor, payment_request)
@@ -300,6 +307,9 @@ def _render_request_page(
         in_turn=queries.list_next_approvers(session, payment_request)
         if payment_request.state in domain.NEXT_STEP
         else [],
+        conditions=withhold_conditions(session, actor, initiative, conditions),
+        conditions_note=_describe_confirmation(session, payment_request, conditions) if can_read_money else "",
+        asks_early_reason=is_reviewing and reviewing.needs_early_reason(payment_request),
         grants=grants,
         places=routes.map_decision_urls_by_application(grants),
         reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
@@ -308,6 +318,31 @@ def _render_request_page(
         closed=_is_text_withheld(payment_request),
         events=audit_log.list_entries(session, payment_request),
     )
+
+
+def _list_conditions(session: Session, payment_request: PaymentRequest) -> list[DecidedConditions]:
+    """List the conditions in effect while a request can be paid, and afterwards those that its approver confirmed."""
+    if payment_request.state in {*domain.OPEN, RequestState.APPROVED}:
+        return list_conditions_in_effect(session, payment_request.initiative.application_ids)
+    return list_conditions_of(session, payment_request.approved_conditions or ())
+
+
+def _describe_confirmation(
+    session: Session, payment_request: PaymentRequest, conditions: list[DecidedConditions]
+) -> str:
+    """Say whether the latest reviewer confirmed the conditions that the page shows."""
+    reviewer = payment_request.approved_by or payment_request.checked_by
+    if reviewer is None or not conditions:
+        return ""
+    is_approved = payment_request.approved_by is not None
+    decision_ids = payment_request.approved_conditions if is_approved else payment_request.checked_conditions
+    step_word = "attesten" if is_approved else "granskningen"
+    if not decision_ids:
+        return f"Villkoren bekräftades inte vid {step_word}."
+    confirmed_version = reviewing.compute_conditions_version(list_conditions_of(session, decision_ids))
+    if confirmed_version != reviewing.compute_conditions_version(conditions):
+        return f"Villkoren har ändrats efter {step_word}."
+    return f"{reviewer.name} bekräftade villkoren vid {step_word}."
 
 
 def _build_error_links(initiative_id: int, errors: list[DomainError]) -> list[dict[str, str]]:
@@ -398,6 +433,8 @@ def _iter_payee_warnings(session: Session, actor: Actor, payment_request: Paymen
 def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
     """Yield warnings on pending cuts, reported usage, the plan and earlier payments."""
     initiative = payment_request.initiative
+    if early := describe_early_money(payment_request.amounts, clock.today().year):
+        yield f"Rekvisitionen gäller {early}, som betalas ut i förskott."
     for change, years in queries.map_lowering_changes(session, initiative).items():
         for year in sorted(years & {key.year for key in payment_request.amounts}):
             yield f"En ansökan om {change.kind_words.lower()} sänker beloppen för {year}."

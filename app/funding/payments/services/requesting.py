@@ -20,6 +20,7 @@ from app.documents.kinds.reports import REKVISITION
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
 from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
+from app.funding.payments.domain.review import Review
 from app.funding.payments.models import (
     Payment,
     PaymentList,
@@ -36,6 +37,7 @@ from app.funding.payments.services import (
     raise_first,
     register_outgoing_text,
 )
+from app.funding.payments.services.reviewing import accept_review
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -262,16 +264,19 @@ def mark_request_checked(
     version: int,
     confirmed: bool = False,
     project_code: str | None = None,
+    review: Review | None = None,
 ) -> None:
     """Record the first person's check, and ask a second person to approve (rule PAY).
 
     Raises:
-        DomainError: when it is held, does not fit, or a new account is not ``confirmed``.
+        DomainError: when it is held, does not fit, a new account is not ``confirmed``, or the ``review`` falls short.
     """
     lock_request(session, row, version)
     _require_no_blockers(session, row)
     confirmation_text = _confirm_account(session, actor, row, confirmed=confirmed)
+    decision_ids = accept_review(session, row, review)
     advance_request(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{confirmation_text}")
+    row.checked_conditions = decision_ids
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
     row.project_code = project_code or ""
     session.flush()
@@ -279,19 +284,27 @@ def mark_request_checked(
 
 
 def approve_request(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
+    session: Session,
+    *,
+    actor: Actor,
+    row: PaymentRequest,
+    version: int,
+    confirmed: bool = False,
+    review: Review | None = None,
 ) -> None:
     """Approve as the second person, register it and create the payment (rule PAY).
 
     Raises:
         DomainError: for the same person or an unconfirmed login, when it is held or does not
-            fit, or when a new account is not ``confirmed``.
+            fit, when a new account is not ``confirmed``, or when the ``review`` falls short.
     """
     lock_request(session, row, version)
     _require_no_blockers(session, row)
     log_text = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
     log_text += _confirm_account(session, actor, row, confirmed=confirmed)
+    decision_ids = accept_review(session, row, review)
     advance_request(session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, log_text))
+    row.approved_conditions = decision_ids
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _freeze_and_register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
@@ -309,12 +322,13 @@ def approve_strongly(
     version: int,
     confirmed: bool,
     credentials: Mapping[str, str],
+    review: Review | None = None,
 ) -> None:
     """Approve after the password and a second factor, bound to the request's frozen document."""
     lock_request(session, row, version)
     statement = f"Jag attesterar rekvisition {row.number} för insats {row.initiative_id}"
     confirm_strongly(session, actor=actor, bound_to=row.frozen_sha256, statement=statement, **credentials)
-    approve_request(session, actor=actor, row=row, version=version, confirmed=confirmed)
+    approve_request(session, actor=actor, row=row, version=version, confirmed=confirmed, review=review)
 
 
 def return_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
@@ -323,6 +337,8 @@ def return_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     _reject_with_note(session, actor, row, RequestEvent.RETURN, note)
     row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
     row.account_confirmed_by_id = None
+    row.checked_conditions = None
+    row.early_reason = ""
 
 
 def refuse_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:

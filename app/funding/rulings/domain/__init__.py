@@ -101,6 +101,12 @@ SENTENCES = {
     "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
     "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
     "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
+    "grant.end_outside_period": "Ange en dag från {first} till {last}. Perioden kan kortas men inte förlängas.",
+    "grant.after_shortened_end": "Medel beviljas för {year}, efter slutdatumet. Skriv 0 för året, eller ändra dagen.",
+    "revision.period_agreed": (
+        "Överenskommelsen är undertecknad och gäller till och med {day}, så perioden kan inte ändras genom det "
+        "här beslutet. Sänk beloppen och avsluta insatsen i förtid, eller ansök om en ändring från insatsens sida."
+    ),
     "grant.after_end": (
         "Medel budgeteras för {year}, efter det slutdatumet. Bevilja inget för det året, eller "
         "begär en komplettering med andra belopp."
@@ -145,7 +151,7 @@ class Ruling:
     reasons: str = ""
     refer_to: str = ""
     table_to: date | None = None
-    ends_on: date | None = None  # of a change, when it is another than was asked
+    ends_on: date | None = None  # when it is another than was asked
 
     @property
     def total(self) -> int:
@@ -299,7 +305,7 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
 
 @dataclass(frozen=True, slots=True)
 class Matter:
-    """What a ruling is about, as its sentences name it."""
+    """What a ruling is about, as its sentences name it. The period is the one applied for."""
 
     organisation: str
     name: str
@@ -319,6 +325,11 @@ class Matter:
         """The end date that a change asks for; None if it is unchanged or no change."""
         return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
 
+    @property
+    def asked_end(self) -> date | None:
+        """The end date that a ruling may replace; None for a change that leaves the end alone."""
+        return self.new_end if self.change else self.ends_on
+
 
 def compute_grant_after(change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]) -> Grant:
     """Compute the grant that results when a ruling grants a change, fully or in part."""
@@ -335,16 +346,21 @@ def compute_grant_after(change: Change, matter: Matter, ruling: Ruling, lines: S
     )
 
 
-def normalise_end_date(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
+def normalise_end_date(
+    ruling: Ruling, matter: Matter, *, attested: bool = False, agreed_end: date | None = None
+) -> Ruling:
     """Validate a ruling's end date, and keep it only if it differs from the requested one.
 
-    An ``attested`` § is accepted even if it grants money after its end.
+    An ``attested`` § is accepted even if it grants money after its end. ``agreed_end`` is the end of the
+    grant that an extension continues.
 
     Raises:
         DomainError: on ``ends_on``.
     """
-    if matter.change is None or matter.new_end is None or ruling.kind not in GRANTING:
+    if matter.asked_end is None or ruling.kind not in GRANTING:
         return replace(ruling, ends_on=None)
+    if matter.change is None or matter.new_end is None:
+        return _normalise_shortened_end(ruling, matter.starts_on, matter.asked_end, agreed_end)
     before, chosen = matter.change.before, ruling.ends_on or matter.new_end
     earliest = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
     latest = max(before.ends_on, matter.new_end)
@@ -354,6 +370,35 @@ def normalise_end_date(ruling: Ruling, matter: Matter, *, attested: bool = False
     if years_after_end and not attested:
         raise DomainError("grant.after_end", field="ends_on", year=years_after_end[0])
     return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
+
+
+def _normalise_shortened_end(
+    ruling: Ruling, starts_on: date | None, asked_end: date, agreed_end: date | None
+) -> Ruling:
+    if ruling.ends_on is None or ruling.ends_on == asked_end:
+        return replace(ruling, ends_on=None)
+    earliest = min(max(starts_on or date.min, agreed_end or date.min), asked_end)
+    if not earliest <= ruling.ends_on <= asked_end:
+        raise DomainError("grant.end_outside_period", field="ends_on", first=earliest, last=asked_end)
+    for year in ruling.by_year:
+        if year > ruling.ends_on.year:
+            raise DomainError("grant.after_shortened_end", field="ends_on", year=year)
+    return ruling
+
+
+def describe_unfunded_end(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> str:
+    """Offer a shorter period if the last years that money is applied for get none; otherwise return ""."""
+    ends_on = ruling.ends_on or matter.ends_on
+    if matter.change or ends_on is None or ruling.kind is not DecisionKind.GRANT_IN_PART or not ruling.by_year:
+        return ""
+    last_year = max(ruling.by_year)
+    years = sorted({year for year, _ in get_full_amounts(lines) if last_year < year <= ends_on.year})
+    if not years:
+        return ""
+    return (
+        f"inget beviljas för {join_words(map(str, years))}, men insatsen pågår till och med den "
+        f"{format_day(ends_on)}. Ska den sluta tidigare? Ange då ett slutdatum, till exempel {last_year}-12-31."
+    )
 
 
 def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
@@ -412,25 +457,41 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
 
 
 def _iter_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    yield from _iter_extension_clauses(matter)
+    granted = _with_granted_end(matter, ruling)
+    yield from _iter_extension_clauses(granted)
     if ruling.total:
         amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
         yield (
             f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
-            f"{_format_period(matter)}{_format_yearly_split(ruling)}"
+            f"{_format_period(granted)}{_format_yearly_split(ruling)}"
         )
+    yield from _iter_shortening_clauses(ruling, matter)
     yield from _iter_allocation_and_conditions(ruling, lines)
 
 
 def _iter_partial_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    yield from _iter_extension_clauses(matter)
+    granted = _with_granted_end(matter, ruling)
+    yield from _iter_extension_clauses(granted)
     yield (
         f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
         "till en del, med högst "
-        f"{format_kronor(ruling.total)}{_format_period(matter)}{_format_yearly_split(ruling)}"
-        f"{_format_only_year(ruling, matter)}, {_add_reasons(PARTIAL_REJECTIONS[0], ruling)}"
+        f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
+        f"{_format_only_year(ruling, granted)}, {_add_reasons(PARTIAL_REJECTIONS[0], ruling)}"
     )
+    yield from _iter_shortening_clauses(ruling, matter)
     yield from _iter_allocation_and_conditions(ruling, lines)
+
+
+def _with_granted_end(matter: Matter, ruling: Ruling) -> Matter:
+    return replace(matter, ends_on=ruling.ends_on or matter.ends_on)
+
+
+def _iter_shortening_clauses(ruling: Ruling, matter: Matter) -> Iterable[str]:
+    if ruling.ends_on and matter.ends_on and ruling.ends_on < matter.ends_on:
+        yield (
+            f"insatsen ska pågå till och med den {format_day(ruling.ends_on)}, "
+            f"i stället för till och med den {format_day(matter.ends_on)} som ansökan gäller"
+        )
 
 
 def _format_only_year(ruling: Ruling, matter: Matter) -> str:

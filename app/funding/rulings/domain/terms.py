@@ -44,6 +44,10 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
     if matter.new_end:
         label, default = "Slutdatum som beviljas", matter.new_end.isoformat()
         amounts.append(TermField("ends_on", label, TermType.DATE, _GRANTS, default=default))
+    elif matter.asked_end:
+        # Empty for the period that is applied for, as in the rulings that earlier releases stored.
+        hint = f"Lämna tomt för hela den sökta perioden, till och med {matter.asked_end.isoformat()}."
+        amounts.append(TermField("ends_on", "Tidigare slutdatum", TermType.DATE, _GRANTS, hint))
     return (
         *amounts,
         TermField("conditions", "Villkor", TermType.TEXT, _GRANTS, "Ett på varje rad."),
@@ -72,7 +76,7 @@ def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[A
         amounts,
         conditions=tuple(str(terms.get("conditions") or "").splitlines()),
         reasons=str(terms.get("reasons") or ""),
-        ends_on=None if ends_on == matter.new_end else ends_on,
+        ends_on=None if ends_on == matter.asked_end else ends_on,
     )
     return domain.normalise_ruling(ruling, tuple(lines))
 

@@ -1,11 +1,12 @@
 """Queries for one application's proposals, decisions and decision letters."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
 from sqlalchemy import Select, exists, func, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm import Session, joinedload, object_session, selectinload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
@@ -194,7 +195,20 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
 
 def build_matter(application: Application) -> domain.Matter:
     """Build the facts about an application that a ruling's wording names."""
-    return db.from_row(domain.Matter, application, change=application.form.change)
+    matter = db.from_row(domain.Matter, application, change=application.form.change)
+    return matter if matter.change else replace(matter, ends_on=find_applied_end(application))
+
+
+def find_applied_end(application: Application) -> date | None:
+    """Return the end that is applied for. The application's own column takes over the end that a ruling grants."""
+    session = object_session(application)
+    if session is None or application.outcome is None:
+        return application.ends_on
+    rows = list_rulings(session, application.id)
+    if not any(row.ends_on for row in rows if row.stage is not Stage.PROPOSAL):
+        return application.ends_on
+    day = get_effective_answers(session, application.id).get("initiative", {}).get("ends_on")
+    return date.fromisoformat(day) if day else application.ends_on
 
 
 def build_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:

@@ -9,7 +9,7 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, application_view, redirect_to_page
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, get_full_amounts
+from app.funding.rulings.domain import Ruling, describe_unfunded_end, get_full_amounts
 from app.funding.rulings.domain.positions import Position, draft_proposal
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
@@ -20,6 +20,7 @@ from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.text.swedish import capfirst
 
 
 @application_view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
@@ -70,7 +71,7 @@ def _build_form(
         lines,
         ruling,
         proposal_row.version_id if proposal_row else 0,
-        queries.build_matter(application).new_end,
+        queries.build_matter(application).asked_end,
         application_id=application.id,
     )
 
@@ -80,11 +81,13 @@ def _render_ruling_page(template: str, application: Application, form: RulingFor
     session = db.session()
     ruling = _get_preview_ruling(application, form)
     frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
+    matter = queries.build_matter(application)
     return form.render(
         template,
         application=application,
         lines=form.lines,
         clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
+        unfunded_end=capfirst(describe_unfunded_end(ruling, matter, form.lines)) if ruling else "",
         frame=frame_years,
         full=get_full_amounts(form.lines),
         previewed=form.is_submitted() and ruling is not None,

@@ -78,7 +78,9 @@ def validate_proposed_ruling(session: Session, application: Application, propose
         if ruling.table_to <= day:
             raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
     attested = bool(application.topic and queries.find_paragraph_awaiting_ruling(session, application))
-    ruling = domain.normalise_end_date(ruling, queries.build_matter(application), attested=attested)
+    agreed_end = application.extends.ends_on if ruling.ends_on and application.extends else None
+    matter = queries.build_matter(application)
+    ruling = domain.normalise_end_date(ruling, matter, attested=attested, agreed_end=agreed_end)
     require_no_personal_numbers(
         session,
         notifications.get_screening_place(application),

@@ -96,7 +96,7 @@ def revise_decision(
     decision.written_by = actor.name if actor else audit_log.SYSTEM_NAME
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
     decision.clauses, decision.cause = list(clauses), cause
-    if ruling.kind in GRANTING:
+    if ruling.kind in GRANTING and application.form.change:
         # The application has taken over the previous end, so a ruling without one keeps that end.
         decision.ends_on = ruling.ends_on or previous.ends_on
     has_same_terms = _get_terms(previous) == _get_terms(decision)
@@ -179,6 +179,8 @@ def _check_signed(session: Session, application: Application, current: Applicati
     is_granted = ruling.kind in GRANTING
     if is_granted and current.kind not in GRANTING and application.extends_id is None:
         raise DomainError("revision.revoked")
+    if is_granted and not application.form.change and ruling.ends_on != current.ends_on:
+        _check_period_is_kept(application, ruling)
     if is_granted:
         alters_initiative = ruling.ends_on not in {None, application.ends_on}
     else:
@@ -189,6 +191,11 @@ def _check_signed(session: Session, application: Application, current: Applicati
     increases.subtract(_get_agreed_amounts(session, application))
     for text, year in +increases:
         raise DomainError("revision.above_agreement", text=text, year=year)
+
+
+def _check_period_is_kept(application: Application, ruling: Ruling) -> None:
+    if (ruling.ends_on or queries.find_applied_end(application)) != application.ends_on:
+        raise DomainError("revision.period_agreed", field="ends_on", day=application.ends_on)
 
 
 def _changes_more_than_money(session: Session, application: Application) -> bool:
@@ -294,14 +301,13 @@ def _update_application(
         facts = {"paragraph_attested": True, "completion_open": False}
         application_services.advance_application(session, actor, application, event, log_text, reason="", **facts)
 
+    if not is_signed:
+        _restore_applied_end(session, application, is_granted=decision.kind in GRANTING)
     if decision.kind not in GRANTING:
         for superseded in queries.list_rulings(session, application.id):
             if superseded.stage is Stage.SUPERSEDED:
                 superseded.declined_on = superseded.declined_on or application.declined_on
         application.declined_on = None  # there is no grant left to decline
-        if (change := application.form.change) and not is_signed:
-            answers = application_queries.get_effective_answers(session, application.id)
-            application.ends_on = changes.compute_requested_grant(change, answers).ends_on
     if application.state is ApplicationState.CLOSED and not (is_signed or application.declined_on):
         advance(ApplicationEvent.REVISE, "öppnade ärendet igen eftersom beslutet är ändrat")
 
@@ -317,6 +323,16 @@ def _update_application(
             advance(ApplicationEvent(decision.kind), "registrerade att ärendet ska tas upp igen")
         elif not was_decided:
             advance(ApplicationEvent.REVISE, "registrerade att ärendet är avgjort")
+
+
+def _restore_applied_end(session: Session, application: Application, *, is_granted: bool) -> None:
+    """Undo the end that the replaced ruling gave. A change that is still granted keeps it."""
+    change = application.form.change
+    if change is None:
+        application.ends_on = queries.find_applied_end(application)
+    elif not is_granted:
+        answers = application_queries.get_effective_answers(session, application.id)
+        application.ends_on = changes.compute_requested_grant(change, answers).ends_on
 
 
 def _update_next_round(session: Session, decision: ApplicationDecision) -> None:

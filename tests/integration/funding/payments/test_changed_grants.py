@@ -13,6 +13,7 @@ from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services.reviewing import confirm_as_shown
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.errors import DomainError
@@ -41,13 +42,21 @@ def create_checked_request(story, kronor):
         story.session, actor=owner, initiative=story.initiative, version=0, content_entered=request_values
     )
     requesting.submit_request(story.session, actor=owner, row=request, version=request.version_id)
-    requesting.mark_request_checked(story.session, actor=story.actor, row=request, version=request.version_id)
+    requesting.mark_request_checked(
+        story.session,
+        actor=story.actor,
+        row=request,
+        version=request.version_id,
+        review=confirm_as_shown(story.session, request),
+    )
     return request
 
 
 def approve(story, row):
     chair = actor_for(story.world.chair)
-    requesting.approve_request(story.session, actor=chair, row=row, version=row.version_id)
+    requesting.approve_request(
+        story.session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(story.session, row)
+    )
     return row
 
 

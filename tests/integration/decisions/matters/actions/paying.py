@@ -18,6 +18,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services.reviewing import confirm_as_shown
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -118,14 +119,18 @@ def request(office, _case, percent):
         session, actor=owner, initiative=office.find_initiative(), version=0, content_entered=request_values
     )
     requesting.submit_request(session, actor=owner, row=row, version=row.version_id)
-    requesting.mark_request_checked(session, actor=office.actor, row=row, version=row.version_id)
+    requesting.mark_request_checked(
+        session, actor=office.actor, row=row, version=row.version_id, review=confirm_as_shown(session, row)
+    )
     office.requested[row.id] = ore
 
 
 @action(40, requests(lambda row: row.state is RequestState.CHECKED))
 def approve(office, row):
     chair = actor_for(office.world.chair)
-    requesting.approve_request(office.session, actor=chair, row=row, version=row.version_id)
+    requesting.approve_request(
+        office.session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(office.session, row)
+    )
 
 
 @action(3, requests(lambda row: row.state is RequestState.CHECKED))

@@ -148,6 +148,7 @@ FIRST = [
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "refer_back"}),
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "grant"}),
     Visit(OFFICE, application("decided", "/overenskommelse?andra=underskrifter"), press="Spara överenskommelsen"),
+    Visit(OFFICE, application("decided", "/overenskommelse?andra=utbetalning"), press="Spara överenskommelsen"),
     states.hand_in_agreement,
     Visit(OFFICE, application("decided", "/overenskommelse"), press="Återsänd exemplaret"),
     states.recall_agreement,

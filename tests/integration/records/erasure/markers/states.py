@@ -21,6 +21,7 @@ from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
+from app.funding.payments.services.reviewing import confirm_as_shown
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import ItemKind
@@ -71,7 +72,9 @@ def recall_agreement(session: Session) -> None:
 def approve_payment(session: Session) -> None:
     row = session.scalars(select(PaymentRequest).filter_by(state="checked")).first()
     chair = actor_of(session, find_user(session, "ingrid"))
-    requesting.approve_request(session, actor=chair, row=row, version=row.version_id, confirmed=True)
+    requesting.approve_request(
+        session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(session, row), confirmed=True
+    )
 
 
 def add_idea(session: Session) -> None:

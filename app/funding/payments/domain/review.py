@@ -1,0 +1,22 @@
+"""What those who check and approve a request state about conditions and early money. Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from app.funding.payments.domain.account import Key
+from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.text.swedish import join_words
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """``conditions_version`` identifies the conditions that were confirmed; None if none were."""
+
+    conditions_version: int | None = None
+    early_reason: str = ""
+
+
+def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:
+    """Return "336 000 kr för 2028" for what is requested for later years, or ""."""
+    by_year = sum_by_key((key.year, ore) for key, ore in amounts.items() if key.year > this_year)
+    return join_words([f"{format_kronor(ore)} för {year}" for year, ore in sorted(by_year.items())])

@@ -1,0 +1,50 @@
+"""The gate for a grant's conditions and for early money, at the check and at the approval of a request."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.funding.payments import domain
+from app.funding.payments.domain.review import Review, describe_early_money
+from app.funding.payments.models import PaymentRequest
+from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.database import editing
+
+
+def compute_conditions_version(conditions: Sequence[DecidedConditions]) -> int:
+    """Return a checksum of the wording, which a rättelse of only the amounts leaves alone."""
+    return editing.content_version([text for decided in conditions for text in decided.texts])
+
+
+def confirm_as_shown(session: Session, row: PaymentRequest, early_reason: str = "") -> Review:
+    """Return the review of someone who confirms the conditions that are in effect now."""
+    conditions = list_conditions_in_effect(session, row.initiative.application_ids)
+    return Review(compute_conditions_version(conditions), early_reason)
+
+
+def needs_early_reason(row: PaymentRequest) -> bool:
+    return not row.early_reason and bool(describe_early_money(row.amounts, clock.today().year))
+
+
+def accept_review(session: Session, row: PaymentRequest, review: Review | None) -> list[int] | None:
+    """Store the reason for early money, and return the ids of the decisions whose conditions are confirmed.
+
+    Raises:
+        DomainError: on ``conditions_confirmed`` or ``early_reason``.
+    """
+    review = review or Review()
+    conditions = list_conditions_in_effect(session, row.initiative.application_ids)
+    if conditions and review.conditions_version is None:
+        raise DomainError("payment.conditions", field="conditions_confirmed")
+    if conditions and review.conditions_version != compute_conditions_version(conditions):
+        raise DomainError("payment.conditions_changed", field="conditions_confirmed")
+    if needs_early_reason(row):
+        reason = review.early_reason.strip()
+        if not reason:
+            early = describe_early_money(row.amounts, clock.today().year)
+            raise DomainError("payment.early", field="early_reason", early=early)
+        domain.require_no_personal_numbers(early_reason=reason)
+        row.early_reason = reason
+    return [decided.decision_id for decided in conditions] or None
