@@ -19,7 +19,7 @@ def _plain(value):
 
 def _read_tables(response):
     if "spreadsheet" in response.mimetype:
-        return [list(sheet.values) for sheet in openpyxl.load_workbook(io.BytesIO(response.data))]
+        return [list(sheet.values) for sheet in openpyxl.load_workbook(io.BytesIO(response.data), data_only=True)]
     if "wordprocessing" in response.mimetype:
         tables = Document(io.BytesIO(response.data)).tables
         return [[[cell.text for cell in row.cells] for row in table.rows] for table in tables]

@@ -25,8 +25,10 @@ from app.funding.figures.domain.exhibits import (
     Unit,
     WholeDocument,
 )
+from app.funding.figures.domain.sums import map_sums_across, map_sums_down
+from app.kernel.text import sheet_sums
 from app.kernel.text.sensitive import mask_personal_numbers
-from app.kernel.text.table_writer import new_workbook
+from app.kernel.text.table_writer import new_workbook, write_number
 
 Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
@@ -284,6 +286,7 @@ def _fill_sheet(book: Workbook, sheet: Worksheet, table: Table) -> None:
     headings = [table.columns[0], *note_heading, *table.columns[1:]]
     is_right_aligned = [False] * (1 + len(note_heading)) + list(table.numeric)
     lines = [([Cell(heading) for heading in headings], _HEADER_STYLE), *_list_sheet_rows(table)]
+    formulas = _map_formulas(table, first_row=_HEAD + 1, first_column=1 + len(note_heading))
     sheet.write_string(0, 0, mask_personal_numbers(table.caption), book.add_format({"bold": True}))
     for row, (cells, row_style) in enumerate(lines, start=_HEAD):
         for column, cell in enumerate(cells):
@@ -293,7 +296,8 @@ def _fill_sheet(book: Workbook, sheet: Worksheet, table: Table) -> None:
                 sheet.write_string(row, column, text, book.add_format({**cell_style, "text_wrap": True}))
             else:
                 number_format = book.add_format({**cell_style, "num_format": _FORMATS[cell.unit]})
-                sheet.write_number(row, column, cell.value / _UNIT_DIVISORS[cell.unit], number_format)
+                number = cell.value / _UNIT_DIVISORS[cell.unit]
+                write_number(sheet, (row, column), number, number_format, formulas.get((row, column), ""))
     for column in range(len(headings)):
         longest = max(len(cells[column].text) for cells, _ in lines)
         sheet.set_column(column, column, min(longest, _WIDEST) + 4)
@@ -303,6 +307,18 @@ def _fill_sheet(book: Workbook, sheet: Worksheet, table: Table) -> None:
     sheet.set_paper(9)  # A4
     sheet.fit_to_pages(1, 0)
     sheet.repeat_rows(_HEAD)
+
+
+def _map_formulas(table: Table, *, first_row: int, first_column: int) -> dict[tuple[int, int], str]:
+    """Map the place in the sheet of each sum to its formula, given the place of the table's first figure."""
+    formulas = {}
+    for (row, column), columns in map_sums_across(table).items():
+        sheet_columns = range(first_column + columns.start, first_column + columns.stop)
+        formulas[first_row + row, first_column + column] = sheet_sums.sum_columns(first_row + row, sheet_columns)
+    for (row, column), terms in map_sums_down(table).items():
+        signs_by_row = {first_row + index: sign for index, sign in terms.items()}
+        formulas[first_row + row, first_column + column] = sheet_sums.sum_rows(signs_by_row, first_column + column)
+    return formulas
 
 
 def _list_sheet_rows(table: Table) -> list[tuple[list[Cell], dict[str, object]]]:

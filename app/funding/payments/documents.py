@@ -14,12 +14,14 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
+from app.funding.payments.domain.columns import sum_column
+from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.domain.years import YearAccount, list_columns
-from app.funding.payments.models import Payment, PaymentList, PaymentRequest
+from app.funding.payments.models import Payment, PaymentList, PaymentPart, PaymentRequest
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
-from app.kernel.text.table_writer import Cell, Ore, to_xlsx
+from app.kernel.text.table_writer import Cell, Ore, Total, to_xlsx
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
@@ -192,22 +194,33 @@ def render_payment_list(session: Session, payment_list: PaymentList) -> bytes:
         for payment in payment_list.payments
         if payment.request
     ]
-    to_pay = (row[_LIST_HEAD.index("Att betala, kr")] for row in rows)
+    column = _LIST_HEAD.index("Att betala, kr")
+    to_pay = (row[column] for row in rows)
     total = sum(cell.ore for cell in to_pay if isinstance(cell, Ore))
-    # In words, so that neither a sum of the column nor an import takes it for one more transfer.
     payer = organisation.get_association(session).name
-    rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
-    return to_xlsx(f"Utbetalningslista {payment_list.number}", _LIST_HEAD, rows, made_on=payment_list.made_on)
+    # Beside its label, so that neither a sum of the amounts' column nor an import takes it for one more transfer.
+    foot: list[list[Cell | Total]] = [["Summa att betala, kr", Total(Ore(total), column)], [f"Betalare: {payer}"]]
+    return to_xlsx(
+        f"Utbetalningslista {payment_list.number}", _LIST_HEAD, rows, made_on=payment_list.made_on, foot=foot
+    )
 
 
 _BOOK_HEAD = (
     "Betald", "Insats", "Diarienummer", "Huvudman", "Post", "Kostnad", "Avser år", "Belopp, kr",
+    "Moms, kr", "Med moms, kr",
     "Beslut", "Granskad av", "Attesterad av", "Registrerad av", "Lista", "Anteckning",
 )  # fmt: skip
 
 
-def render_paid_payments(title: str, payments: Iterable[Payment]) -> bytes:
-    """Render paid payments in Excel, a row per line and §, to reconcile with the books."""
+def _list_bank_cells(payment: Payment, part: PaymentPart) -> list[Cell]:
+    """Return the moms and the amount on the bank statement, once for each transfer: on its first row."""
+    if part is payment.parts[0] and payment.gross_ore:
+        return [Ore(payment.vat_ore), Ore(payment.gross_ore)]
+    return [None, None]
+
+
+def render_paid_payments(title: str, payments: Sequence[Payment]) -> bytes:
+    """Render paid payments in Excel, a row per line and §, to reconcile with the books and the bank."""
     rows: list[list[Cell]] = [
         [
             payment.paid_on,
@@ -218,6 +231,7 @@ def render_paid_payments(title: str, payments: Iterable[Payment]) -> bytes:
             part.text,
             part.year,
             Ore(part.ore),
+            *_list_bank_cells(payment, part),
             _cite_decisions([part.application]),
             *_list_approver_names(payment.request),
             None if payment.request else payment.made_by,
@@ -228,15 +242,16 @@ def render_paid_payments(title: str, payments: Iterable[Payment]) -> bytes:
         if payment.paid_on and not payment.struck_on
         for part in payment.parts
     ]
-    return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
+    totals: list[Cell] = ["Summa", *[None] * (_BOOK_HEAD.index("Belopp, kr") - 1), *map(Ore, sum_paid(payments))]
+    return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today(), foot=[totals])
 
 
-def _get_amount_cell(account: YearAccount, name: str) -> Cell:
-    """Return a named amount as a cell; "Okänt" for paid and free if payments are unknown."""
-    return "Okänt" if name in {"paid", "free"} and account.unknown else Ore(getattr(account, name))
+def _build_amount_cell(accounts: Sequence[YearAccount], name: str) -> Cell:
+    ore = sum_column(accounts, name)
+    return "Okänt" if ore is None else Ore(ore)
 
 
-def render_year_summary(title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]) -> bytes:
+def render_year_summary(title: str, year: int, activities: Sequence[tuple[Application, str, YearAccount]]) -> bytes:
     """Render a year's amounts in Excel, a row per initiative."""
     columns = list_columns(year)
     rows: list[list[Cell]] = [
@@ -244,9 +259,11 @@ def render_year_summary(title: str, year: int, activities: Iterable[tuple[Applic
             account.activity.name,
             owner,
             application.case_number,
-            *(_get_amount_cell(account, name) for _, name, _ in columns),
+            *(_build_amount_cell([account], name) for _, name, _ in columns),
         ]
         for application, owner, account in activities
     ]
     headings = ("Insats", "Huvudman", "Diarienummer", *(f"{heading}, kr" for heading, *_ in columns))
-    return to_xlsx(title, headings, rows, made_on=clock.today())
+    accounts = [account for *_, account in activities]
+    totals: list[Cell] = ["Summa", None, None, *(_build_amount_cell(accounts, name) for _, name, _ in columns)]
+    return to_xlsx(title, headings, rows, made_on=clock.today(), foot=[totals])

@@ -1,4 +1,4 @@
-"""Write XLSX and CSV for Swedish Excel, with no formulas, lost leading zeros or false dates.
+"""Write XLSX and CSV for Swedish Excel, with no lost leading zeros or false dates. Only sums are formulas.
 
 No person reviews an export before it is passed on, so every personnummer is masked (rule GDPR).
 """
@@ -9,11 +9,12 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
+from decimal import Decimal
 
 import xlsxwriter
 
 from app.kernel.core import money
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive, sheet_sums
 
 XLSX_MIMETYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV_MIMETYPE = "text/csv; charset=utf-8"
@@ -28,6 +29,15 @@ class Ore:
 
 Cell = str | int | date | Ore | None
 Row = Sequence[Cell]
+
+
+@dataclass(frozen=True, slots=True)
+class Total:
+    """In the foot of a workbook, the total of another column than the one that it stands in."""
+
+    amount: Ore
+    column: int
+
 
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
 # Identifiers that Excel would convert to a number or a date: 0046, 2017/0003, 894701-8480.
@@ -67,6 +77,7 @@ def new_workbook(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Wo
     """
     options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     book = xlsxwriter.Workbook(buffer, {**options, "strings_to_numbers": False})
+    book.calc_on_load = False  # Every formula has its value. With this flag, a stored 0 is read as "not calculated".
     book.set_properties(
         {
             "title": title,
@@ -76,8 +87,33 @@ def new_workbook(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Wo
     return book
 
 
-def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
-    """Write a one-sheet workbook with filters and typed cells, masking personnummer."""
+def write_number(
+    sheet: xlsxwriter.worksheet.Worksheet,
+    place: tuple[int, int],
+    number: float | Decimal,
+    cell_format: xlsxwriter.format.Format,
+    formula: str = "",
+) -> None:
+    """Write a number, or the formula that gives it. The number is stored too, for programs that do not calculate."""
+    if formula:
+        sheet.write_formula(*place, formula, cell_format, number)
+    else:
+        sheet.write_number(*place, number, cell_format)
+
+
+def to_xlsx(
+    title: str,
+    header: Sequence[str],
+    rows: Iterable[Row],
+    *,
+    made_on: date,
+    foot: Iterable[Sequence[Cell | Total]] = (),
+) -> bytes:
+    """Write a one-sheet workbook with filters and typed cells, masking personnummer.
+
+    The rows of ``foot`` follow an empty row, outside the filter. A number there that is its column's sum is a formula.
+    """
+    body = list(rows)
     buffer = io.BytesIO()
     book = new_workbook(buffer, title, made_on)
     sheet = book.add_worksheet(title[:31])
@@ -93,12 +129,16 @@ def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: 
     }
     sheet.write_row(0, 0, header, formats["head"])
     widths = [len(label) for label in header]
-    row_number = 0
-    for row_number, row in enumerate(rows, start=1):
+    for row_number, row in enumerate(body, start=1):
         for column, cell in enumerate(row):
-            widths[column] = max(widths[column], _write_cell(sheet, row_number, column, cell, formats))
+            widths[column] = max(widths[column], _write_cell(sheet, (row_number, column), cell, formats))
             if isinstance(cell, Ore | int):
                 sheet.write_string(0, column, header[column], formats["head of numbers"])
+    for row_number, foot_row in enumerate(foot, start=max(len(body), 1) + 2):
+        for column, entry in enumerate(foot_row):
+            cell = entry.amount if isinstance(entry, Total) else entry
+            formula = _build_total_formula(body, entry.column if isinstance(entry, Total) else column, cell)
+            widths[column] = max(widths[column], _write_cell(sheet, (row_number, column), cell, formats, formula))
     for column, width in enumerate(widths):
         sheet.set_column(column, column, min(width, _MAX_COLUMN_WIDTH) + 3)
     sheet.freeze_panes(1, 0)
@@ -106,31 +146,45 @@ def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: 
     sheet.set_landscape()
     sheet.fit_to_pages(1, 0)  # as wide as the paper, however many pages
     sheet.repeat_rows(0)
-    sheet.autofilter(0, 0, max(row_number, 1), len(header) - 1)
+    sheet.autofilter(0, 0, max(len(body), 1), len(header) - 1)
     book.close()
     return buffer.getvalue()
 
 
+def _count_hundredths(cell: Cell) -> int:
+    """Return what a SUM takes from a cell, in a unit that keeps öre exact."""
+    if isinstance(cell, Ore):
+        return cell.ore
+    return cell * 100 if isinstance(cell, int) else 0
+
+
+def _build_total_formula(body: Sequence[Row], column: int, total: Cell) -> str:
+    """Return the formula for a column's total; none if the rows give another, as when some are hidden."""
+    if not body or _count_hundredths(total) != sum(_count_hundredths(row[column]) for row in body if row[column:]):
+        return ""
+    return sheet_sums.sum_rows(dict.fromkeys(range(1, len(body) + 1), 1), column)
+
+
 def _write_cell(
     sheet: xlsxwriter.worksheet.Worksheet,
-    row: int,
-    column: int,
+    place: tuple[int, int],
     cell: Cell,
     formats: dict[str, xlsxwriter.format.Format],
+    formula: str = "",
 ) -> int:
     """Write a cell according to its type and return its width in characters."""
     if cell is None:
         return 0
     if isinstance(cell, Ore):
         cell_format = formats["ore" if cell.ore % 100 else "money"]
-        sheet.write_number(row, column, money.to_kronor(cell.ore), cell_format)
+        write_number(sheet, place, money.to_kronor(cell.ore), cell_format, formula)
         return len(money.format_kronor(cell.ore, unit=False))
     if isinstance(cell, date):
-        sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- Excel has no time zones
+        sheet.write_datetime(*place, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- Excel has no time zones
         return len("2017-02-24")
     if isinstance(cell, int):
-        sheet.write_number(row, column, cell, formats["number"])
+        write_number(sheet, place, cell, formats["number"], formula)
         return len(str(cell))
     text = sensitive.mask_personal_numbers(cell)
-    sheet.write_string(row, column, text)
+    sheet.write_string(*place, text)
     return max(map(len, text.splitlines()), default=0)

@@ -63,6 +63,11 @@ GROUP_LABELS = {
     Group.OWN: "Förbundets egna kostnader",
     Group.OTHER: "Finansiella och andra poster",
 }
+SUM_TERMS: dict[str, dict[str, int]] = {
+    "kostnader": {Group.INITIATIVES: 1, Group.OWN: 1},
+    "resultat": {Group.INCOME: 1, "kostnader": -1, Group.OTHER: 1},
+}
+"""What the sums of several groups add up, by the keys of the rows."""
 
 
 def group_of(line: BookLine) -> Group:
@@ -361,7 +366,7 @@ class BudgetPlan:
 
 
 def _build_row(key: str, label: str, yearly_amounts: Iterable[int], weight: RowWeight = RowWeight.PLAIN) -> Row:
-    return Row(key, label, tuple(map(kronor_cell, yearly_amounts)), weight)
+    return Row(key, label, tuple(map(kronor_cell, yearly_amounts)), weight, terms=SUM_TERMS.get(key, {}))
 
 
 def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:

@@ -215,6 +215,7 @@ class Outlook:
                 if table_row.weight is RowWeight.HEADING
                 else tuple(self._build_cell(table_row, column, href(table_row.key, column)) for column in headings),
                 table_row.weight,
+                terms=plan.SUM_TERMS.get(table_row.key, {}),
             )
             for table_row in self.sums
         )

@@ -1,8 +1,8 @@
 """Tables, charts and chapters as data: made once, shown on the page, in Word and in Excel. Pure."""
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
@@ -58,6 +58,8 @@ class Row:
     cells: tuple[Cell, ...] = ()
     weight: RowWeight = RowWeight.PLAIN
     note: str = ""
+    # For a sum's formula in Excel, where the rows above leave room for doubt: the sign of each row, by its key.
+    terms: Mapping[str, int] = field(default_factory=dict, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -139,9 +139,10 @@ def word() -> ViewResponse:
     return download(rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX)
 
 
-def _download_workbook(title: str, table: Iterable[Row]) -> ViewResponse:
+def _download_workbook(title: str, table: Iterable[Row], *, ends_with_sum: bool = False) -> ViewResponse:
     headings, *rows = table
-    content = to_xlsx(title, [str(heading) for heading in headings], rows, made_on=clock.today())
+    foot = [rows.pop()] if ends_with_sum else []
+    content = to_xlsx(title, [str(heading) for heading in headings], rows, made_on=clock.today(), foot=foot)
     return download(content, filename=documents.build_filename(title, "xlsx"), media_type=XLSX_MIMETYPE)
 
 
@@ -154,6 +155,7 @@ def excel() -> ViewResponse:
     return _download_workbook(
         f"Insatsuppföljning {overview.year}",
         documents.iter_situation_rows(overview, read_year(db.session(), overview.year)),
+        ends_with_sum=True,
     )
 
 

@@ -365,9 +365,9 @@ def test_moms_is_paid_on_top_of_the_grant_and_listed_with_invoice_and_project(de
     desk.make_list()
 
     content = desk.clerk.get("/utbetalningar/listor/1/lista.xlsx").data
-    _, transfer, _, total, _ = openpyxl.load_workbook(io.BytesIO(content)).active.values
+    _, transfer, _, total, _ = openpyxl.load_workbook(io.BytesIO(content), data_only=True).active.values
     assert (transfer[3], *transfer[14:]) == (50_000, "F-107", 10_000, "P12")
-    assert total[0] == "Summa att betala: 50\xa0000\xa0kr"
+    assert total[:4] == ("Summa att betala, kr", 50_000, None, None)
     assert sum(line.taken for line in desk.money.lines) == 40_000_00
     desk.write(staff="1", rent="")
     desk.step(desk.owner, "send")

@@ -1,5 +1,9 @@
 """Moms is shown beside the cost wherever payments are listed, and changes neither the cost nor a debt."""
 
+from io import BytesIO
+
+from openpyxl import load_workbook
+
 from app.funding.payments import queries
 from tests.factories.economy import KR
 from tests.integration.funding.payments.test_entries import GIRO, TODAY, void_entry
@@ -35,6 +39,26 @@ def test_every_list_of_payments_shows_what_passed_the_bank(desk):
     assert desk.money.paid == 16_900 * KR
     void_entry(desk, "betalning")
     assert read_amounts(desk.clerk.get("/utbetalningar"))[-1] == ["16 500 kr", "4 125 kr", "20 625 kr"]
+
+
+def test_the_workbook_has_each_transfer_once_and_totals_as_formulas(desk):
+    pay_with_vat(desk)
+    desk.enter("aterbetalning", rent="2 000", vat="500", day=TODAY)
+
+    content = desk.clerk.get("/utbetalningar/betalningar.xlsx").data
+    assert [row[7:10] for row in load_workbook(BytesIO(content), data_only=True).active.values] == [
+        ("Belopp, kr", "Moms, kr", "Med moms, kr"),
+        (10_000, 4_625, 23_125),
+        (8_500, None, None),
+        (-2_000, -500, -2_500),
+        (None, None, None),
+        (16_500, 4_125, 20_625),
+    ]
+    assert list(load_workbook(BytesIO(content)).active.values)[-1][7:10] == (
+        "=SUM(H2:H4)",
+        "=SUM(I2:I4)",
+        "=SUM(J2:J4)",
+    )
 
 
 def test_a_claim_states_its_moms_and_is_owed_without_it(desk, outbox):

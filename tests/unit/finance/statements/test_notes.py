@@ -259,7 +259,7 @@ def test_tables_in_tkr_keep_their_ore():
 
 def test_a_workbook_in_tkr_holds_thousands():
     table = thousands.convert_exhibit(checks.Cells(TABLES).tables["balance_requirement"])
-    sheet = openpyxl.load_workbook(BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1)))).active
+    sheet = openpyxl.load_workbook(BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1))), data_only=True).active
     assert [cell.value for cell in sheet[sheet.max_row]] == ["Balanskravsresultat", -264, 32.4]
 
 

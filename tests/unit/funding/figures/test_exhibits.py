@@ -67,7 +67,7 @@ def test_an_annex_keeps_its_tables_one_level_down():
     assert list(iter_tables(annex)) == [plain, drawn]
 
 
-def test_a_workbook_has_real_numbers_and_no_formulas():
+def test_a_workbook_has_real_numbers_and_typed_text_is_no_formula():
     cells = Cell("−1 251", -125_050, Unit.ORE), Cell("30 %", 30, Unit.PER_CENT), Cell("dolt")
     rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=RowWeight.HEADING)
     table = Table("t", "Utfall", ("Post", "Kronor", "Andel", "Män"), rows, "Avrundat.")
