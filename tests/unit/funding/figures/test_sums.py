@@ -114,12 +114,15 @@ def test_a_total_that_the_shown_rows_do_not_give_stays_a_number():
     assert read_rows(write(build_table(("Hyra", 100, 0), ("Summa", 700, 0))))["Summa"] == (7, 0)
 
 
-def test_every_sum_of_the_statements_is_a_formula():
+def test_every_sum_of_the_statements_is_a_formula_if_its_parts_are_known():
+    fixed = []
     for table in TABLES:
         rows = list(openpyxl.load_workbook(BytesIO(write(table))).active.values)[3:]
         for row, values in zip(table.rows, rows, strict=False):
             if row.weight is RowWeight.SUM:
-                assert not [value for value in values if isinstance(value, int | float)], (table.key, row.key)
+                fixed += [(table.key, row.key, value) for value in values if isinstance(value, int | float)]
+
+    assert fixed == [("investments", "closing", 120_000)]  # last year's opening balance is unknown
 
 
 def test_a_lists_totals_stand_outside_its_filter_and_typed_text_stays_text():
