@@ -18,6 +18,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import on_agreement_signed
 from app.funding.reports import queries, services
+from app.funding.reports.domain.acceptance import Refusal
 from app.funding.reports.models import ProgressReport
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
@@ -68,6 +69,7 @@ def send_report(
     used: Mapping[tuple[str, int], int] | None = None,
     *,
     accept: bool = False,
+    statement: Mapping[tuple[str, int], Refusal] | None = None,
 ) -> ProgressReport:
     """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
     session.flush()
@@ -83,5 +85,5 @@ def send_report(
     report = services.save_report(session, version=draft.version_id if draft else 0, answers=answers, **service_args)
     services.send_report(session, version=report.version_id, **service_args)
     if accept:
-        services.accept_report(session, version=report.version_id, **service_args)
+        services.accept_report(session, version=report.version_id, statement=statement, **service_args)
     return report

@@ -17,6 +17,7 @@ from sqlalchemy import (
     Text,
     case,
     cast,
+    extract,
     func,
     literal,
     literal_column,
@@ -48,7 +49,7 @@ from app.funding.payments.models import (
     UndonePayment,
     Waiver,
 )
-from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
 from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
@@ -148,6 +149,7 @@ _OPTIONAL_COLUMNS: dict[str, Any] = {
     "request_number": Integer(),
     "claim_id": Integer(),
     "disallowed": BigInteger(),
+    "in_doubt": Integer(),
 }
 
 
@@ -323,7 +325,8 @@ def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             known_on=claim.made_on,
             withdrawn_on=claim.struck_on,
             claim_id=claim.id,
-            disallowed=func.max(ClaimYear.disallowed_ore),
+            disallowed=func.max(case((ClaimYear.taken_over_on.is_(None), ClaimYear.disallowed_ore), else_=0)),
+            in_doubt=func.max(cast(ClaimYear.is_in_doubt, Integer)),
         )
         .join_from(claim, Initiative, Initiative.id == claim.initiative_id)
         .outerjoin(ClaimYear, ClaimYear.claim_id == claim.id)
@@ -421,6 +424,7 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
         application_id=row.application_id,
         claim_id=row.claim_id,
         disallowed=row.disallowed,
+        is_in_doubt=bool(row.in_doubt),
         request_number=row.request_number,
     )
 
@@ -429,6 +433,11 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
 def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
     """Select the sum of each money figure in each version of a report, the oldest first."""
     report, version, initiative = ProgressReport, ReportVersion, Initiative
+    disallowed = select(cast(func.sum(DisallowedCost.ore), BigInteger)).where(
+        DisallowedCost.report_version_id == version.id,
+        DisallowedCost.year == extract("year", Figure.ends_on),
+        DisallowedCost.replaced_on.is_(None),
+    )
     return (
         select(
             initiative.id.label("initiative_id"),
@@ -448,6 +457,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             Figure.measure,
             Figure.ends_on.label("year_end"),
             cast(func.sum(Figure.value), BigInteger).label("ore"),
+            disallowed.scalar_subquery().label("disallowed"),
         )
         .join_from(report, initiative, initiative.id == report.initiative_id)
         .join(version, version.report_id == report.id)
@@ -495,6 +505,7 @@ def _to_reported_entry(row: Any, activity: Activity, stage: Stage, known_at: dat
         f"/insatser/{row.initiative_id}/rapporter/{row.number}",
         known_on=known_on,
         covers_to=date.max if row.is_last else row.ends_on,
+        disallowed=row.disallowed if row.measure is ReportedMeasure.USED else None,
     )
 
 

@@ -269,11 +269,7 @@ class ClaimForm(NoteForm, _GiroForm, VatForm):
     """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
-    disallowed = MoneyField(
-        "Varav kostnader som inte godtas",
-        [InputRequired("Skriv hur mycket som gäller kostnader som inte godtas, eller 0.")],
-        description="Den delen minskar årets kostnad. Skriv 0 om kravet bara gäller medel som inte har använts.",
-    )
+    disallowed = MoneyField("Varav kostnader som inte godtas", [Optional()])  # not shown; 1.0.0 posts it
     year = SelectField("År som återkravet gäller")
     day = DateField("Betalas senast", "Ange sista dag att betala.")
 

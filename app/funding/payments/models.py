@@ -385,7 +385,8 @@ class RepaymentClaim(Base):
     @property
     def unpaid_disallowed(self) -> dict[int, int] | None:
         """The öre for disallowed costs that repayments have not covered, by year; None if the claim does not say."""
-        stated = {part.year: part.disallowed_ore for part in self.years if part.disallowed_ore is not None}
+        own = {part.year: 0 if part.taken_over_on else part.disallowed_ore for part in self.years}
+        stated = {year: ore for year, ore in own.items() if ore is not None}
         repayments = [payment.by_year for payment in self.payments if not payment.struck_on]
         unpaid = {year: max(ore + sum(paid.get(year, 0) for paid in repayments), 0) for year, ore in stated.items()}
         return unpaid or None
@@ -401,8 +402,10 @@ class ClaimYear(Base):
     claim_id: Mapped[int] = mapped_column(ForeignKey("repayment_claim.id"))
     year: Mapped[int]
     ore: Mapped[int] = mapped_column(BigInteger)
-    # Of that, what is for costs that are not accepted. None for a claim from before the office was asked.
+    # Of that, the costs that the claim itself disallows, as in 1.0.0. None for a claim from before that.
     disallowed_ore: Mapped[int | None] = mapped_column(BigInteger)
+    is_in_doubt: Mapped[bool | None]  # whether a report that was accepted later includes those costs is not known
+    taken_over_on: Mapped[date | None]  # from then on the office's statement on a report applies instead
 
 
 class Waiver(_LineAmountMixin, Base):
@@ -444,7 +447,7 @@ freeze_once_set(Payment, "list_id")
 append_only(UndonePayment)
 append_only(PaymentPart)
 append_only(PaymentList)
-append_only(ClaimYear)
+append_only(ClaimYear, mutable=("is_in_doubt", "taken_over_on"))
 append_only(LineChange, mutable=("struck_on", "overruled_on", "entered_on"), erasable={"note": ERASED_TEXT})
 append_only(RepaymentClaim, mutable=("struck_on",), erasable={"note": ERASED_TEXT})
 append_only(Waiver, mutable=("struck_on",), erasable={"note": ERASED_TEXT})

@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from sqlalchemy import ColumnElement, Select, exists, func, select
@@ -26,7 +26,7 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
-from app.funding.payments import domain, models
+from app.funding.payments import claimed_costs, domain, models
 from app.funding.payments.domain import PaymentKind, RequestParticipants, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
@@ -34,13 +34,15 @@ from app.funding.payments.domain.years import YearAccount, summarize_year
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.funding.reports import queries as reports
 from app.funding.reports.domain import sheet
+from app.funding.reports.domain.acceptance import ClaimedCost, ReportedCosts, compute_accepted
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.reports.queries import acceptance
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.funding.rulings.queries import IN_EFFECT
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import sum_by_key
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_day
 
@@ -72,26 +74,57 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     for line_key, ore in initiatives.sum_signed_moves(session, initiative).items():
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
-    for part, paid_on in session.execute(
-        select(PaymentPart, Payment.paid_on)
+    has_claimed_costs = False
+    for part, paid_on, claims_disallow in session.execute(
+        select(PaymentPart, Payment.paid_on, claimed_costs.select_whether_any(initiative))
         .join(Payment)
         .where(Payment.initiative_id == initiative.id, Payment.struck_on.is_(None))
         .order_by(PaymentPart.id)
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
+        has_claimed_costs = claims_disallow
     for waiver in list_waivers(session, initiative) if parts else ():
         sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
-    used = reports.map_used_by_final_report(session, initiative)
+    costs = acceptance.load_reported_costs(session, initiative, always=has_claimed_costs)
+    claimed: list[ClaimedCost] = []
+    if has_claimed_costs:
+        paid = {key: amounts["paid"] for key, amounts in sums.items()}
+        costs, claimed = claimed_costs.add_claimed_costs(session, initiative, costs, paid)
     last_unknown = clock.today().year if initiative.payments_missing else 0
     lines = [
-        LineAccount(key, used=None if used is None else used.get(key, 0), unknown=key.year <= last_unknown, **sums[key])
+        _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs)
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
     raised = +_sum_decided_lines(session, signed_ids[1:])
-    return Account(lines, _load_remaining_grants(session, signed_ids, unsigned_ids), parts, raised)
+    return Account(
+        lines, _load_remaining_grants(session, signed_ids, unsigned_ids), parts, raised, claimed_costs=claimed
+    )
+
+
+def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
+    accepted = costs.get_accepted(line.key)
+    disallowed = costs.disallowed.get(line.key, 0)
+    return replace(
+        line,
+        reported=costs.reported.get(line.key, 0),
+        disallowed=disallowed,
+        used=accepted if costs.is_final else None,
+        accepted_for_year=accepted if disallowed and costs.covers(line.key.year) else None,
+    )
+
+
+def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[ClaimedCost]:
+    """List the costs that claims disallow and that no statement has taken over."""
+    if not session.scalar(select(claimed_costs.select_whether_any(initiative))):
+        return ()
+    return get_account(session, initiative).claimed_costs
+
+
+def is_settled_against(session: Session, version: ReportVersion) -> bool:
+    return bool(session.scalar(select(exists().where(models.Settlement.report_version_id == version.id))))
 
 
 def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> list[int]:
@@ -267,13 +300,17 @@ def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Appli
 
 
 def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, int]:
-    """Return the öre used per line by the latest report, for the years it fully covers."""
+    """Return the öre per line of the latest report, for the years it fully covers, less what is not accepted.
+
+    Until that report is accepted, the statement about the one before it stands.
+    """
     schedule = reports.get_schedule(session, initiative)
     if not schedule.sent:
         return {}
     report, batch_id = schedule.rows[max(schedule.sent)], schedule.sent[max(schedule.sent)].batch_id
+    account = get_account(session, initiative)
     return {
-        Key(text, year): ore
+        Key(text, year): compute_accepted(ore, account.get_line(Key(text, year)).disallowed)
         for (text, year), ore in sheet.map_used_by_line(
             figures.map_counts_by_batch(session, [batch_id])[batch_id]
         ).items()
@@ -396,10 +433,18 @@ def check_overdue_reports(session: Session, initiative: Initiative) -> list[Doma
     ]
 
 
+def check_costs_decided(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
+    """Return an error while nobody has said whether the latest report includes what an old claim disallows."""
+    if not balances.undecided:
+        return []
+    number, _ = db.require(acceptance.find_governing(reports.get_schedule(session, initiative)))
+    return [DomainError("payment.undecided", amount=format_kronor(balances.undecided), number=number)]
+
+
 def list_holds(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
     """List the errors that now block checking or approving any request (rule PAY)."""
     unknown = [DomainError("payment.earlier_unknown")] if balances.unknown else []
-    return [*unknown, *check_overdue_reports(session, initiative)]
+    return [*unknown, *check_costs_decided(session, initiative, balances), *check_overdue_reports(session, initiative)]
 
 
 def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:

@@ -6,11 +6,13 @@ from app.association.register.services import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import initiative_panels
-from app.funding.payments import domain, notifications, routes
+from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.routes import accounts, paying, requesting
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import accepting, adjusting
+from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
+from app.funding.reports.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
@@ -22,6 +24,9 @@ def init_app(app: Flask) -> None:
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.on_agreement_signed)
+    claimed_costs.subscribe(queries.list_claimed_costs)
+    settled_versions.subscribe(queries.is_settled_against)
+    costs_stated.subscribe(accepting.on_costs_stated)
     awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.list_payment_tasks)
     initiative_panels.subscribe(routes.build_money_panel)

@@ -1,10 +1,12 @@
 """The form of a report, built from its questions, and the forms for actions on it."""
 
+from collections.abc import Sequence
 from typing import Any
 
-from wtforms import RadioField, SelectField
+from wtforms import Field, RadioField, SelectField
 from wtforms.validators import Optional
 
+from app.funding.reports.domain.acceptance import CostQuestion, Line, Refusal, name_amount, name_reason
 from app.funding.reports.domain.sheet import AnswerType, Question, Sheet
 from app.kernel.http.forms import (
     DateField,
@@ -34,6 +36,40 @@ class ReportActionForm(VersionForm):
         """Label the reason field for this action, and show it as required."""
         self.reason.label.text = label
         self.reason.flags.optional = False
+
+
+class StatementForm(VersionForm):
+    """What is not accepted on each line of a report; made by :func:`build_statement_form`."""
+
+    questions: Sequence[CostQuestion] = ()
+
+    @property
+    def rows(self) -> list[tuple[CostQuestion, Field, Field]]:
+        return [(row, self[name_amount(row.line)], self[name_reason(row.line)]) for row in self.questions]
+
+    @property
+    def statement(self) -> dict[Line, Refusal]:
+        """The posted answers. An empty amount means 0, except where the office has to answer."""
+        return {
+            question.line: Refusal(amount.data or 0, reason.data or "")
+            for question, amount, reason in self.rows
+            if amount.raw_data and (amount.raw_data[0].strip() or not question.earlier)
+        }
+
+
+def build_statement_form(questions: Sequence[CostQuestion], **kwargs: Any) -> StatementForm:
+    fields: dict[str, Any] = {"questions": questions}
+    proposals: dict[str, int | str] = {}
+    for question in questions:
+        fields[name_amount(question.line)] = MoneyField(f"Godtas inte: {question.label}", [Optional()])
+        fields[name_reason(question.line)] = TextField(f"Skäl: {question.label}", limit=500)
+        if proposal := question.proposal:
+            proposals |= {name_amount(question.line): proposal.ore, name_reason(question.line): proposal.reason}
+    form = StatementForm.with_fields(fields, data=proposals, **kwargs)
+    for question, amount, reason in form.rows:
+        amount.flags.optional = not question.earlier
+        reason.flags.optional = False  # it is needed as soon as there is an amount
+    return form
 
 
 class ExtensionForm(Form):

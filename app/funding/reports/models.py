@@ -5,12 +5,13 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.funding.figures.models import FigureBatch
 from app.funding.reports.domain import Period, ReportState
+from app.funding.reports.domain.acceptance import Line, Refusal
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check, from_row
@@ -68,6 +69,34 @@ class ReportVersion(Base):
 
     batch: Mapped[FigureBatch] = relationship(lazy="joined")
     file_version: Mapped[FileVersion] = relationship()
+    disallowed_costs: Mapped[list[DisallowedCost]] = relationship(order_by="DisallowedCost.id")
+
+    @property
+    def refusals(self) -> dict[Line, Refusal]:
+        """The office's present statement about its costs."""
+        refusals: dict[Line, Refusal] = {}
+        for row in self.disallowed_costs:
+            if not row.replaced_on:
+                ore, reason = refusals.get((row.text, row.year), Refusal(0))
+                refusals[row.text, row.year] = Refusal(ore + row.ore, f"{reason} {row.reason}".strip())
+        return refusals
+
+
+class DisallowedCost(Base):
+    """What the office does not accept of one line in a report. 0 says that a cost refused earlier is left out."""
+
+    __tablename__ = "disallowed_cost"
+    __table_args__ = (CheckConstraint("ore >= 0", name="not_negative"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    report_version_id: Mapped[int] = mapped_column(ForeignKey("report_version.id"), index=True)
+    text: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    year: Mapped[int]
+    ore: Mapped[int] = mapped_column(BigInteger)
+    reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till att en kostnad inte godtas"))
+    made_on: Mapped[date]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    replaced_on: Mapped[date | None]
 
 
 append_only(ReportVersion, mutable=("accepted_at",), erasable={"answers": REDACTED})

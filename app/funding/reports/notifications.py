@@ -1,6 +1,6 @@
 """E-mails about progress reports, and the schedule of reminders (rule LATE).
 
-The e-mails hold no figures and nothing that was written in a report.
+The e-mails hold nothing that was written in a report.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from app.association.reminders.queries import get_stopped_keys
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
 from app.funding.reports import queries
 from app.funding.reports.domain import Period
-from app.funding.reports.models import ProgressReport
+from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import Schedule
 from app.kernel.core import clock
 from app.kernel.mail.templating import Email, render_email
@@ -47,6 +47,20 @@ def _build_reminder(
 
 def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
     email = render_email("funding/reports/email/accepted.txt", initiative=initiative, period=report.period)
+    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
+
+
+def queue_costs_stated(
+    session: Session, initiative: Initiative, report: ProgressReport, version: ReportVersion, *, is_change: bool
+) -> None:
+    """E-mail the owner which costs are not accepted, and why."""
+    email = render_email(
+        "funding/reports/email/costs_stated.txt",
+        initiative=initiative,
+        period=report.period,
+        refusals=[(line, refusal) for line, refusal in version.refusals.items() if refusal.ore],
+        is_change=is_change,
+    )
     queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
 
 

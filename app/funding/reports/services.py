@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
@@ -18,10 +19,12 @@ from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.reports import documents, domain, notifications, queries
+from app.funding.reports import documents, domain, notifications, queries, statements
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
+from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.reports.queries.acceptance import load_review
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
@@ -172,14 +175,53 @@ def _mark_accepted(session: Session, actor: Actor, row: ProgressReport) -> None:
     row.versions[-1].accepted_at = clock.now()
 
 
-def accept_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
-    """Accept a report and e-mail the owner; start the initiative if it is due."""
-    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+def accept_report(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    statement: Mapping[Line, Refusal] | None = None,
+) -> None:
+    """Accept a report, except for the costs in ``statement``, and e-mail the owner; start the initiative if due."""
+    schedule = queries.get_schedule(session, initiative)
+    row = _get_unchanged_row(schedule, number, version)
+    is_sent = row.state is ReportState.SENT
+    if review := load_review(session, schedule, number, to_accept=True) if is_sent else None:
+        statements.save_statement(session, actor, schedule, review, statement or {})
+    elif statement:
+        raise DomainError("report.costs_closed")
     _mark_accepted(session, actor, row)
     has_begun = max(initiative.starts_on, initiative.grant.signed_on) <= clock.today()
     if has_begun and initiative.state is InitiativeState.AGREED:
         initiatives.start_initiative(session, actor=actor, initiative_id=initiative.id)
-    notifications.queue_accepted(session, initiative, row)
+    if any(refusal.ore for refusal in row.versions[-1].refusals.values()):
+        notifications.queue_costs_stated(session, initiative, row, row.versions[-1], is_change=False)
+    else:
+        notifications.queue_accepted(session, initiative, row)
+
+
+def restate_costs(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    statement: Mapping[Line, Refusal],
+) -> None:
+    """Change what is not accepted of the report that applies, until the settlement, and e-mail the owner."""
+    schedule = queries.get_schedule(session, initiative)
+    row = _get_unchanged_row(schedule, number, version)
+    review = load_review(session, schedule, number, to_accept=False)
+    if review is None:
+        raise DomainError("report.costs_closed")
+    if statements.save_statement(session, actor, schedule, review, statement):
+        session.refresh(row)
+        flag_modified(row, "state")  # outdates the pages that show the earlier statement
+        _record_audit(session, actor, row, "restated", "ändrade vilka kostnader som godtas")
+        notifications.queue_costs_stated(session, initiative, row, review.version, is_change=True)
 
 
 def return_report(

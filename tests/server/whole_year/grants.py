@@ -71,7 +71,7 @@ def report(owner: Person, director: Person, *, used: int, women: int, men: int, 
 def claim(director: Person, name: str, kronor: int) -> None:
     director.start("Ansökningar", "Insatser", name, "Alla kostnader", "Återkräv medel")
     note = "Medlen kommer inte att användas."
-    director.press("Skicka återkravet", amount=kronor, disallowed="0", giro=ASSOCIATIONS_GIRO, note=note)
+    director.press("Skicka återkravet", amount=kronor, giro=ASSOCIATIONS_GIRO, note=note)
 
 
 def register_repayment(director: Person, name: str, kronor: int) -> None:

@@ -7,7 +7,7 @@ from datetime import date
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.outcome import BookOutcome, accounts_path, format_whole_kronor
 from app.finance.ledger.domain import is_booked_per_initiative
-from app.finance.ledger.domain.year_cost import YearCost, compute_year_cost
+from app.finance.ledger.domain.year_cost import YearCost, compute_year_cost, sum_undecided
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
@@ -30,6 +30,7 @@ class Comparison:
     claimed: int = 0  # and not repaid when the books end
     outstanding: int = 0  # of that, what is still not repaid
     unpaid: int = 0
+    disallowed: int = 0
 
     @property
     def expected(self) -> int | None:
@@ -53,7 +54,9 @@ class Comparison:
             return f"{paid} efter återkrav" if self.outstanding else paid
         if self.cost == self.used:
             return "förbrukat"
-        return "förbrukat efter återkrav" if self.claimed else "förbrukat inom det beviljade"
+        if self.claimed:
+            return "förbrukat efter återkrav"
+        return "godtagen kostnad" if self.disallowed else "förbrukat inom det beviljade"
 
     @property
     def difference(self) -> int:
@@ -134,13 +137,15 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
             ledger.total(Measure.BOOKED, year, activity) if is_split else None,
             ledger.amount(Measure.USED, year, activity),
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
-            cost.ore if books.whole_year and (cost := compute_year_cost(ledger, year, activity)) else None,
+            cost.ore if cost else None,
             claimed=ledger.receivable(year, activity, books.ends_on),
             outstanding=ledger.receivable(year, activity),
             unpaid=ledger.unpaid(year, activity),
+            disallowed=cost.disallowed if cost else 0,
         )
         for activity in ledger.list_activities(year, [Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR])
         if activity.is_named
+        for cost in [compute_year_cost(ledger, year, activity) if books.whole_year else None]
     ]
     nonzero_comparisons = [row for row in comparisons if row.booked or row.used or row.paid]
     return Reconciliation(books, nonzero_comparisons, ledger.total(Measure.BOOKED, year, UNALLOCATED))
@@ -162,6 +167,9 @@ class Accrual:
     claimed_for_no_year: int = 0
     requested: int = 0  # for the year, whenever, and not paid by 31 December
     estimate: int | None = None  # the owner's, while the cost is unknown
+    disallowed: int = 0
+    assumed: int = 0  # of that, what comes from old claims that give no reason
+    undecided: int = 0
 
     @property
     def accrued(self) -> int | None:
@@ -171,10 +179,13 @@ class Accrual:
     @property
     def remark(self) -> str:
         """Swedish notes on what is missing or preliminary, and on what is not reimbursed."""
-        return " ".join(self._list_remarks())
+        return " ".join([*self._list_remarks(), *self._list_deductions()])
 
     def _list_remarks(self) -> Iterator[str]:
-        if self.cost is None:
+        if self.undecided:
+            amount = format_whole_kronor(self.undecided)
+            yield f"Preliminärt: ange på den senaste godkända rapporten om återkrävda kostnader på {amount} ingår."
+        elif self.cost is None:
             yield "Preliminärt: godkänd rapport för hela året saknas."
             if self.reported_to:
                 yield f"Rapporterat till och med {self.reported_to}."
@@ -184,6 +195,12 @@ class Accrual:
             yield "Tidigare utbetalningar är inte registrerade."
         elif self.overspent:
             yield f"{format_whole_kronor(self.overspent)} är förbrukat utöver det beviljade och ersätts inte."
+
+    def _list_deductions(self) -> Iterator[str]:
+        if self.disallowed > self.assumed:
+            yield f"{format_whole_kronor(self.disallowed - self.assumed)} av det förbrukade godtas inte."
+        if self.assumed:
+            yield f"{format_whole_kronor(self.assumed)} av ett äldre återkrav antas gälla kostnader som inte godtas."
         if self.claimed and self.cost is not None:
             yield f"Årets kostnad efter återkrav är {format_whole_kronor(self.cost)}."
         if self.claimed_earlier:
@@ -234,6 +251,9 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
                 claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
                 requested=ledger.unpaid(year, activity, last_day),
                 estimate=ledger.owner_estimate(year, activity),
+                disallowed=cost.disallowed if cost else 0,
+                assumed=cost.assumed if cost else 0,
+                undecided=sum_undecided(ledger, year, activity),
             )
 
 
@@ -274,8 +294,8 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     )
     explanation = (
         "Belopp i kronor. Upplupen kostnad är det som har förbrukats enligt godkända rapporter, "
-        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Vid återkrav dras "
-        "kostnader som inte godtas av, och det återkrävda räknas inte som utbetalt. Obetalda rekvisitioner "
+        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Kostnader som "
+        "inte godtas dras av, och det återkrävda räknas inte som utbetalt. Obetalda rekvisitioner "
         "gäller året och var inte betalda den 31 december. De är ett underlag tills rapporten är godkänd "
         "och läggs inte till den upplupna kostnaden. Fordran är det som har återkrävts och inte var "
         "återbetalt den 31 december. Den ingår inte i det som är utbetalt men inte förbrukat."

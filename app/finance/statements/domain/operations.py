@@ -258,7 +258,7 @@ def build_project_results_table(books: Books) -> Table | None:
 
 _COST_ITEMS = (
     Item("overspent", "Avgår: kostnader som inte ersätts", rare=True),
-    Item("disallowed", "Avgår: återkrävda kostnader", rare=True),
+    Item("disallowed", "Avgår: kostnader som inte godtas", rare=True),
     total_item("cost", "Förbundets kostnad"),
 )
 

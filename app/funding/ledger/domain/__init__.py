@@ -105,7 +105,8 @@ class Entry:
     application_id: int | None = None  # whose § granted it
     covers_to: date | None = None  # the last day that a report accounts for
     claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
-    disallowed: int | None = None  # the part of a claim that is for costs that are not accepted, if it says
+    disallowed: int | None = None  # the part of a report that is not accepted; of an old claim, what it disallows
+    is_in_doubt: bool = False  # whether a later report includes what the claim disallows is not known
     request_number: int | None = None
 
     def counts_on(self, as_of: date | None, known_on: date | None = None) -> bool:

@@ -206,6 +206,14 @@ SENTENCES = {
     "payment.negative": "{line}: skriv beloppet utan minustecken.",
     "payment.over_line": "{line}: {asked} är mer än de {left} som finns kvar.",
     "payment.over_used": ("{line}: enligt slutrapporten har {used} använts, så högst {left} kan betalas ut."),
+    "payment.over_accepted": "{line}: förbundet har godtagit kostnader på {used}, så högst {left} kan betalas ut.",
+    "payment.undecided": (
+        "Ett återkrav gällde kostnader på {amount} som inte godtas. Kansliet behöver ange på den senaste godkända "
+        "rapporten om de ingår i den."
+    ),
+    "payment.claim_stated": (
+        "På rapportens sida står att {stated} för {year} inte godtas. Ändra beloppet där, och gör sedan återkravet."
+    ),
     "payment.over_year": ("Efter styrelsens beslut finns {left} kvar för {year}. Det räcker inte till {asked}."),
     "payment.over_paid": "{line}: {asked} är mer än de {left} som har betalats ut.",
     "payment.one_at_a_time": (
@@ -255,7 +263,7 @@ SENTENCES = {
     "payment.needed": "Posten kan inte makuleras: senare poster för {line} bygger på den.",
     "payment.claim_open": "Det finns redan ett återkrav. Makulera det innan du skickar ett nytt.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
-    "payment.claim_disallowed": "Skriv ett belopp från 0 kr till det belopp som ska återbetalas.",
+    "payment.claim_disallowed": "Det som inte godtas ska vara från 0 kr till det belopp som ska återbetalas.",
     "payment.claim_year": "För {year} är {paid} utbetalt. Sänk beloppet eller välj ett annat år.",
     "payment.claim_day": "Ange en dag efter i dag.",
     "payment.under_way": (

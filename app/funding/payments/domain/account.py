@@ -8,6 +8,7 @@ from datetime import date, timedelta
 from itertools import product
 from typing import NamedTuple, Self
 
+from app.funding.reports.domain.acceptance import ClaimedCost
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
@@ -41,7 +42,10 @@ class LineAccount:
     released: int = 0  # given back to the year's frame
     approved: int = 0  # and not yet paid
     paid: int = 0  # less what has been repaid
-    used: int | None = None  # by the accepted final report
+    used: int | None = None  # the accepted cost, once the final report is accepted
+    reported: int = 0  # by the accepted report that applies, where that limits what is paid
+    disallowed: int = 0  # of what is reported
+    accepted_for_year: int | None = None  # where something is disallowed and the whole year is reported
     waived: int = 0  # owed, and not claimed back
     ceiling: int | None = None  # the most that may be paid in all, since the initiative was ended early
     unknown: bool = False  # it may have been paid before the association had payments here
@@ -68,7 +72,8 @@ class LineAccount:
 
     @property
     def _balance(self) -> int:
-        return self.free if self.used is None else min(self.free, self.used - self.taken)
+        limit = self.accepted_for_year if self.used is None else self.used
+        return self.free if limit is None else min(self.free, limit - self.taken)
 
     @property
     def left(self) -> int:
@@ -78,7 +83,10 @@ class LineAccount:
     @property
     def excess(self) -> int:
         """The amount paid but not used, or no longer granted."""
-        return max(-self._balance - self.approved, 0)
+        excess = max(-self._balance - self.approved, 0)
+        if self.used is None:  # an unused advance waits for the final report
+            return min(excess, max(self.paid - self.in_force, self.disallowed))
+        return excess
 
     @property
     def owed(self) -> int:
@@ -117,6 +125,22 @@ class Account:
     grants: Mapping[tuple[int, int], int]
     parts: Sequence[GrantedPart] = ()
     raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
+    claimed_costs: Sequence[ClaimedCost] = ()
+
+    @property
+    def is_final(self) -> bool:
+        """Whether the final report is accepted."""
+        return any(line.used is not None for line in self.lines)
+
+    @property
+    def disallowed(self) -> int:
+        """The öre that are not accepted."""
+        return sum(line.disallowed for line in self.lines)
+
+    @property
+    def undecided(self) -> int:
+        """The öre that old claims disallow, and that the latest report may or may not include."""
+        return sum(cost.ore for cost in self.claimed_costs if cost.is_in_doubt)
 
     def get_line(self, key: Key) -> LineAccount:
         """Return a line's balances; empty if no agreement has the line any more."""
@@ -271,7 +295,9 @@ def check_within_grant(account: Account, amounts: Mapping[Key, int]) -> list[Dom
 def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for amounts beyond the grant, or beyond what was used (rule PAY)."""
     return check_within_grant(account, amounts) or [
-        _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
+        _build_over_limit_error("payment.over_accepted", key, ore, line.left, line.accepted_for_year or 0)
+        if line.disallowed
+        else _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
         for key, ore in amounts.items()
         if ore > (line := account.get_line(key)).left
     ]
@@ -523,13 +549,23 @@ def allocate_claim(account: Account, ore: int, replaced: Iterable[tuple[int, int
 
 
 def allocate_disallowed(account: Account, claimed: Mapping[int, int], ore: int) -> Counter[int]:
-    """Split a claim's disallowed costs over its years: first where more is claimed than is owed."""
+    """Split the disallowed costs of a claim that is posted as in 1.0.0: first where more is claimed than is owed.
+
+    Costs that a statement already disallows are not counted again.
+    """
     if not 0 <= ore <= sum(claimed.values()):
         raise DomainError("payment.claim_disallowed", field="disallowed")
     beyond_owed = [(year, part - account.owed_by_year.get(year, 0)) for year, part in claimed.items()]
     years = Counter(dict(_allocate_in_order(ore, beyond_owed)))
     rest = [(year, part - years[year]) for year, part in claimed.items()]
     years.update(dict(_allocate_in_order(ore - years.total(), rest)))
+    earlier_claims = sum_by_key((cost.line[1], cost.ore) for cost in account.claimed_costs if not cost.is_in_doubt)
+    for year in list(years):
+        stated = sum(line.disallowed for line in account.list_year_lines(year)) - earlier_claims.get(year, 0)
+        if 0 < stated < years[year]:
+            raise DomainError("payment.claim_stated", year=year, stated=format_kronor(stated))
+        if stated:
+            del years[year]
     return years
 
 

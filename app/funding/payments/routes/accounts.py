@@ -197,7 +197,6 @@ def repayment(initiative_id: int) -> ViewResponse:
 
 def _build_claim_form(initiative: Initiative, account: rules.Account, note: str = "") -> forms.ClaimForm:
     initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
-    initial["disallowed"] = 0 if account.owed else None  # what is owed is unused or no longer granted
     form = forms.ClaimForm(data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
     _offer_vat(form, initiative)
@@ -237,12 +236,17 @@ def settle(initiative_id: int) -> ViewResponse:
     if account.unknown:
         flash(format_error(DomainError("payment.unknown")), "info")
         return redirect_to(".earlier", initiative_id=initiative.id)
+    for error in queries.check_costs_decided(db.session(), initiative, account):
+        flash(format_error(error), "info")
+        return redirect_to("reports.report", initiative_id=initiative.id, number=error.details["number"])
     claims = queries.list_outstanding_claims(db.session(), initiative)
     form, offset = forms.StepForm(), min(account.owed, account.left)
     account = account.with_parts_paid(rules.compute_set_off(account))
     if account.owed and not claims:
         waived = "utan-krav" in request.args
         default_note = "Enligt slutrapporten har medlen inte använts."
+        if account.disallowed:
+            default_note = "Mer har betalats ut än de kostnader som förbundet har godtagit i slutrapporten."
         form = forms.NoteForm() if waived else _build_claim_form(initiative, account, default_note)
     if form.validate_on_submit():
         new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None

@@ -443,11 +443,15 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
             key in payment_request.amounts
             and (total_paid := account.get_line(key).taken + payment_request.amounts[key]) > used
         ):
+            usage = "använts och godtagits" if account.get_line(key).disallowed else "använts"
             yield (
-                f"{key}: enligt senaste rapporten har {format_kronor(used)} använts, "
+                f"{key}: enligt senaste rapporten har {format_kronor(used)} {usage}, "
                 "men sammanlagt "
                 f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
+    for line in map(account.get_line, payment_request.amounts):
+        if line.disallowed:
+            yield f"{line.key}: kostnader på {format_kronor(line.disallowed)} har inte godtagits och ska inte ingå."
     due = queries.compute_due_now(session, initiative, account)
     for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
         yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")

@@ -49,7 +49,7 @@ class Claim:
     giro_kind: str
     giro: str
     year: int | None = None
-    disallowed_ore: int = 0  # of ``ore``, what is for costs that are not accepted
+    disallowed_ore: int = 0  # of ``ore``, what the claim itself disallows; only the form of 1.0.0 posts it
     vat_ore: int = 0  # on top of ``ore``
 
 
@@ -298,6 +298,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         raise DomainError("payment.not_final")
     if account.unknown:
         raise DomainError("payment.unknown")
+    services.raise_first(queries.check_costs_decided(session, adjustment.initiative, account))
     if any(line.approved for line in account.lines):
         raise DomainError("payment.under_way")
     session.add(Settlement(report_version_id=report_version_id, made_on=clock.today()))

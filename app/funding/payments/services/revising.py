@@ -147,6 +147,9 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
                     year=year,
                     ore=part,
                     disallowed_ore=None if disallowed is None else min(disallowed.get(year, 0), part),
+                    is_in_doubt=any(
+                        old.is_in_doubt for claim in open_claims for old in claim.years if old.year == year
+                    ),
                 )
                 for year, part in years.items()
             ],

@@ -216,6 +216,15 @@ SENTENCES = {
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
     "report.later_begun": "Perioden ingår redan i nästa rapport.",
     "report.extension_day": "Välj en dag från {earliest} till {latest}.",
+    "report.cost_unanswered": (
+        "{line}: en kostnad har inte godtagits tidigare. Skriv hur mycket som inte godtas i den här rapporten, eller 0."
+    ),
+    "report.cost_amount": "{line}: skriv ett belopp från 0 kr till de {most} som är redovisade.",
+    "report.cost_reason": "{line}: skriv varför kostnaden inte godtas.",
+    "report.costs_closed": (
+        "Kostnaderna bedöms i den senaste godkända rapporten, fram till slutregleringen. "
+        "Efter den behöver slutrapporten rättas."
+    ),
     "report.no_reason": "Ange skälet kortfattat.",
     "report.personal_number": (
         "Texten innehåller något som ser ut som ett personnummer ({number}). Ta bort det: "

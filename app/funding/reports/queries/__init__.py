@@ -96,7 +96,7 @@ def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
         select(ProgressReport)
         .where(ProgressReport.initiative_id.in_(initiative_ids))
         .order_by(ProgressReport.number)
-        .options(joinedload(ProgressReport.versions))
+        .options(joinedload(ProgressReport.versions).joinedload(ReportVersion.disallowed_costs))
     )
 
 
@@ -242,18 +242,6 @@ def map_used_so_far(session: Session, initiative: Initiative) -> dict[tuple[str,
     """Return öre used by granted line and year, as the last report that was sent has it."""
     batch_ids = [version.batch_id for version in get_schedule(session, initiative).sent.values()][-1:]
     return map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[0]]) if batch_ids else {}
-
-
-def map_used_by_final_report(session: Session, initiative: Initiative) -> dict[tuple[str, int], int] | None:
-    """Return öre used by granted line and year; None until the final report is accepted."""
-    report_schedule = get_schedule(session, initiative)
-    last_report = report_schedule.rows.get(len(report_schedule.periods))
-    batch_ids = (
-        [version.batch_id for version in last_report.versions if version.accepted_at]
-        if last_report and last_report.final
-        else []
-    )
-    return map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[-1]]) if batch_ids else None
 
 
 def _list_writers(session: Session, initiative_rows: Sequence[Initiative]) -> dict[int, list[Collaborator]]:

@@ -13,11 +13,18 @@ from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
 from app.funding.reports import documents, queries, services
-from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, get_write_blocker
+from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, ReportState, get_write_blocker
 from app.funding.reports.domain.sheet import build_live_texts, check_report, list_changed_answers
-from app.funding.reports.forms import ExtensionForm, ReportActionForm, build_report_form
+from app.funding.reports.forms import (
+    ExtensionForm,
+    ReportActionForm,
+    StatementForm,
+    build_report_form,
+    build_statement_form,
+)
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
+from app.funding.reports.queries.acceptance import Review, load_review
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
@@ -88,13 +95,26 @@ def report(initiative_id: int, number: int) -> ViewResponse:
     return _render_report_page(schedule, number, ReportActionForm())
 
 
+def _find_review(schedule: Schedule, number: int) -> Review | None:
+    if not require_actor().may(HANDLE_REPORTS):
+        return None
+    return load_review(db.session(), schedule, number, to_accept=schedule.period(number).state is ReportState.SENT)
+
+
 def _render_report_page(
-    schedule: Schedule, number: int, form: ReportActionForm, extension: ExtensionForm | None = None
+    schedule: Schedule,
+    number: int,
+    form: ReportActionForm,
+    extension: ExtensionForm | None = None,
+    costs: StatementForm | None = None,
 ) -> ViewResponse:
     session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
     versions, can_write = _list_readable_versions(schedule, number), _can_write(schedule)
     form.version.data = _get_row_version(schedule, number)
     form.require_reason("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
+    review = _find_review(schedule, number)
+    costs = costs or build_statement_form(review.questions if review else (), formdata=None)
+    costs.version.data = form.version.data
     changed = []
     if len(versions) > 1:
         sheet = replace(build_sheet(session, schedule, number), answers=versions[-1].answers)
@@ -105,6 +125,8 @@ def _render_report_page(
         period=period,
         row=row,
         extension=extension or ExtensionForm(formdata=None, prefix=_EXTENSION),
+        review=review,
+        costs=costs,
         versions=versions,
         changes=changed,
         outdated=versions
@@ -214,11 +236,13 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
 @pages.post("")
 @requires(HANDLE_REPORTS)
 def handle(initiative_id: int, number: int) -> ViewResponse:
-    """Accept, return or waive a report, or request a waived one again."""
-    schedule, form = _get_schedule_or_404(initiative_id), ReportActionForm()
+    """Accept, return or waive a report, change which costs are accepted, or request a waived one again."""
+    schedule = _get_schedule_or_404(initiative_id)
+    if request.form.get("do") in {"accept", "restate"}:
+        return _state_costs(schedule, number, to_accept=request.form["do"] == "accept")
+    form = ReportActionForm()
     version_args, reason_args = {"version": form.expected_version}, {"reason": form.reason.data}
     actions: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
-        "accept": (services.accept_report, version_args, "är godkänd"),
         "return": (services.return_report, {**version_args, **reason_args}, "är återsänd"),
         "waive": (services.waive_report, reason_args, "väntas inte längre"),
         "ask": (services.request_waived_report, version_args, "väntas igen"),
@@ -229,6 +253,24 @@ def handle(initiative_id: int, number: int) -> ViewResponse:
             f"{schedule.period(number).name}en om {schedule.initiative.name} {outcome_text}.", "results.index"
         )
     return _render_report_page(schedule, number, form)
+
+
+def _state_costs(schedule: Schedule, number: int, *, to_accept: bool) -> ViewResponse:
+    review = load_review(db.session(), schedule, number, to_accept=to_accept)
+    form = build_statement_form(review.questions if review else ())
+    service = services.accept_report if to_accept else services.restate_costs
+    if form.validate_on_submit() and _run_report_service(
+        form, service, schedule, number, version=form.expected_version, statement=form.statement
+    ):
+        if to_accept:
+            message = f"{schedule.period(number).name}en om {schedule.initiative.name} är godkänd."
+            return flash_and_redirect(message, "results.index")
+        return flash_and_redirect(
+            "Bedömningen är sparad.", "reports.report", initiative_id=schedule.initiative.id, number=number
+        )
+    response = make_response(_render_report_page(schedule, number, ReportActionForm(formdata=None), costs=form))
+    response.status_code = HTTPStatus.UNPROCESSABLE_ENTITY
+    return response
 
 
 @pages.post("/mer-tid")

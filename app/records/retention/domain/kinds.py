@@ -150,6 +150,7 @@ KINDS = (
         "Namn på den som rapporterar, antal och enkätsvar utan namn",
         "Kansli, styrelse, revisorer och insatsägaren. Sammanställningar kan publiceras",
         (
+            "disallowed_cost",
             *("initiative", "progress_report", "report_version", "figure_batch", "breakdown", "good_example", "survey"),
             *("goal_year", "equivalents_file", "indicator_comment", "export_value"),
         ),

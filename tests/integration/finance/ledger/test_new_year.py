@@ -87,8 +87,8 @@ class NewYear(Story):
         entry = adjusting.Adjustment(self.actor, self.initiative, version, "Enligt samtal")
         act(self.session, entry, amounts=self.in_ore(kronor), **more)
 
-    def report(self, kronor, *, accept=True):
-        send_report(self.session, self.actor, self.initiative, {THIS: kronor * KR}, accept=accept)
+    def report(self, kronor, *, accept=True, statement=None):
+        send_report(self.session, self.actor, self.initiative, {THIS: kronor * KR}, accept=accept, statement=statement)
 
     def book(self, kronor, ends_on=date(2017, 12, 31)):
         content = SIE.format(cost=kronor, bank=500_000 - kronor).encode("cp437")

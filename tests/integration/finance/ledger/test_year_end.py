@@ -12,6 +12,7 @@ from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.payments import queries as payments
 from app.funding.payments.models import ClaimYear, RepaymentClaim
 from app.funding.payments.services import adjusting, requesting, revising
+from app.funding.reports.domain.acceptance import Refusal
 from app.reporting.annual_report.services import build_draft, writing
 from tests.factories.economy import KR, STAFF
 from tests.integration.finance.ledger.test_new_year import NEXT, THIS, NewYear
@@ -109,7 +110,7 @@ def test_the_accrual_is_the_same_whenever_a_disallowed_cost_is_repaid(cashier, d
     cashier.pay(staff=70_000)
     claim(cashier, 4_000, 4_000)
     repay(cashier, 4_000, day)
-    cashier.accept_final_report(staff=74_000, rent=0)
+    cashier.accept_final_report(staff=74_000, rent=0, statement={STAFF: Refusal(4_000 * KR, "En resa.")})
 
     assert read_row(db_session, ACCRUED, RECEIVABLE) == (4_000, receivable)
 
@@ -204,12 +205,12 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
     assert [(row.label, row.cells[0].value // KR) for row in page.amounts.rows] == [
         ("Beviljat", 150_000),
         ("Förbrukat", 131_000),
-        ("Avgår: återkrävda kostnader", -12_000),
+        ("Avgår: kostnader som inte godtas", -12_000),
         ("Förbundets kostnad", 119_000),
     ]
 
     story.on("2018-08-10")
-    story.report(119_000)
+    story.report(119_000, statement={THIS: Refusal(0)})
 
     used = [story.amounts(2017, day)[5] for day in (YEAR_END, date(2018, 8, 9), None)]
     assert used == [131, 131, 119]

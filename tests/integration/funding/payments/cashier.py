@@ -70,10 +70,12 @@ class Cashier:
         )
         return queries.list_outstanding_claims(self.session)[0]
 
-    def accept_final_report(self, staff, rent):
+    def accept_final_report(self, staff, rent, statement=None):
         self.clock.stop("2018-02-01T12:00")
         for _ in range(2):
-            send_report(self.session, self.director, self.initiative, by_line(staff, rent), accept=True)
+            send_report(
+                self.session, self.director, self.initiative, by_line(staff, rent), accept=True, statement=statement
+            )
 
     def save(self, staff=40_000, *, actor=None, version=0, uploads=(), removed=(), **content):
         content = {"purpose": "Löner", "giro_kind": "Bankgiro", "signatory": "Gunvor Hedlund", **content}

@@ -80,7 +80,6 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     desk.approved()
     desk.step(desk.clerk, "pay", day=TODAY)
     assert "högst det utbetalda" in desk.enter("aterkrav", disallowed="0", amount="50 001", giro=GIRO)
-    assert "inte godtas, eller 0" in desk.enter("aterkrav", amount="5", giro=GIRO)
     assert "från 0 kr till det belopp" in desk.enter("aterkrav", disallowed="6", amount="5", giro=GIRO)
     assert "efter i dag" in desk.enter("aterkrav", disallowed="0", amount="5", giro=GIRO, day=TODAY)
     shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO)

@@ -30,10 +30,10 @@ def claim(ore, disallowed, repayments=(), *, to_frame=False, day=date(2027, 10, 
 
 
 def reports(*versions):
-    """Yield the accepted (day, used, last day covered), each replaced by the next."""
-    for place, (day, used, covers_to) in enumerate(versions, 1):
-        endings = tuple(Ending(later, later) for later, _, _ in versions[place:])
-        yield entry(Stage.USED, used, day, covers_to=covers_to, endings=endings)
+    """Yield the accepted (day, used, last day covered, any refused öre), each replaced by the next."""
+    for place, (day, used, covers_to, *refused) in enumerate(versions, 1):
+        endings = tuple(Ending(later, later) for later, *_ in versions[place:])
+        yield entry(Stage.USED, used, day, covers_to=covers_to, disallowed=sum(refused), endings=endings)
 
 
 def compute_cost(paid, *entries):
@@ -74,23 +74,23 @@ def test_a_disallowed_cost_is_deducted_once_whether_or_not_the_report_is_correct
         allowed, disallowed, paid = dice.randint(200, 440), dice.randint(1, 60), dice.randint(100, GRANT)
         used, left_out = allowed + disallowed, dice.randint(1, disallowed)
         ore = disallowed + max(paid - used, 0)
-        first, half_year = (FEBRUARY, used, YEAR_END), date(2027, 6, 30)
-        interim = [(date(2027, 8, 1), 100 + disallowed, half_year), (NOVEMBER, 100, half_year)]
+        first, half_year = (FEBRUARY, used, YEAR_END, disallowed), date(2027, 6, 30)
+        interim = [(date(2027, 8, 1), 100 + disallowed, half_year, disallowed), (NOVEMBER, 100, half_year)]
         histories = [
             [first],
             [first, (MARCH, allowed, YEAR_END)],
-            [first, (MARCH, used - left_out, YEAR_END)],
+            [first, (MARCH, used - left_out, YEAR_END, disallowed - left_out)],
             [first, (MARCH, allowed, date(2028, 6, 30))],
             [*interim, (FEBRUARY, allowed, YEAR_END)],
         ]
         for way in [[], *list_ways_to_repay(dice, ore)]:
-            claimed = list(claim(ore, disallowed, way, to_frame=dice.random() < 0.5))
+            claimed = list(claim(ore, 0, way, to_frame=dice.random() < 0.5))
             assert [compute_cost(paid, *claimed, *reports(*history)) for history in histories] == [allowed] * 5, seed
 
 
 def test_a_correction_before_a_claim_does_not_count_as_leaving_its_cost_out():
-    history = reports((JANUARY, 490, YEAR_END), (FEBRUARY, 460, YEAR_END))
-    claims = [*claim(10, 10, [(NOVEMBER, 10)]), *claim(20, 20, day=MARCH, claim_id=2)]
+    history = reports((JANUARY, 490, YEAR_END, 10), (FEBRUARY, 460, YEAR_END, 0))
+    claims = [*claim(10, 0, [(NOVEMBER, 10)]), *claim(20, 20, day=MARCH, claim_id=2)]
 
     assert compute_cost(400, *claims, *history) == 440
 

@@ -127,7 +127,7 @@ VALUES: dict[str, dict[str, str]] = {  # by the endpoint that is posted to
     "applications.questions": {"text": f"{{}} {NUMBER}", "what_number": "{}"},
     "association.add_paragraph_pattern": {"pattern": "{} {nummer}"},
     "association.newcomer": {"appointed_by": "{}"},  # not on the page, but the form takes it
-    "money.claim": {"giro": "670-6600", "disallowed": "0"},
+    "money.claim": {"giro": "670-6600"},
     "meetings.new": {"held_on": "2027-09-15", "digital_link": "https://example.org/{}"},
     "applications.set_frame": {"year": "2030", "ore": "1000"},
 }

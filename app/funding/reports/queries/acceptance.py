@@ -1,0 +1,130 @@
+"""The accepted report that applies, and what the office has not accepted of it."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.funding.figures import queries as figures
+from app.funding.initiatives.models import Initiative
+from app.funding.reports.domain.acceptance import (
+    ClaimedCost,
+    CostQuestion,
+    EarlierStatement,
+    Line,
+    Refusal,
+    ReportedCosts,
+)
+from app.funding.reports.domain.sheet import map_used_by_line
+from app.funding.reports.models import ReportVersion
+from app.funding.reports.queries import Schedule, get_schedule
+from app.kernel.core.hooks import Hook
+from app.kernel.text.swedish import format_day
+
+claimed_costs: Hook[[Session, Initiative], Sequence[ClaimedCost]] = Hook()
+"""Answered by ``payments`` with the costs that claims disallow and no statement has taken over."""
+
+settled_versions: Hook[[Session, ReportVersion], bool] = Hook()
+"""Answered by ``payments``: whether the money is settled against this version of the final report."""
+
+
+def _iter_accepted(schedule: Schedule) -> Iterator[tuple[int, ReportVersion]]:
+    for number, row in sorted(schedule.rows.items()):
+        yield from ((number, version) for version in row.versions if version.accepted_at)
+
+
+def find_governing(schedule: Schedule) -> tuple[int, ReportVersion] | None:
+    """Return the number and version of the latest accepted report. It states all that is used so far."""
+    return next(reversed(list(_iter_accepted(schedule))), None)
+
+
+def load_reported_costs(session: Session, initiative: Initiative, *, always: bool = False) -> ReportedCosts:
+    """Load the costs of the report that applies; unless ``always``, only if they can limit what is paid."""
+    schedule = get_schedule(session, initiative)
+    if (governing := find_governing(schedule)) is None:
+        return ReportedCosts({}, {})
+    number, version = governing
+    report = schedule.rows[number]
+    is_final = report.final and number == len(schedule.periods)
+    if not (always or is_final or version.refusals):
+        return ReportedCosts({}, {})
+    counts = figures.map_counts_by_batch(session, [version.batch_id])[version.batch_id]
+    disallowed = {line: refusal.ore for line, refusal in version.refusals.items()}
+    return ReportedCosts(map_used_by_line(counts), disallowed, report.ends_on, is_final)
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """A version whose costs the office can take a stand on now."""
+
+    version: ReportVersion
+    questions: Sequence[CostQuestion]
+    claimed: Sequence[ClaimedCost]
+
+    @property
+    def needs_answers(self) -> bool:
+        return any(question.earlier for question in self.questions)
+
+
+def load_review(session: Session, schedule: Schedule, number: int, *, to_accept: bool) -> Review | None:
+    """Load the questions about a report that is to be accepted, or about the accepted one that applies.
+
+    None for an own project, for a report that a later one has replaced, and after the settlement.
+    """
+    governing_number, governing = find_governing(schedule) or (0, None)
+    if schedule.initiative.is_own or number < governing_number or number not in schedule.sent:
+        return None
+    version = schedule.sent[number]
+    if not to_accept:
+        if governing is None or number != governing_number:
+            return None
+        version = governing
+    report = schedule.rows[number]
+    claimed = [
+        cost
+        for costs in claimed_costs(session, schedule.initiative)
+        for cost in costs
+        if report.final or cost.line[1] <= report.ends_on.year
+    ]
+    is_in_doubt = any(cost.is_in_doubt for cost in claimed)
+    if not to_accept and report.final and not is_in_doubt and any(settled_versions(session, version)):
+        return None
+    return Review(version, _list_questions(session, schedule, version, governing, claimed), claimed)
+
+
+def _list_questions(
+    session: Session,
+    schedule: Schedule,
+    version: ReportVersion,
+    governing: ReportVersion | None,
+    claimed: Sequence[ClaimedCost],
+) -> list[CostQuestion]:
+    judged = [other for _, other in _iter_accepted(schedule) if other is not version and other.refusals]
+    batch_ids = {other.batch_id for other in (version, governing, *judged) if other}
+    reported = {
+        batch_id: map_used_by_line(counts)
+        for batch_id, counts in figures.map_counts_by_batch(session, batch_ids).items()
+    }
+    earlier: defaultdict[Line, list[EarlierStatement]] = defaultdict(list)
+    for other in judged:
+        for line, refusal in other.refusals.items():
+            earlier[line].append(EarlierStatement(other.batch.source, reported[other.batch_id].get(line, 0), refusal))
+    stated = version.refusals
+    disallowed = Counter({line: refusal.ore for line, refusal in (governing.refusals if governing else {}).items()})
+    for cost in claimed:
+        disallowed[cost.line] += cost.ore
+        basis = reported[governing.batch_id].get(cost.line, 0) if governing and not cost.is_in_doubt else None
+        refusal = Refusal(disallowed[cost.line], describe_claim(cost))
+        earlier[cost.line].append(EarlierStatement("Återkrav, raden är antagen", basis, refusal))
+        stated.pop(cost.line, None)
+    amounts = reported[version.batch_id]
+    lines = dict.fromkeys([*(line for line, ore in amounts.items() if ore), *earlier])
+    return [
+        CostQuestion(line, amounts.get(line, 0), earlier.get(line, ()), stated.get(line))
+        for line in sorted(lines, key=lambda line: line[1])
+    ]
+
+
+def describe_claim(cost: ClaimedCost) -> str:
+    return f"Enligt återkravet den {format_day(cost.made_on)}."

@@ -1,0 +1,183 @@
+"""Costs that the office does not accept. The grant is 80 000 kr for staff and 20 000 kr for rent in 2017."""
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.finance.ledger.queries import list_accruals
+from app.funding.payments import queries
+from app.funding.payments.domain.account import check_payable
+from app.funding.payments.models import ClaimYear
+from app.funding.payments.services import adjusting
+from app.funding.reports import services as reports
+from app.funding.reports.domain.acceptance import Refusal, name_amount, name_reason
+from app.funding.reports.queries import get_schedule
+from app.kernel.core.errors import DomainError
+from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.reports import send_report
+from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
+
+TRIP = "Resan hör inte till insatsen."
+GIRO = "670-6600"
+
+
+@pytest.fixture
+def cashier(db_session, clock):
+    return Cashier(db_session, clock)
+
+
+def state(cashier, service, report, kronor):
+    cashier.session.flush()
+    statement = {} if kronor is None else {STAFF: Refusal(kronor * KR, TRIP)}
+    where = {"initiative": cashier.initiative, "number": report.number, "version": report.version_id}
+    service(cashier.session, actor=cashier.director, statement=statement, **where)
+
+
+def accept(cashier, staff, refused=None):
+    cashier.clock.stop("2018-02-01T12:00")
+    report = send_report(cashier.session, cashier.director, cashier.initiative, by_line(staff))
+    state(cashier, reports.accept_report, report, refused)
+    return report
+
+
+def read_amounts(cashier):
+    """Return what is owed, what is left to request and the year's cost, in kronor."""
+    account = cashier.account
+    cost = list_accruals(cashier.session, 2017)[0].cost
+    return account.owed // KR, account.left // KR, cost and cost // KR
+
+
+def claim_as_before(cashier, kronor, disallowed):
+    claim = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, disallowed_ore=disallowed * KR)
+    cashier.adjust(adjusting.claim_repayment, claim=claim)
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("reported", "refused"), [(76_000, 6_000), (70_000, 0)])
+def test_a_refused_cost_is_deducted_once_whether_or_not_the_next_report_includes_it(cashier, reported, refused):
+    cashier.pay(staff=50_000)
+    accept(cashier, 40_000, refused=6_000)
+    final = send_report(cashier.session, cashier.director, cashier.initiative, by_line(reported))
+
+    with pytest.raises(DomainError, match="cost_unanswered"):
+        state(cashier, reports.accept_report, final, None)
+    state(cashier, reports.accept_report, final, refused)
+
+    assert read_amounts(cashier) == (0, 20_000, 70_000)
+    assert [error.code for error in check_payable(cashier.account, by_line(20_001))] == [
+        "payment.over_accepted" if refused else "payment.over_used"
+    ]
+
+
+def test_a_repaid_cost_that_the_final_report_includes_is_not_offered_again(cashier):
+    cashier.pay(staff=78_500)
+    accept(cashier, 40_000, refused=5_000)
+    cashier.adjust(adjusting.record_repayment, amounts=by_line(5_000), day=TODAY, to_frame=False)
+    accept(cashier, 75_000, refused=5_000)
+
+    assert read_amounts(cashier) == (3_500, 0, 70_000)
+
+
+def test_the_statement_can_be_changed_until_the_settlement(cashier):
+    cashier.pay(staff=65_000)
+    first = accept(cashier, 40_000)
+    final = accept(cashier, 68_000, refused=8_000)
+    assert read_amounts(cashier) == (5_000, 0, 60_000)
+
+    state(cashier, reports.restate_costs, final, 0)
+    assert read_amounts(cashier) == (0, 3_000, 68_000)
+    state(cashier, reports.restate_costs, final, 3_000)  # it was never paid
+    assert read_amounts(cashier) == (0, 0, 65_000)
+    with pytest.raises(DomainError, match="cost_amount"):
+        state(cashier, reports.restate_costs, final, 68_001)
+    with pytest.raises(DomainError, match="costs_closed"):
+        state(cashier, reports.restate_costs, first, 1_000)
+
+    cashier.adjust(adjusting.settle_initiative, claim=None)
+    with pytest.raises(DomainError, match="costs_closed"):
+        state(cashier, reports.restate_costs, final, 0)
+
+
+@pytest.mark.both_databases
+def test_what_an_old_claim_disallows_counts_once_and_is_taken_over_by_a_statement(cashier):
+    cashier.pay(staff=75_000)
+    accept(cashier, 40_000)
+    final = accept(cashier, 71_000)
+    claim_as_before(cashier, 16_000, 12_000)
+    assert read_amounts(cashier) == (16_000, 0, 59_000)
+
+    state(cashier, reports.restate_costs, final, 12_000)
+
+    assert read_amounts(cashier) == (16_000, 0, 59_000)
+    assert queries.list_outstanding_claims(cashier.session)[0].disallowed_ore == 12_000 * KR
+
+
+def test_an_old_claim_for_a_cost_that_is_stated_does_not_deduct_it_again(cashier):
+    cashier.pay(staff=75_000)
+    accept(cashier, 40_000)
+    accept(cashier, 71_000, refused=12_000)
+
+    with pytest.raises(DomainError, match="claim_stated"):
+        claim_as_before(cashier, 16_000, 13_000)
+    claim_as_before(cashier, 16_000, 12_000)
+
+    assert read_amounts(cashier) == (16_000, 0, 59_000)
+
+
+def test_an_old_claim_that_a_later_report_may_include_waits_for_the_office(cashier, db_session):
+    cashier.pay(staff=75_000)
+    accept(cashier, 40_000)
+    final = accept(cashier, 71_000)
+    claim_as_before(cashier, 4_000, 4_000)
+    db_session.scalars(select(ClaimYear)).one().is_in_doubt = True
+
+    assert read_amounts(cashier) == (4_000, 0, None)
+    holds = queries.list_holds(db_session, cashier.initiative, cashier.account)
+    assert [error.code for error in holds] == ["payment.undecided"]
+    with pytest.raises(DomainError, match="undecided"):
+        cashier.adjust(adjusting.settle_initiative, claim=None)
+
+    state(cashier, reports.restate_costs, final, 0)
+    assert (*read_amounts(cashier), cashier.account.undecided) == (4_000, 0, 71_000, 0)
+
+
+@pytest.mark.parametrize(("fields", "disallowed"), [({}, 0), ({"disallowed": "2 000"}, 2_000)], ids=["0.3.0", "1.0.0"])
+def test_the_claim_forms_of_earlier_releases_are_accepted(desk, fields, disallowed):
+    desk.enter("tidigare", staff="70 000", day=str(TODAY))
+    url = f"{desk.home}/pengar/aterkrav"
+    form = desk.clerk.get(url).form()
+    assert "disallowed" not in form
+
+    response = desk.clerk.post(url, data=form | {"amount": "9 000", "giro": GIRO, "note": TRIP} | fields)
+
+    (claim,) = queries.list_outstanding_claims(desk.session)
+    assert (response.status_code, claim.ore, claim.disallowed_ore) == (303, 9_000 * KR, disallowed * KR)
+    assert desk.money.disallowed == disallowed * KR
+
+
+def test_the_office_states_costs_on_the_page_and_a_right_claim_is_not_called_wrong(desk, outbox):
+    def post(number, **fields):
+        desk.session.commit()
+        url = f"{desk.home}/rapporter/{number}"
+        assert name_amount(STAFF) in desk.clerk.get(url).text
+        desk.session.expire_all()
+        version = get_schedule(desk.session, desk.found).rows[number].version_id
+        return desk.clerk.post(url, data={"do": "accept", "version": version, **fields})
+
+    desk.enter("tidigare", staff="75 000", day=str(TODAY))
+    desk.on("2018-02-01")
+    refusal = {name_amount(STAFF): "12 000", name_reason(STAFF): TRIP}
+    send_report(desk.session, desk.actors[desk.director], desk.found, {STAFF: 40_000 * KR, RENT: 0})
+    assert post(1, **{name_amount(STAFF): "12 000"}).status_code == 422
+    assert post(1, **refusal).status_code == 303
+    assert f"{STAFF}: 12 000 kr. {TRIP}" in " ".join(outbox()[-1].body.split())
+
+    send_report(desk.session, desk.actors[desk.director], desk.found, {STAFF: 71_000 * KR, RENT: 0})
+    unanswered = post(2)
+    assert (unanswered.status_code, "12 000 kr av 40 000 kr godtogs inte" in unanswered.words) == (422, True)
+    assert post(2, **refusal).status_code == 303
+    assert post(2, do="restate", **refusal).status_code == 303
+
+    assert desk.money.owed == 16_000 * KR
+    assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="16 000", giro=GIRO)
