@@ -2,11 +2,13 @@
 
 from flask import Flask
 
+from app.association.register.services import funding_cases
 from app.decisions.extracts.queries import applicant_contacts, applicant_letters
 from app.funding.applications import policies
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
+from app.funding.rulings.queries.cases import list_funding_cases
 from app.funding.rulings.routes import board, differences, frame
 from app.funding.rulings.services import following
 from app.kernel.core import errors, hooks
@@ -21,6 +23,7 @@ def init_app(app: Flask) -> None:
     app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
+    funding_cases.subscribe(list_funding_cases)
     case_returned.subscribe(following.catch_up)
     workspace_panels.subscribe(differences.build_meeting_panel)
     menu.add_item(app, "Ekonomi", "Ram för insatser", "applications.frame", order=40, permission=policies.FOLLOW_MONEY)

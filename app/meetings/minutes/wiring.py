@@ -20,6 +20,7 @@ from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
     added_files,
     attendance,
+    cases,
     held,
     panel,
     quick_actions,

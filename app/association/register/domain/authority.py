@@ -94,7 +94,7 @@ class Situation(Protocol):
 
     @property
     def takes_statement(self) -> bool:
-        """Whether the § was signed as text alone, or with a ruling that never took effect."""
+        """Whether the § was signed as text that nobody was asked about, or with a ruling that never took effect."""
 
     @property
     def is_doubted(self) -> bool:

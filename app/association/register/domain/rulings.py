@@ -159,6 +159,9 @@ class RuledMatter(Protocol):
     def describe_between_meetings(self) -> list[str]:
         """Say what has been asked or decided between meetings without settling it, while it is pending."""
 
+    def find_changed_proposal(self) -> MatterRuling | None:
+        """Return the office's proposal, if it is no longer the one on the agenda."""
+
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         """Say whether an adoption is of something else than the proposal's annex shows."""
 

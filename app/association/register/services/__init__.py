@@ -19,6 +19,7 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import domain, queries
+from app.association.register.domain.funding_cases import FundingCase
 from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case, Record, RecordFile
 from app.association.register.services import readers
@@ -27,7 +28,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, counters, editing
+from app.kernel.database import audit_log, counters, db, editing
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -78,6 +79,18 @@ matter_of_case: Hook[[Session, int], RuledMatter | None] = Hook()
 
 def find_matter(session: Session, case_id: int | None) -> RuledMatter | None:
     return next(filter(None, matter_of_case(session, case_id)), None) if case_id else None
+
+
+funding_cases: Hook[[Session], list[FundingCase]] = Hook()
+"""Answers with the cases of applications and imported grants, the oldest first."""
+
+
+def list_funding_cases(session: Session) -> list[FundingCase]:
+    return db.memoize(session, "funding cases", lambda: [case for cases in funding_cases(session) for case in cases])
+
+
+def find_funding_case(session: Session, case_id: int) -> FundingCase | None:
+    return next((case for case in list_funding_cases(session) if case.case_id == case_id), None)
 
 
 signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook()

@@ -3,23 +3,24 @@
 from collections.abc import Iterable
 from datetime import date
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
+from app.association.register.services import find_funding_case
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters.domain import REVIEW_FINDINGS, FindingKind
 from app.decisions.matters.forms import CloseFindingsForm
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.queries import list_signed
-from app.decisions.matters.services import audit, stating
+from app.decisions.matters.services import audit, stating, unruled
 from app.decisions.matters.services.matter import find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.database import db
-from app.kernel.http.authz import requires
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
@@ -91,8 +92,27 @@ def review(key: str) -> ViewResponse:
         paragraph_url=paragraph and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(paragraph_effects or effects), None),
         obstacle=stating.describe_obstacle(matter, signed) if matter and signed else "",
+        funding_case=first.case_id and find_funding_case(session, first.case_id),
+        linkable=next((row for row in open_rows if unruled.can_link(session, row)), None),
+        may_unlink=unruled.can_unlink(session, first),
         assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],
     )
+
+
+@pages.post("/<key>/arende")
+@requires(REVIEW_FINDINGS)
+def link(key: str) -> ViewResponse:
+    """Give a finding's signed § the finding's case, or take that back."""
+    is_undone = request.form.get("do") == "unlink"
+    service = unruled.unlink_paragraph if is_undone else unruled.link_paragraph
+    try:
+        with db.transaction() as session:
+            service(session, actor=require_actor(), key=key)
+    except NotFound:
+        return flash_and_redirect("Anmärkningen finns inte längre.", "findings.index")
+    audit.run_check()
+    message = "Kopplingen är borttagen." if is_undone else "Paragrafen är registrerad i ärendet. Ange nu beslutet."
+    return flash_and_redirect(message, "findings.review", key=key)
 
 
 def _build_url(session: Session, meeting_id: int, number: int | None, signed: DecisionRecorded | None) -> str:

@@ -18,6 +18,7 @@ from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import Doubt, list_doubts
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
+from app.decisions.matters.services.unruled import list_unruled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -60,7 +61,7 @@ def list_findings(session: Session) -> list[Finding]:
     blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
     doubts = [
         doubt
-        for doubt in (*list_doubts(session), *list_unsettled(session))
+        for doubt in (*list_doubts(session), *list_unsettled(session), *list_unruled(session))
         if doubt.kind is not FindingKind.OTHER_BODY or ("I3", doubt.paragraph_id) not in blamed
     ]
     closed = queries.list_closed_keys(session)

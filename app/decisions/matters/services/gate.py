@@ -9,7 +9,7 @@ from app.association.register.domain.authority import BETWEEN_MEETINGS, Authorit
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.queries import between
+from app.decisions.matters.queries import between, unruled
 from app.decisions.matters.services import lifecycle, mending
 from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
@@ -110,7 +110,11 @@ class _Situation:
 
     @property
     def is_open_to_body(self) -> bool:
-        return self.matter.accepts_ruling and self.matter.is_decided_by(self.decision.body_id)
+        matter = self.matter
+        is_being_prepared = matter.is_undecided and matter.stage is MatterStage.PREPARING
+        if is_being_prepared and any(effect.record_id >= self.decision.record_id for effect in matter.list_effects()):
+            return False  # it was referred back, so only a later § decides it
+        return matter.accepts_ruling and matter.is_decided_by(self.decision.body_id)
 
     @property
     def has_later_ruling(self) -> bool:
@@ -122,7 +126,12 @@ class _Situation:
 
     @property
     def takes_statement(self) -> bool:
-        return self.decision.text_only or (self.decision.ruling is not None and not self._list_applied())
+        decision = self.decision
+        if decision.text_only:
+            return True
+        if decision.ruling is not None:
+            return not self._list_applied()
+        return unruled.is_unanswered_on_funding(self.matter.session, decision.case_id, decision.paragraph_id)
 
     @property
     def is_doubted(self) -> bool:

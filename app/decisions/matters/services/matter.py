@@ -90,6 +90,9 @@ class Matter(ABC):
     def find_proposed_ruling(self) -> MatterRuling | None:
         return None
 
+    def find_changed_proposal(self) -> MatterRuling | None:
+        return None
+
     @property
     def verdict_labels(self) -> Mapping[Verdict, str]:
         return {Verdict.ADOPT: "Fastställa", Verdict.REJECT: "Inte fastställa"}

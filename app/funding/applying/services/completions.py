@@ -39,7 +39,7 @@ from app.kernel.text.swedish import format_day, pluralize
 _record_audit = audit_log.Recorder("completion")
 
 
-def restore_last_submission(session: Session, *, actor: Actor, completion: CompletionRequest) -> None:
+def restore_last_submission(session: Session, *, actor: Actor | None, completion: CompletionRequest) -> None:
     """Reset answers and attachments to the last submission, logging the discarded text.
 
     Without this, half-written answers would go on to the groups and the board unsent.
@@ -218,7 +218,7 @@ def build_email_content(completion: CompletionRequest) -> completions.Completion
     )
 
 
-def withdraw_request(session: Session, *, actor: Actor, application_id: int, number: int) -> CompletionRequest:
+def withdraw_request(session: Session, *, actor: Actor | None, application_id: int, number: int) -> CompletionRequest:
     """Withdraw a completion request, discard unsent edits and e-mail the applicant.
 
     Raises:
@@ -233,6 +233,11 @@ def withdraw_request(session: Session, *, actor: Actor, application_id: int, num
     email = render_email("funding/applying/email/completion_withdrawn.txt", application=application)
     notifications.queue_emails(session, application, email)
     return completion
+
+
+def on_overtaken(session: Session, actor: Actor | None, application_id: int, number: int) -> None:
+    """Withdraw a request whose answer the board did not wait for."""
+    withdraw_request(session, actor=actor, application_id=application_id, number=number)
 
 
 def move_due_date(session: Session, *, actor: Actor, application_id: int, number: int, due_on: date) -> None:

@@ -17,9 +17,10 @@ from app.funding.applications.domain import UNDECIDED, ApplicationEvent, Applica
 from app.funding.applications.models import Application
 from app.funding.payments.services import adjusting
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services import agenda, rounds
+from app.funding.preparation.services import agenda, rounds, taking_up
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, describe_unfunded_end, terms
+from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.frame import list_frame_uses
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.funding.rulings.services import decisions, proposals, revisions
@@ -71,6 +72,11 @@ class ApplicationMatter(Matter):
         return _STAGES.get(self.application.state, MatterStage.PREPARING)
 
     @property
+    def accepts_ruling(self) -> bool:
+        """The board may decide any application that has come in, prepared or not."""
+        return self.is_undecided or super().accepts_ruling
+
+    @property
     def is_undecided(self) -> bool:
         return self.application.state in UNDECIDED
 
@@ -87,6 +93,12 @@ class ApplicationMatter(Matter):
     def find_proposed_ruling(self) -> MatterRuling | None:
         proposal = queries.find_proposal(self.session, self.application.id)
         return self._to_matter_ruling(queries.read_ruling(proposal)) if proposal else None
+
+    def find_changed_proposal(self) -> MatterRuling | None:
+        placement = find_placement(self.session, self.application)
+        if placement is None or not placement.differs:
+            return None
+        return self._to_matter_ruling(queries.read_ruling(placement.proposal))
 
     def _has_group_position(self) -> bool:
         """Return whether the group has taken its position and the round only needs closing."""
@@ -209,11 +221,17 @@ class ApplicationMatter(Matter):
         is_pending = counts and self.stage is not MatterStage.DECIDED
         decisions.record_paragraph(self.session, self.application, signed, counts=is_pending)
         if is_pending:
+            if self.stage is MatterStage.PREPARING:
+                taking_up.end_preparation(self.session, None, self.application)
             self.on_placed(None, signed.meeting_on)
 
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Record the §, apply its ruling, and void releases that no longer fit."""
         paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
+        if self.stage is MatterStage.PREPARING:
+            taking_up.end_preparation(self.session, actor, self.application)
+            if not ruling.verdict.postpones:
+                self.check_ruling(ruling)  # unsent answers to a completion are gone now
         self.on_placed(actor, signed.meeting_on)
         decisions.apply_ruling(self.session, actor, self.application, self._to_application_ruling(ruling), paragraph)
         adjusting.void_releases_after_decision(self.session, self.case_id)

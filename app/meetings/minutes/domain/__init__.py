@@ -71,6 +71,12 @@ SENTENCES = {
     "decision.no_matter": (
         "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av ett annat organ."
     ),
+    "minutes.no_such_case": "Välj ett ärende i listan.",
+    "minutes.case_is_proposed": (
+        "Paragrafen hör till det ärende som förslaget på dagordningen gäller. "
+        "Lägg till en ny paragraf för det andra ärendet."
+    ),
+    "minutes.case_is_moved": "Ett yrkande anger ett beslut i det nuvarande ärendet. Ta bort yrkandet först.",
     "minutes.shortcut_outdated": "{label} har ändrats sedan sidan visades. Läs den igen.",
     "decision.not_as_proposed": ("Dina ändringar är sparade, men beslutet avviker nu från förslaget. Läs igenom det."),
     "decision.no_verdict": "Välj vad som beslutas.",

@@ -27,6 +27,8 @@ VERDICT_FIELD = "ruling_verdict"
 CONFIRM_FIELD = "bekrafta"
 PROPOSAL_FELL = "förslaget föll. Ange vad som beslutades i stället."
 KEEPS_DECISION = "Ändrar inte beslutet"
+DECIDES_NOTHING = "Paragrafen varken avgör eller ändrar beslutet om"  # stored, and read by the audit
+_ENTER_IN_FIELDS = "Ange det i så fall i beslutets fält."
 _MARK_CONDITION = "kryssa för ”Tillägget är ett villkor” i yrkandet"
 
 
@@ -40,13 +42,14 @@ class ConfirmationQuery:
 
 
 def find_confirmation_query(
-    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False
+    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False, advice: str = ""
 ) -> ConfirmationQuery | None:
     """Return what the secretary must confirm before locking, if anything.
 
     ``matter`` is the title of the matter that the § may affect, and ``is_decided`` says that its decision stands.
+    ``advice`` says how to decide the matter, if the § has no fields for it.
     """
-    query = _find_query_on_words(paragraph, decision, matter, is_decided=is_decided)
+    query = _find_query_on_words(paragraph, decision, matter, is_decided=is_decided, advice=advice)
     if not any(ERASED_TEXT in text for text in decision.texts):
         return query
     question = f"En att-sats innehåller ”{ERASED_TEXT}”. Framgår det ändå vad som beslutades? Skriv annars om den."
@@ -58,7 +61,7 @@ def find_confirmation_query(
 
 
 def _find_query_on_words(
-    paragraph: ParagraphFacts, decision: Decision, matter: str, *, is_decided: bool
+    paragraph: ParagraphFacts, decision: Decision, matter: str, *, is_decided: bool, advice: str
 ) -> ConfirmationQuery | None:
     if is_decided:
         return ConfirmationQuery(
@@ -84,9 +87,9 @@ def _find_query_on_words(
         )
     if matter and decision.has_own_words:
         return ConfirmationQuery(
-            f"Avgör eller ändrar paragrafen beslutet om {matter}? Ange det i så fall i beslutets "
-            "fält. Enbart text får ingen verkan.",
-            f"Paragrafen varken avgör eller ändrar beslutet om {matter}",
+            f"Avgör eller ändrar paragrafen beslutet om {matter}? {advice or _ENTER_IN_FIELDS} "
+            "Enbart text får ingen verkan.",
+            f"{DECIDES_NOTHING} {matter}",
         )
     return _find_query_on_votes(paragraph, decision)
 
@@ -147,10 +150,10 @@ def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Confirmat
 
 
 def confirmation_problems(
-    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False
+    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False, advice: str = ""
 ) -> Iterator[Problem]:
     """Yield a problem if the secretary has yet to confirm free text or an election."""
-    query = find_confirmation_query(paragraph, decision, matter, is_decided=is_decided)
+    query = find_confirmation_query(paragraph, decision, matter, is_decided=is_decided, advice=advice)
     if query and not is_confirmed(paragraph, decision, query):
         sentence = f"en fråga om beslutet är obesvarad. {query.question}"
         yield replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)

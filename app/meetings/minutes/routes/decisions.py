@@ -20,7 +20,7 @@ from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
 from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.routes import build_act_url
 from app.meetings.minutes.services import outcomes, rulings
-from app.meetings.minutes.services.between_warnings import warn_of_decisions_between
+from app.meetings.minutes.services.between_warnings import warn_of_changed_proposal, warn_of_decisions_between
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 
 if TYPE_CHECKING:
@@ -38,6 +38,7 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
     problems = [*decision_problems(facts, paragraph), *rulings.list_ruling_problems(session, facts, paragraph)]
     problems += warn_of_frame(session, facts, paragraph)
     problems += warn_of_decisions_between(session, facts, paragraph)
+    problems += warn_of_changed_proposal(session, facts, paragraph)
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
         "lead": facts.charter.decision_words,

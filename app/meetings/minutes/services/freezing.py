@@ -43,7 +43,8 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import list_items_left_out, list_unnumbered_paragraphs, list_versions
 from app.meetings.minutes.queries.references import warn_of_references
 from app.meetings.minutes.services import access, attestation, rulings
-from app.meetings.minutes.services.between_warnings import warn_of_decisions_between
+from app.meetings.minutes.services.between_warnings import warn_of_changed_proposal, warn_of_decisions_between
+from app.meetings.minutes.services.cases import warn_of_named_cases
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 from app.meetings.review import notifications as review_notifications
@@ -102,6 +103,8 @@ def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence
         *(problem for paragraph in paragraphs for problem in rulings.list_ruling_problems(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_frame(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_decisions_between(session, facts, paragraph)),
+        *(problem for paragraph in paragraphs for problem in warn_of_changed_proposal(session, facts, paragraph)),
+        *(problem for paragraph in paragraphs for problem in warn_of_named_cases(session, facts, paragraph)),
         *(problem for problem in hook_findings if problem.position in places),
     ]
 

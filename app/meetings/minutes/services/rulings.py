@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.register import services as register
+from app.association.register.domain.funding_cases import IMPORTED_GRANT_ADVICE
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.domain.wording import word_as_release_2
 from app.kernel.core.actor import Actor
@@ -34,6 +36,7 @@ if TYPE_CHECKING:
 
 FIELD_PREFIX = "ruling_"
 ANNEX_FIELD = f"{FIELD_PREFIX}annex"
+_ENDED_ADVICE = "Ansökan är inte längre aktuell. Ska den avgöras, återuppta den först på dess sida."
 _LEAVES_UNDECIDED = frozenset({*UNDECIDED, Outcome.NOTED, Outcome.FILED})
 
 
@@ -103,11 +106,27 @@ def find_unconfirmed_query(
 ) -> ConfirmationQuery | None:
     """Return the question about free text that still waits for an answer."""
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    title, is_decided = matter.title if matter else "", keeps_earlier_decision(facts, paragraph, matter)
+    title, advice = _describe_subject(session, facts, paragraph, matter)
+    is_decided = keeps_earlier_decision(facts, paragraph, matter)
     if is_decided and decision.ruling:  # it must be removed first
         return None
-    query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=is_decided)
+    query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=is_decided, advice=advice)
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
+
+
+def _describe_subject(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, matter: RuledMatter | None
+) -> tuple[str, str]:
+    """Return the title of what the §'s words could be read as deciding, and advice if it has no fields for that."""
+    if matter:
+        return matter.title, ""
+    decision = compute_decision(facts, paragraph)
+    if paragraph.case_id is None or decision.ruling or not decision.has_own_words:
+        return "", ""
+    case = register.find_funding_case(session, paragraph.case_id)
+    if case is None or facts.body_id != organisation.get_board(session).id:
+        return "", ""
+    return case.title, IMPORTED_GRANT_ADVICE if case.is_imported else _ENDED_ADVICE
 
 
 def keeps_earlier_decision(facts: MinutesFacts, paragraph: ParagraphFacts, matter: RuledMatter | None) -> bool:
@@ -169,8 +188,9 @@ def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: Parag
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
     if problems:
         return problems
-    title, is_decided = matter.title if matter else "", keeps_earlier_decision(facts, paragraph, matter)
-    problems += decision_checks.confirmation_problems(paragraph, decision, title, is_decided=is_decided)
+    title, advice = _describe_subject(session, facts, paragraph, matter)
+    is_decided = keeps_earlier_decision(facts, paragraph, matter)
+    problems += decision_checks.confirmation_problems(paragraph, decision, title, is_decided=is_decided, advice=advice)
     fault = ruling_annex.describe_fault(matter, paragraph, decision.ruling)
     if fault and not filter_blocking(list(decision_checks.decision_problems(facts, paragraph))):
         problems.append(replace(paragraph.problem("annex_outdated", fault), field=ANNEX_FIELD))

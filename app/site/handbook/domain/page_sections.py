@@ -171,6 +171,7 @@ PAGE_SECTIONS = {
     "minutes.attendance": "protokoll#öppna-sammanträdet-och-för-närvaro",
     "minutes.ballot": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "minutes.call": "protokoll#öppna-sammanträdet-och-för-närvaro",
+    "minutes.choose_case": "protokoll#koppla-en-paragraf-till-ett-ärende",
     "minutes.close_meeting": "protokoll#lås-protokollet",
     "minutes.correct_day": "andringar#sammanträdet-har-fel-dag",
     "minutes.decisions": "protokoll#följ-beslut-och-uppdrag",

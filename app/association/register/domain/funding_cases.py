@@ -1,0 +1,63 @@
+"""The cases of applications and grants, and how a § is seen to be about one (rule DEC). Pure."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import date
+
+IMPORTED_GRANT_ADVICE = (
+    "Insatsen är importerad, så paragrafen har inga fält för beslutet. En ändring får verkan genom en ansökan om "
+    "ändring, som påbörjas på insatsens sida. Koppla då paragrafen till den ansökans ärende och ange beslutet där."
+)
+_DECIDING_VERB = re.compile(
+    r"\b(bevilja|bifalla|avslå|återkalla|återkräva|upphäva|förlänga|avbryta|avsluta|utöka|minska|höja|sänka|anslå"
+    r"|avsätta|medfinansiera|finansiera|omfördela|dra in|ställa in|godkänna ansökan)\b",
+    re.IGNORECASE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class FundingCase:
+    """The case of an application that has come in, or of an imported grant."""
+
+    case_id: int
+    number: str
+    name: str
+    submitted_on: date | None
+    decided_on: date | None
+    is_granted: bool
+    is_waiting: bool
+    is_imported: bool
+
+    @property
+    def title(self) -> str:
+        return f"{'insatsen' if self.is_granted else 'ansökan'} {self.name}"
+
+    def was_open_on(self, day: date) -> bool:
+        """Tell whether it had come in by a day, and no decision on it is later."""
+        if self.is_imported:
+            return self.decided_on is None or self.decided_on < day
+        return all(known_day <= day for known_day in (self.submitted_on, self.decided_on) if known_day)
+
+
+def list_named_cases(cases: Iterable[FundingCase], texts: Iterable[str]) -> list[FundingCase]:
+    """List the waiting applications and the grants that the texts name, as the name is spelt, or by number.
+
+    A grant and its changes share a name. The last of them is returned.
+    """
+    words = " ".join(" ".join(texts).split())
+    named = {
+        case.name: case
+        for case in cases
+        if (case.is_waiting or case.is_granted) and (_has_phrase(words, case.name) or _has_phrase(words, case.number))
+    }
+    return list(named.values())
+
+
+def _has_phrase(words: str, phrase: str) -> bool:
+    return bool(phrase) and phrase in words and bool(re.search(rf"(?<!\w){re.escape(phrase)}(?!\w)", words))
+
+
+def may_decide_on_money(clauses: Iterable[str]) -> bool:
+    """Tell whether att-satser use a verb that grants, refuses or changes. It is only a reason to read them."""
+    return any(_DECIDING_VERB.search(clause) for clause in clauses)

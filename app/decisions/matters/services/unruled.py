@@ -1,0 +1,147 @@
+"""Signed §§ on an application or a grant that had no effect, and giving one its case afterwards."""
+
+from collections.abc import Iterator, Sequence
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register import queries as register_queries
+from app.association.register import services as register
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.funding_cases import FundingCase, list_named_cases, may_decide_on_money
+from app.decisions.matters import queries
+from app.decisions.matters.domain import FindingKind
+from app.decisions.matters.models import DecisionFinding
+from app.decisions.matters.queries import evidence, findings, unruled
+from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services.legacy import Doubt
+from app.decisions.matters.services.matter import Matter, find_matter
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.meetings.minutes import queries as minutes
+
+
+def list_unruled(session: Session) -> list[Doubt]:
+    """List the signed §§ that may decide on an application or a grant, and have no ruling. Read-only."""
+    cases = register.list_funding_cases(session)
+    if not cases:
+        return []
+    board_id = organisation.get_board(session).id
+    linked = [doubt for case in cases for doubt in _check_case(session, case, board_id)]
+    return [*linked, *_check_caseless(session, cases, board_id)]
+
+
+def _build_doubt(case: FundingCase, paragraph_id: int, sentence: str) -> Doubt:
+    """Both checks give the same key, so a finding stays the same when its § gets the case."""
+    return Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
+
+
+def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[Doubt]:
+    for signed in queries.list_signed(session, case.case_id):
+        if signed.ruling or signed.paragraph_id is None or not case.was_open_on(signed.meeting_on):
+            continue
+        matter = find_matter(session, case.case_id)
+        is_deciding_body = matter.is_decided_by(signed.body_id) if matter else signed.body_id == board_id
+        if not is_deciding_body or (matter and _is_dealt_with(matter, signed)):
+            continue
+        if unruled.is_unanswered(session, signed.paragraph_id):
+            sentence = (
+                f"Paragrafen hör till ärendet om {case.title}, men beslutet finns bara som text och har inte fått "
+                "verkan. Kontrollera om den avgör eller ändrar något."
+            )
+            yield _build_doubt(case, signed.paragraph_id, sentence)
+
+
+def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
+    """Tell whether the § has had a ruling, is overtaken, or is already somebody's task or another finding."""
+    awaiting = matter.find_awaiting()
+    if awaiting and awaiting.record_id == signed.record_id:
+        return True
+    if unruled.has_applied_ruling(matter.session, signed.record_id) or lifecycle.has_later_ruling(matter, signed):
+        return True
+    # ``legacy`` reads the text-only §§ that follow a decision.
+    return any(
+        effect.record_id >= signed.record_id or (signed.text_only and not effect.ruling.verdict.postpones)
+        for effect in matter.list_effects()
+    )
+
+
+def _check_caseless(session: Session, cases: Sequence[FundingCase], board_id: int) -> Iterator[Doubt]:
+    for paragraph, meeting in unruled.list_caseless(session, board_id):
+        if not may_decide_on_money(paragraph.texts):
+            continue
+        open_cases = [case for case in cases if case.was_open_on(meeting.held_on)]
+        for case in list_named_cases(open_cases, [paragraph.heading, *paragraph.texts]):
+            if unruled.is_unanswered(session, paragraph.id):
+                sentence = (
+                    f"Paragrafen nämner {case.title}, men hör inte till något ärende och har inte fått verkan. "
+                    "Kontrollera om den avgör eller ändrar något."
+                )
+                yield _build_doubt(case, paragraph.id, sentence)
+
+
+def can_link(session: Session, finding: DecisionFinding) -> bool:
+    """Tell whether an open finding is about a § without a case, which could rule on the finding's matter."""
+    paragraph = findings.find_paragraph(session, finding)
+    if finding.closed_at or paragraph is None or paragraph.case_id is not None:
+        return False
+    return find_matter(session, finding.case_id) is not None
+
+
+def can_unlink(session: Session, finding: DecisionFinding) -> bool:
+    """Tell whether the finding's § was signed without its case, and nothing rests on the link yet."""
+    paragraph = findings.find_paragraph(session, finding)
+    if paragraph is None or paragraph.record_id is None or paragraph.case_id != finding.case_id:
+        return False
+    frozen = findings.find_frozen_row(session, paragraph.id)
+    return frozen is not None and not frozen["dnr"] and not unruled.has_applied_ruling(session, paragraph.record_id)
+
+
+def _lock_finding(session: Session, key: str) -> DecisionFinding:
+    """Return the finding with its matter locked, as a stated ruling locks it."""
+    finding = next(row for row in findings.list_related(session, key, locked=True) if row.key == key)
+    if matter := find_matter(session, finding.case_id):
+        matter.lock()
+    return finding
+
+
+def link_paragraph(session: Session, *, actor: Actor, key: str) -> None:
+    """Register a finding's signed § in the finding's case, so that two people can state its ruling."""
+    finding = _lock_finding(session, key)
+    if not can_link(session, finding):
+        raise DomainError("matter.findings_changed")
+    row = db.require(findings.find_paragraph(session, finding))
+    case = register_queries.get_case(session, db.require(finding.case_id))
+    facts = minutes.load_minutes(session, row.meeting_id)
+    paragraph = facts.by_id(row.id)
+    record = register.register_decision(
+        session,
+        actor=actor,
+        case_id=case.id,
+        meeting_on=facts.day_of(paragraph.place),
+        body_name=facts.body_name,
+        paragraph_label=paragraph.label,
+        file_version_id=db.require(evidence.find_holding_version(session, row.id)).file_version_id,
+    )
+    row.case = case
+    row.record_id = record.id
+    lifecycle.record_audit(session, actor, case, "linked", f"kopplade {finding.reference} till ärendet")
+
+
+def unlink_paragraph(session: Session, *, actor: Actor, key: str) -> None:
+    """Take back :func:`link_paragraph`, and a stated ruling that nobody has confirmed."""
+    finding = _lock_finding(session, key)
+    if not can_unlink(session, finding):
+        raise DomainError("matter.findings_changed")
+    row = db.require(findings.find_paragraph(session, finding))
+    case = db.require(row.case)
+    record_id = db.require(row.record_id)
+    for stated in queries.list_unconfirmed(session, record_id):
+        session.delete(stated)
+    row.case = None
+    row.record_id = None
+    content = f"Beslut {finding.reference} registrerades i ärendet av misstag"
+    register.register_record(session, actor=actor, case_id=case.id, dated=clock.today(), content=content)
+    lifecycle.record_audit(session, actor, case, "unlinked", f"tog bort kopplingen till {finding.reference}")

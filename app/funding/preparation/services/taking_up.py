@@ -1,0 +1,33 @@
+"""An application that the board has decided on before its preparation was finished."""
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import ApplicationEvent, ApplicationState
+from app.funding.applications.models import Application
+from app.funding.applications.services import advance_application
+from app.funding.preparation import queries
+from app.funding.preparation.services import links, notices
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
+
+completion_overtaken: Hook[[Session, Actor | None, int, int], None] = Hook()
+"""Withdraws an application's (its id) open request for completion (its number)."""
+
+
+def end_preparation(session: Session, actor: Actor | None, application: Application) -> None:
+    """Make the application ready for the board, and release those who were asked for more."""
+    if completion := application_queries.find_open_completion_request(session, application.id):
+        completion_overtaken(session, actor, application.id, completion.number)
+    if application.state is ApplicationState.SUBMITTED:
+        advance_application(
+            session, actor, application, ApplicationEvent.REGISTER, "registrerade ansökan", completion_open=False
+        )
+    if round_ := queries.find_open_round_for_update(session, application.id):
+        notices.release_group(session, round_, "Styrelsen har redan behandlat ansökan.")
+        round_.closed_at = clock.now()
+        links.delete_opinion_links(session, round_)
+    log_text = "avslutade beredningen, eftersom styrelsen har behandlat ansökan"
+    advance_application(session, actor, application, ApplicationEvent.MAKE_READY, log_text, completion_open=False)
+    session.flush()

@@ -1,0 +1,78 @@
+"""The case of a §: choosing it until the lock, and pointing out one that may be missing (rule DEC)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register_queries
+from app.association.register import services as register
+from app.association.register.domain.funding_cases import list_named_cases
+from app.association.register.models import Case
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Problem
+from app.meetings.minutes.services.access import record_audit
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+CASE_FIELD = "paragrafens-arende"
+
+
+def map_case_choices(session: Session, actor: Actor, current_id: int | None) -> dict[int, str]:
+    """Return labels by case id. A secretary from outside the office gets no marked case but the §'s own."""
+    secret_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, Case))
+    return {
+        case.id: case.number if case.id in secret_ids else f"{case.number} {case.heading}"
+        for case in register_queries.list_case_choices(session)
+        if case.id not in secret_ids or case.id == current_id
+    }
+
+
+def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, case_id: int | None) -> None:
+    """Give a § a case, another one or none. A ruling or an answer about the former case goes with it."""
+    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    former_id = row.case_id
+    if case_id == former_id:
+        return
+    if case_id is not None and case_id not in map_case_choices(session, actor, former_id):
+        raise DomainError("minutes.no_such_case", field="case_id")
+    if paragraph.proposed_ruling:
+        raise DomainError("minutes.case_is_proposed", field="case_id")
+    if any(motion.ruling for motion in paragraph.deliberation.motions):
+        raise DomainError("minutes.case_is_moved", field="case_id")
+    draft = paragraph.draft
+    replaced = [("Att-sats", text) for text in (draft.ruling.clauses if draft.ruling else ())]
+    row.case = register_queries.get_case(session, case_id) if case_id else None
+    store_decision(session, row, replace(draft, ruling=None, ruling_if_rejected=None, confirmation=None))
+    sentence = f"kopplade paragrafen till ärende {row.case.number}" if row.case else "tog bort paragrafens ärende"
+    record_audit(session, actor, row, "case_set", sentence, replaced=replaced, former_case_id=former_id)
+    for changed_id in (former_id, case_id):
+        agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=changed_id)
+
+
+def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Warn of a § in words alone that names an application or a grant, and is not in the case of one."""
+    if paragraph.standing is not StandingPart.NONE or paragraph.immediate_version or paragraph.ruling:
+        return
+    if not compute_decision(facts, paragraph).has_own_words:
+        return
+    cases = register.list_funding_cases(session)
+    if any(case.case_id == paragraph.case_id for case in cases):
+        return
+    for case in list_named_cases(cases, [paragraph.heading, *paragraph.clauses]):
+        sentence = (
+            f"paragrafen nämner {case.title}, men hör inte till det ärendet och får ingen verkan på det. "
+            f"Koppla paragrafen till ärende {case.number} om den beslutar något där."
+        )
+        yield replace(paragraph.warning("names_other_case", sentence), field=CASE_FIELD)

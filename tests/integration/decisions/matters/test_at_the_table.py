@@ -1,0 +1,187 @@
+"""A § on an application or a grant that nobody prepared: it has a ruling, or says that it decides nothing."""
+
+from __future__ import annotations
+
+from datetime import date, time, timedelta
+from unittest import mock
+
+import pytest
+
+from app.association.organisation.domain import BodyKind
+from app.association.register import services as register
+from app.decisions.matters.queries import list_unconfirmed
+from app.decisions.matters.services import audit, stating, unruled
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applying.services import completions
+from app.funding.preparation import queries as preparation
+from app.funding.preparation.services import rounds
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes.domain.terms import Severity
+from app.meetings.minutes.services import cases, decisions, freezing, rulings, writing
+from app.meetings.minutes.services.session import close_meeting
+from tests.factories import board, cycle
+from tests.factories.meetings import create_meeting
+from tests.factories.people import create_body
+from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
+from tests.integration.funding.initiatives.test_audit import import_grant
+
+GRANTING = "bevilja Medlefors folkhögskola 360 000 kr"
+
+
+def add_at_the_table(session, world, heading, clause, case_id=None):
+    """Return a closed meeting, and a § in words alone that was added at it."""
+    meeting = board.summon_and_open(session, world, create_meeting(session, world))
+    about = {"actor": cycle.office(world), "meeting": meeting}
+    after_id = cycle.load_minutes_facts(session, meeting).paragraphs[-2].id
+    paragraph = writing.add_paragraph(session, heading=heading, after_id=after_id, **about)
+    decisions.add_clause(session, paragraph_id=paragraph.id, clause=clause, **about)
+    cycle.read_every_decision(session, world, meeting)
+    cases.set_case(session, paragraph_id=paragraph.id, case_id=case_id, **about)
+    close_meeting(session, closed_at=time(14), **about)
+    return meeting, paragraph
+
+
+def list_problems(session, meeting, paragraph):
+    problems = freezing.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
+    return [(problem.code, problem.weight) for problem in problems if problem.position == paragraph.position]
+
+
+def sign_unasked(session, world, meeting):
+    """Sign as the releases did whose lock asked nothing, and store the audit's findings."""
+    with mock.patch.object(freezing, "list_freezing_problems", return_value=[]):
+        cycle.freeze_and_sign(session, world, meeting)
+    findings = audit.list_findings(session)
+    audit.store_findings(session, findings)
+    return findings
+
+
+def create_registered(session, world):
+    return board.create_ready_application(session, world, state=ApplicationState.REGISTERED)
+
+
+@pytest.mark.parametrize("progress", ["submitted", "registered", "in a group", "being completed"])
+def test_an_unprepared_application_is_decided_in_a_paragraph_added_at_the_table(db_session, world, office, progress):
+    state = ApplicationState.SUBMITTED if progress == "submitted" else ApplicationState.REGISTERED
+    application = board.create_ready_application(db_session, world, state=state)
+    about = {"actor": cycle.office(world), "application_id": application.id}
+    if progress == "in a group":
+        group = create_body(db_session, "Beredningsgruppen", BodyKind.PREPARATORY)
+        rounds.assign_to_group(db_session, body_id=group.id, meeting_only=True, **about)
+    if progress == "being completed":
+        due_on = clock.today() + timedelta(days=30)
+        completions.request_completion(db_session, points=[("budget", "Hyran saknas.")], due_on=due_on, **about)
+    meeting, paragraph = add_at_the_table(db_session, world, f"Ansökan, {application.name}", GRANTING)
+    assert list_problems(db_session, meeting, paragraph) == [("freeze.names_other_case", Severity.WARNING)]
+
+    home = f"/sammantraden/{meeting.day.slug}/protokoll/skriv"
+    address = f"{home}/{paragraph.position}/arende"
+    assert office.get(f"{home}?oppen={paragraph.position}").tree.find(f".//a[@href='{address}']") is not None
+    assert office.post(address, data=office.get(address).form() | {"case_id": application.case_id}).status_code == 303
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+    sitting.assert_lock_refuses("unconfirmed", "bekrafta")
+    sitting.save("", **grant(90_000))
+    sitting.attest()
+
+    assert (application.state, application.granted_ore) == (ApplicationState.DECIDED, 360_000 * KR)
+    assert application_queries.find_open_completion_request(db_session, application.id) is None
+    assert preparation.find_open_round_for_update(db_session, application.id) is None
+    assert audit.list_findings(db_session) == []
+
+
+def test_a_paragraph_that_loses_its_case_loses_its_ruling(db_session, world):
+    application = create_registered(db_session, world)
+    meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", "tacka för besöket", application.case_id)
+    board.enter_ruling(db_session, world, application)
+
+    cases.set_case(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, case_id=None)
+
+    assert (paragraph.case_id, paragraph.ruling, paragraph.texts) == (None, None, ("tacka för besöket",))
+
+
+def test_a_paragraph_with_a_proposed_ruling_keeps_its_case(db_session, world, sitting):
+    about = {"actor": cycle.office(world), "meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
+
+    with pytest.raises(DomainError, match=r"minutes\.case_is_proposed"):
+        cases.set_case(db_session, case_id=None, **about)
+
+
+@pytest.mark.parametrize("is_imported", [False, True])
+@pytest.mark.parametrize("is_answered", [False, True])
+def test_words_in_the_case_are_asked_about_and_found_if_nobody_answered(db_session, world, is_imported, is_answered):
+    actor = cycle.office(world)
+    if is_imported:
+        case_id = import_grant(db_session, actor, date(2017, 1, 1), date(2017, 12, 31)).case_id
+    else:
+        case_id = create_registered(db_session, world).case_id
+    meeting, paragraph = add_at_the_table(db_session, world, "Medlen", "se över medlen", case_id)
+    assert list_problems(db_session, meeting, paragraph) == [("freeze.unconfirmed", Severity.ERROR)]
+    if is_answered:
+        rulings.confirm_text(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
+        assert list_problems(db_session, meeting, paragraph) == []
+
+    findings = sign_unasked(db_session, world, meeting)
+
+    assert [(row.case_id, row.paragraph_id) for row in findings] == ([] if is_answered else [(case_id, paragraph.id)])
+
+
+def test_a_signed_paragraph_gets_its_case_and_its_ruling_without_a_meeting(db_session, world, office, as_user):
+    application = create_registered(db_session, world)
+    meeting, paragraph = add_at_the_table(db_session, world, f"Ansökan, {application.name}", GRANTING)
+    (finding,) = sign_unasked(db_session, world, meeting)
+    page = f"/sammantraden/beslut/kontroll/{finding.key}"
+
+    for action, case_id in (("link", application.case_id), ("unlink", None), ("link", application.case_id)):
+        assert office.get(page).tree.find(f".//form[@action='{page}/arende']") is not None
+        office.post(f"{page}/arende", data={"do": action})
+        db_session.refresh(paragraph)
+        assert paragraph.case_id == case_id
+    address = f"/sammantraden/beslut/arende/{application.case_id}/{paragraph.record_id}"
+    assert office.get(page).tree.find(f".//a[@href='{address}']") is not None
+    office.post(address, data=office.get(address).form() | grant(90_000))
+    assert application.granted_ore is None
+    (stated,) = list_unconfirmed(db_session)
+    as_user(world.chair).post(f"{address}/bekrafta", data={"ruling": stated.id})
+
+    db_session.refresh(application)
+    assert (application.state, application.granted_ore) == (ApplicationState.DECIDED, 360_000 * KR)
+    assert audit.list_findings(db_session) == []
+
+
+def test_a_paragraph_that_was_signed_with_its_case_and_its_answer_keeps_both(db_session, world):
+    application = create_registered(db_session, world)
+    actor = cycle.office(world)
+    meeting, paragraph = add_at_the_table(db_session, world, "Läget", "avvakta beredningen", application.case_id)
+    rulings.confirm_text(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    ids = {"case_id": application.case_id, "record_id": paragraph.record_id}
+
+    with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
+        stating.state_ruling(db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids)
+    assert not unruled.can_unlink(db_session, mock.Mock(case_id=application.case_id, paragraph_id=paragraph.id))
+    assert application.state is ApplicationState.REGISTERED
+
+
+def test_a_paragraph_that_only_mentions_an_application_is_no_finding(db_session, world):
+    application = create_registered(db_session, world)
+    meeting, _ = add_at_the_table(db_session, world, "Besök", f"bjuda in {application.name} till nästa sammanträde")
+
+    assert register.find_funding_case(db_session, application.case_id).is_waiting
+    assert sign_unasked(db_session, world, meeting) == []
+
+
+def test_a_proposal_that_was_changed_after_the_summons_is_told_at_the_paragraph_and_the_lock(db_session, world, office):
+    application = board.create_ready_application(db_session, world)
+    meeting = hold(db_session, world, board.place_on_agenda(db_session, world, application))
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+
+    def count_warnings():
+        pages = (office.get(sitting.opened), office.get(f"{sitting.home}/las"))
+        return sum("har ändrat sitt förslag efter kallelsen" in page.words for page in pages)
+
+    assert count_warnings() == 0
+    board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Ramen är slut.")
+    assert count_warnings() == 2
+    sitting.save(ruling_verdict="reject", ruling_reasons="Ramen är slut.")
+    assert count_warnings() == 0
