@@ -179,7 +179,7 @@ def _check_signed(session: Session, application: Application, current: Applicati
     is_granted = ruling.kind in GRANTING
     if is_granted and current.kind not in GRANTING and application.extends_id is None:
         raise DomainError("revision.revoked")
-    if is_granted and not application.form.change and ruling.ends_on != current.ends_on:
+    if is_granted and not application.form.change:
         _check_period_is_kept(application, ruling)
     if is_granted:
         alters_initiative = ruling.ends_on not in {None, application.ends_on}

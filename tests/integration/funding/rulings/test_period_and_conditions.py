@@ -7,6 +7,8 @@ from datetime import date
 
 import pytest
 
+from app.association.register.domain.rulings import Verdict
+from app.decisions.matters.services.between import review_ruling
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.agreements.domain import PlannedPayment, SignedBy
@@ -172,3 +174,12 @@ def test_reviewers_confirm_the_conditions_in_effect_and_explain_early_money(db_s
     requesting.approve_request(db_session, review=confirm_as_shown(db_session, row), **approval)
     assert (row.checked_conditions, row.approved_conditions) == ([corrected.id], [latest.id])
     assert {"punkt": "Rapport i juni"} in row.frozen["avser"]
+
+
+def test_a_delegate_is_asked_about_an_unfunded_year_unless_the_period_is_shortened(db_session, world):
+    matter = ApplicationMatter(db_session, board.create_ready_application(db_session, world))
+    reviews = [
+        review_ruling(matter, matter.build_ruling(Verdict.ADOPT, {"ore_2017_0": 100 * KR, "ends_on": ends_on}))
+        for ends_on in (None, "2017-12-31")
+    ]
+    assert [len(review.warnings) - review.exceeds_frame for review in reviews] == [1, 0]
