@@ -26,15 +26,7 @@ BEGIN IF NOT (EXISTS (SELECT 1 FROM erased_row WHERE table_name = 'waiver' AND r
 USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
 """,
         """CREATE TRIGGER waiver_only_erased BEFORE UPDATE OF note ON waiver FOR EACH ROW EXECUTE FUNCTION klubba_waiver_only_erased()""",
-        """
-CREATE OR REPLACE FUNCTION klubba_refuse() RETURNS trigger LANGUAGE plpgsql AS $$
-BEGIN RAISE EXCEPTION 'append-only: %%', TG_TABLE_NAME USING ERRCODE = 'restrict_violation'; END $$
-""",
         """CREATE TRIGGER waiver_no_delete BEFORE DELETE ON waiver FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
-        """
-CREATE OR REPLACE FUNCTION klubba_refuse() RETURNS trigger LANGUAGE plpgsql AS $$
-BEGIN RAISE EXCEPTION 'append-only: %%', TG_TABLE_NAME USING ERRCODE = 'restrict_violation'; END $$
-""",
         """CREATE TRIGGER waiver_no_update BEFORE UPDATE OF id, initiative_id, made_on, made_by, text, year, ore ON waiver FOR EACH ROW EXECUTE FUNCTION klubba_refuse()""",
         """CREATE TRIGGER waiver_no_truncate BEFORE TRUNCATE ON waiver EXECUTE FUNCTION klubba_refuse()""",
     ],

@@ -32,7 +32,7 @@ def _sample_manual_payments(session: Session) -> list[dict[str, Any]]:
     return [{"initiative_id": payment.initiative_id, "kind": "betalning", "entry_id": payment.id} for payment in rows]
 
 
-_MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle")
+_MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle", "waive")
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **{f"money.{name}": _sample_initiatives for name in _MONEY},
     "money.strike": _sample_manual_payments,

@@ -60,7 +60,10 @@ def seed_years(session: Session, actor: Actor, years: range, initiatives: int = 
                 if year != years[-1]:
                     version = get_account_version(session, initiative)
                     adjusting.settle_initiative(
-                        session, adjusting.Adjustment(actor, initiative, version, ""), claim=None
+                        session,
+                        adjusting.Adjustment(actor, initiative, version, "Beloppet är litet."),
+                        claim=None,
+                        waives=True,
                     )
         for name, direction in list(_OWN_PROJECTS.items())[:initiatives]:
             _run_own_project(session, actor, f"{name} {year}", direction, year)

@@ -26,6 +26,7 @@ class InitiativeEvent(StrEnum):
 
     START = "start"
     END = "end"
+    REOPEN = "reopen"
     CANCEL = "cancel"
 
 
@@ -38,6 +39,9 @@ class InitiativeFacts:
     today: date
     being_changed: bool = False
     being_cancelled: bool = False
+    has_unclaimed_debt: bool = False
+    is_settled: bool = False
+    is_revoked: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +82,18 @@ def _guard_no_pending_change(facts: InitiativeFacts) -> str | None:
     return "initiative.being_changed" if facts.being_changed else None
 
 
+def _guard_debt_accounted_for(facts: InitiativeFacts) -> str | None:
+    return "initiative.unclaimed" if facts.has_unclaimed_debt else None
+
+
+def _guard_not_settled(facts: InitiativeFacts) -> str | None:
+    return "initiative.settled" if facts.is_settled else None
+
+
+def _guard_not_revoked(facts: InitiativeFacts) -> str | None:
+    return "initiative.revoked" if facts.is_revoked else None
+
+
 INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFacts] = StateMachine(
     "initiative",
     InitiativeState.AGREED,
@@ -88,13 +104,21 @@ INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFac
             InitiativeState.RUNNING,
             (_guard_agreement_signed, _guard_start_date_reached, _guard_not_being_cancelled),
         ),
-        Transition(InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_guard_no_pending_change,)),
+        Transition(
+            InitiativeState.RUNNING,
+            InitiativeEvent.END,
+            InitiativeState.ENDED,
+            (_guard_no_pending_change, _guard_debt_accounted_for),
+        ),
+        Transition(
+            InitiativeState.ENDED,
+            InitiativeEvent.REOPEN,
+            InitiativeState.RUNNING,
+            (_guard_not_settled, _guard_not_revoked),
+        ),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
     ],
-    final={
-        InitiativeState.ENDED: "What remains is settled. More work needs a new application.",
-        InitiativeState.CANCELLED: "The owner applies again.",
-    },
+    final={InitiativeState.CANCELLED: "The owner applies again."},
 )
 
 FINISHED_STATES = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})
@@ -172,6 +196,10 @@ SENTENCES = {
     ),
     "initiative.too_early": "Insatsen börjar först på sin startdag.",
     "initiative.being_changed": ("En ändring av insatsen behandlas. Vänta tills den är klar eller återtagen."),
+    "initiative.last_day": "Ange insatsens sista dag, från {first} till och med i dag.",
+    "initiative.unclaimed": "För mycket är utbetalt. Återkräv eller efterskänk beloppet innan insatsen avslutas.",
+    "initiative.settled": "Insatsen är slutreglerad, så avslutet kan inte ångras. Mer arbete kräver en ny ansökan.",
+    "initiative.revoked": "Styrelsen har återkallat medlen, så avslutet kan inte ångras.",
     "initiative.incomplete": (
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),

@@ -1,4 +1,4 @@
-"""Forms for describing an imported initiative or an own project."""
+"""Forms for describing an imported initiative or an own project, and for ending a grant."""
 
 from typing import Any
 
@@ -13,6 +13,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.forms import (
     DateField,
+    Form,
     InlineConflictForm,
     LongTextField,
     TextField,
@@ -25,6 +26,16 @@ _ROWS = 6
 _NAME_LIMIT = 200
 _MOST_PARTICIPANTS = 100_000
 _YEARS_BACK, _YEARS_AHEAD = 30, 20
+
+
+class EndForm(Form):
+    """The confirmation of an ending. The service asks for the day when it is early."""
+
+    last_day = DateField("Insatsens sista dag")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        return {"last_day": self.last_day.data}
 
 
 class GoalForm(wtforms.Form):

@@ -172,6 +172,7 @@ def _build_grant_values(session: Session, shown_initiative: Initiative, actor: A
         "home": queries.get_current_owner_application(shown_initiative),
         "opens": readable_ids,
         "reasons": _list_start_blockers(shown_initiative),
+        "reopens": actor.may(domain.HANDLE_INITIATIVE, access) and services.can_be_reopened(session, shown_initiative),
         "states": InitiativeState,
     }
 
@@ -361,17 +362,32 @@ def _describe_own_project(project: Initiative) -> ViewResponse:
 @pages.post("/<int:initiative_id>")
 @requires(domain.HANDLE_INITIATIVE)
 def step(initiative_id: int) -> ViewResponse:
-    """Start or end the initiative."""
+    """Start or end the initiative, or take its ending back."""
     target_initiative = queries.get_permitted_grant(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
+    if request.form.get("do") == "end":
+        return _end(target_initiative)
     steps = {
         "start": (services.start_initiative, "Insatsen har börjat."),
-        "end": (services.end_initiative, "Insatsen är avslutad."),
+        "reopen": (services.reopen_initiative, "Avslutet är ångrat. Det som är återfört till ramen ändras inte."),
     }
     service, message = db.or_404(steps.get(request.form.get("do", "")))
-    if service is services.end_initiative and "fragat" not in request.form:
-        return render_template("funding/initiatives/end.html", initiative=target_initiative, today=clock.today())
     with db.transaction() as session:
         service(session, actor=require_actor(), initiative_id=target_initiative.id)
     return flash_and_redirect(message, "followup.initiative", initiative_id=target_initiative.id)
+
+
+def _end(grant: Initiative) -> ViewResponse:
+    """Ask once more, and before the last day for the true one; then end the initiative."""
+    form = forms.EndForm()
+    is_confirmed = "fragat" in request.form
+    if is_confirmed and form.run_on_submit(services.end_initiative, initiative_id=grant.id):
+        return flash_and_redirect("Insatsen är avslutad.", "followup.initiative", initiative_id=grant.id)
+    values = {
+        "initiative": grant,
+        "is_early": services.is_before_last_day(grant),
+        "unclaimed": sum(services.unclaimed(db.session(), grant)),
+    }
+    template = "funding/initiatives/end.html"
+    return form.render(template, **values) if is_confirmed else render_template(template, form=form, **values)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import ColumnElement
@@ -42,6 +43,15 @@ own_project_named: Hook[[Session, Activity], int | None] = Hook()
 
 own_project_renamed: Hook[[Session, Actor, Activity], None] = Hook()
 """Tells those who keep a copy of an own project's name."""
+
+last_day_changed: Hook[[Session, Actor, Initiative], None] = Hook()
+"""Tells that a grant has been ended early, or that this is taken back."""
+
+settled: Hook[[Session, Initiative], bool] = Hook()
+"""Answers whether a grant's money has been settled."""
+
+unclaimed: Hook[[Session, Initiative], int] = Hook()
+"""Answers with the öre that a grant's owner owes, and that are neither claimed nor waived."""
 
 _CASE_HEADING = "Eget projekt: {}"
 
@@ -335,13 +345,73 @@ def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> I
     return _apply_event(session, actor, initiative_id, InitiativeEvent.START, "startade insatsen")
 
 
-def end_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
-    """End a running initiative, unless a change to it is under way.
+def end_initiative(session: Session, *, actor: Actor, initiative_id: int, last_day: date | None = None) -> Initiative:
+    """End a running initiative. Before its agreed last day, ``last_day`` says when it really ended.
+
+    An early end stops money, and so does not wait for a debt to be claimed or waived.
 
     Raises:
-        DomainError: when it is not running.
+        DomainError: ``initiative.last_day``, or what the machine says no to.
     """
-    return _apply_event(session, actor, initiative_id, InitiativeEvent.END, "avslutade insatsen")
+    initiative = _lock_initiative(session, initiative_id)
+    facts = load_initiative_facts(session, initiative)
+    if not is_before_last_day(initiative):
+        facts = replace(facts, has_unclaimed_debt=any(unclaimed(session, initiative)))
+        _transition(session, actor, initiative, InitiativeEvent.END, "avslutade insatsen", facts)
+        return initiative
+    if last_day is None or not initiative.starts_on <= last_day <= facts.today:
+        raise DomainError("initiative.last_day", field="last_day", first=initiative.starts_on)
+    log_text = f"avslutade insatsen i förtid, med {last_day} som sista dag"
+    _transition(session, actor, initiative, InitiativeEvent.END, log_text, facts)
+    initiative.agreed_ends_on = initiative.ends_on
+    initiative.ends_on = last_day
+    last_day_changed(session, actor, initiative)
+    return initiative
+
+
+def is_before_last_day(initiative: Initiative) -> bool:
+    return clock.today() < initiative.ends_on
+
+
+def reopen_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
+    """Take an ending back, until the settlement. The agreement's last day applies again.
+
+    Raises:
+        DomainError: what the machine says no to.
+    """
+    initiative = _lock_initiative(session, initiative_id)
+    facts = _load_reopening_facts(session, initiative)
+    _transition(session, actor, initiative, InitiativeEvent.REOPEN, "ångrade avslutet", facts)
+    if initiative.agreed_ends_on:
+        initiative.ends_on = initiative.agreed_ends_on
+        initiative.agreed_ends_on = None
+        last_day_changed(session, actor, initiative)
+    return initiative
+
+
+def can_be_reopened(session: Session, initiative: Initiative) -> bool:
+    if initiative.state is not InitiativeState.ENDED:
+        return False
+    facts = _load_reopening_facts(session, initiative)
+    return not domain.INITIATIVE_MACHINE.blocking_reasons(initiative.state, InitiativeEvent.REOPEN, facts)
+
+
+def _load_reopening_facts(session: Session, initiative: Initiative) -> InitiativeFacts:
+    return InitiativeFacts(
+        agreement_signed=True,
+        starts_on=initiative.starts_on,
+        today=clock.today(),
+        is_settled=any(settled(session, initiative)),
+        is_revoked=initiative.first_application.outcome not in GRANTED,
+    )
+
+
+def _lock_initiative(session: Session, initiative_id: int) -> Initiative:
+    """Load an initiative so that no payment is approved and nothing is settled meanwhile."""
+    initiative = queries.get_initiative(session, initiative_id)
+    session.flush()
+    session.refresh(initiative, with_for_update=True)
+    return initiative
 
 
 def _apply_event(

@@ -262,6 +262,12 @@ class MoveForm(NoteForm):
     amount = MoneyField("Belopp", [InputRequired("Skriv beloppet.")])
 
 
+class WaiverForm(NoteForm):
+    """An amount that is owed and will not be claimed."""
+
+    amount = MoneyField("Belopp att efterskänka", [InputRequired("Skriv beloppet.")])
+
+
 _AS_OWED = "owed"
 
 

@@ -10,19 +10,19 @@ from app.association.register.domain import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import APPROVE_REQUEST
-from app.funding.payments.models import LineChange, Payment, RepaymentClaim
 from app.funding.rulings.queries.conditions import DecidedConditions
+from app.funding.payments.models import LineChange, Payment, RepaymentClaim, VoidableEntry, Waiver
 from app.kernel.core.actor import Actor
 
 WITHHELD = "Texten har en sekretessmarkering."
 
-Row = TypeVar("Row", Payment, LineChange, RepaymentClaim)
+Row = TypeVar("Row", Payment, LineChange, RepaymentClaim, Waiver)
 
 
 class _WithoutNotes:
     """Reads as the row does, except for its free text. The row itself is never changed."""
 
-    def __init__(self, row: Payment | LineChange | RepaymentClaim) -> None:
+    def __init__(self, row: VoidableEntry) -> None:
         self._row = row
         self.note = WITHHELD if row.note else ""
         self.doubt = ""

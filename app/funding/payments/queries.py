@@ -22,7 +22,7 @@ from app.funding.applications.models import Application
 from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import FINISHED_STATES
+from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
@@ -30,6 +30,7 @@ from app.funding.payments import claimed_costs, domain, models
 from app.funding.payments.domain import PaymentKind, RequestParticipants, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
+from app.funding.payments.domain.ending import compute_ceiling
 from app.funding.payments.domain.years import YearAccount, summarize_year
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.funding.reports import queries as reports
@@ -98,6 +99,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
+    lines = [replace(line, ceiling=_find_ceiling(initiative, line)) for line in lines]
     raised = +_sum_decided_lines(session, signed_ids[1:])
     return Account(
         lines, _load_remaining_grants(session, signed_ids, unsigned_ids), parts, raised, claimed_costs=claimed
@@ -125,6 +127,14 @@ def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[Cla
 
 def is_settled_against(session: Session, version: ReportVersion) -> bool:
     return bool(session.scalar(select(exists().where(models.Settlement.report_version_id == version.id))))
+
+
+def _find_ceiling(initiative: Initiative, line: LineAccount) -> int | None:
+    if agreed := initiative.agreed_ends_on:
+        return compute_ceiling(line, starts_on=initiative.starts_on, last_day=initiative.ends_on, agreed_ends_on=agreed)
+    # Earlier versions ended an initiative without asking for its last day. Its money waits for that day.
+    lacks_last_day = initiative.state is InitiativeState.ENDED and clock.today() < initiative.ends_on
+    return 0 if lacks_last_day and line.used is None else None
 
 
 def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> list[int]:
@@ -271,19 +281,6 @@ def _select_cuts() -> db.Statement:
         .join(GrantLine)
         .where(Application.state == ApplicationState.DECIDED, IN_EFFECT, GrantLine.ore < 0)
     )
-
-
-def list_revised(session: Session) -> list[Initiative]:
-    """Return the initiatives with a decision that was revised after its agreement was signed."""
-    return list(db.execute(session, _select_revised()).scalars())
-
-
-@db.prepared
-def _select_revised() -> db.Statement:
-    signed = initiatives.select_signed_applications()
-    revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
-    ids = select(signed.c.initiative_id).where(signed.c.application_id.in_(revised))
-    return select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id)
 
 
 def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Application, set[int]]:
@@ -645,7 +642,9 @@ def list_outstanding_claims(session: Session, initiative: Initiative | None = No
     statement = _select_claims()
     if initiative:
         statement = statement.where(models.RepaymentClaim.initiative_id == initiative.id)
-    return [claim for claim in db.execute(session, statement).scalars() if claim.outstanding]
+    key = f"claims {initiative and initiative.id}"
+    claims = db.memoize(session, key, lambda: db.execute(session, statement).scalars().all())
+    return [claim for claim in claims if claim.outstanding]
 
 
 @db.prepared

@@ -5,8 +5,8 @@ from flask import Flask
 from app.association.register.services import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
-from app.funding.initiatives.services import initiative_panels
-from app.funding.payments import domain, notifications, queries, routes
+from app.funding.initiatives.services import initiative_panels, last_day_changed, settled, unclaimed
+from app.funding.payments import debts, domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.routes import accounts, paying, requesting
@@ -27,6 +27,9 @@ def init_app(app: Flask) -> None:
     claimed_costs.subscribe(queries.list_claimed_costs)
     settled_versions.subscribe(queries.is_settled_against)
     costs_stated.subscribe(accepting.on_costs_stated)
+    last_day_changed.subscribe(adjusting.on_last_day_changed)
+    settled.subscribe(debts.is_settled)
+    unclaimed.subscribe(debts.sum_unclaimed)
     awaited.subscribe(notifications.list_awaited)
     tasks.subscribe(routes.list_payment_tasks)
     initiative_panels.subscribe(routes.build_money_panel)

@@ -1,6 +1,6 @@
 """Choosing what to change in an initiative, and declining what was granted."""
 
-from flask import url_for
+from flask import request, url_for
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
@@ -42,6 +42,8 @@ def change(application_id: int) -> ViewResponse:
     application, current = get_changeable_or_404(application_id)
     obstacle = in_force.check_change_allowed(db.session(), application, current)
     form = TopicForm.with_choices(begun=bool(current and current.begun))
+    if not form.is_submitted() and request.args.get("amne") == Topic.END:
+        form.topic.data = str(Topic.END)
     if obstacle is None and form.topic.data == WHOLE_FORM:
         return redirect_to("applications.start", utgar_fran=application.id)
     if (

@@ -261,7 +261,15 @@ SENTENCES = {
     ),
     "payment.same_striker": "Du har begärt makuleringen. En annan person bekräftar den.",
     "payment.needed": "Posten kan inte makuleras: senare poster för {line} bygger på den.",
-    "payment.claim_open": "Det finns redan ett återkrav. Makulera det innan du skickar ett nytt.",
+    "payment.claim_open": "{claimed} är redan återkrävt, så högst {most} till kan återkrävas.",
+    "payment.after_end": (
+        "{line}: insatsen är avslutad i förtid, och medel för tiden därefter betalas inte ut. Högst {left} kan betalas."
+    ),
+    "payment.unaccounted": (
+        "{amount} är varken återkrävt eller efterskänkt. Återkräv hela beloppet, eller efterskänk resten först."
+    ),
+    "payment.waiver_amount": "Skriv ett belopp över noll och högst {most}, som inte är återkrävt.",
+    "payment.waiver_reason": "Skriv varför medlen inte krävs tillbaka.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
     "payment.claim_disallowed": "Det som inte godtas ska vara från 0 kr till det belopp som ska återbetalas.",
     "payment.claim_year": "För {year} är {paid} utbetalt. Sänk beloppet eller välj ett annat år.",

@@ -294,13 +294,22 @@ def check_within_grant(account: Account, amounts: Mapping[Key, int]) -> list[Dom
 
 def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for amounts beyond the grant, or beyond what was used (rule PAY)."""
-    return check_within_grant(account, amounts) or [
-        _build_over_limit_error("payment.over_accepted", key, ore, line.left, line.accepted_for_year or 0)
-        if line.disallowed
-        else _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
+    after_end = [
+        _build_over_limit_error("payment.after_end", key, ore, line.left)
         for key, ore in amounts.items()
-        if ore > (line := account.get_line(key)).left
+        if (line := account.get_line(key)).ceiling is not None and ore > max(line.ceiling - line.taken, 0)
     ]
+    return (
+        after_end
+        or check_within_grant(account, amounts)
+        or [
+            _build_over_limit_error("payment.over_accepted", key, ore, line.left, line.accepted_for_year or 0)
+            if line.disallowed
+            else _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
+            for key, ore in amounts.items()
+            if ore > (line := account.get_line(key)).left
+        ]
+    )
 
 
 def check_repayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:

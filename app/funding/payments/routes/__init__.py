@@ -14,7 +14,7 @@ from app.association.register.services import map_decision_urls
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
-from app.funding.payments import domain, queries
+from app.funding.payments import debts, domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
@@ -82,17 +82,18 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     for initiative in queries.list_with_missing_payments(session):
         href = url_for("money.earlier", initiative_id=initiative.id)
         yield (initiative.id, Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href))
+    unclaimed = dict(debts.list_unclaimed(session))
+    unsettled = set()
     for initiative, _, settled in queries.list_ending_initiatives(session):
         if not settled:
+            unsettled.add(initiative)
             href = url_for("money.settle", initiative_id=initiative.id)
             yield initiative.id, Task(f"Slutreglera {initiative.name}", href)
-        elif _is_fully_settled(session, initiative):
+        elif initiative not in unclaimed and _is_fully_settled(session, initiative):
             href = url_for("followup.initiative", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href))
-    for initiative in dict.fromkeys([*queries.list_lowered_initiatives(session), *queries.list_revised(session)]):
-        if (ore := queries.get_account(session, initiative).owed) and not queries.list_outstanding_claims(
-            session, initiative
-        ):
+    for initiative, ore in unclaimed.items():
+        if initiative not in unsettled:
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
     for claim in queries.list_outstanding_claims(session):
@@ -183,6 +184,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     return {
         "money": account,
         "conditions": withhold_conditions(session, actor, initiative, conditions),
+        "debt": debts.get_debt(session, initiative),
         "waiting": sum(
             payment_request.ore
             for payment_request in payment_requests
@@ -225,6 +227,7 @@ def build_money_panel(session: Session, initiative: Initiative, actor: Actor) ->
     )
     values = build_money_summary(session, initiative, actor)
     values |= {"years": queries.list_year_accounts(session, initiative, values["money"]), "columns": list_columns()}
+    values["may_manage"] = actor.may(HANDLE_MONEY)
     return InitiativePanel(20, "funding/payments/_panel.html", values, panel_tasks)
 
 

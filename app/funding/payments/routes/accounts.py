@@ -12,7 +12,7 @@ from app.documents.files.domain import clean_filename_part
 from app.funding.initiatives import queries as initiatives
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
-from app.funding.payments import documents, forms, queries, routes
+from app.funding.payments import debts, documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
 from app.funding.payments.models import Payment
@@ -53,6 +53,7 @@ def show(initiative_id: int) -> ViewResponse:
         payments=withhold_notes(session, actor, queries.list_payments(session, initiative)),
         paid=read_initiative(session, initiative).total(Measure.PAID_FOR_YEAR),
         changes=withhold_notes(session, actor, queries.list_line_changes(session, initiative)),
+        waivers=withhold_notes(session, actor, queries.list_waivers(session, initiative)),
         strikable=queries.map_voidable_entries(session, initiative),
         plan=initiatives.list_planned_payments(session, initiative),
         grants=grants,
@@ -155,7 +156,9 @@ def earlier(initiative_id: int) -> ViewResponse:
 def release(initiative_id: int) -> ViewResponse:
     """Release money that will not be requested back to the frame."""
     initiative, account = _load_initiative_and_account(initiative_id)
-    spare = {line.key: line.spare for line in account.lines}
+    # Until the final report, only the years after the last day are surely spare.
+    closed_lines = [line for line in account.lines if line.used is not None or line.key.year > initiative.ends_on.year]
+    spare = {line.key: line.spare for line in closed_lines}
     form = forms.build_lines_form(forms.ReleaseForm, account.lines, spare)
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.release_to_frame, initiative, amounts=form.amounts
@@ -178,7 +181,7 @@ def repayment(initiative_id: int) -> ViewResponse:
     """Enter a repayment from the owner."""
     initiative, account = _load_initiative_and_account(initiative_id)
     claims = queries.list_outstanding_claims(db.session(), initiative)
-    matches_claims = all(open_claim.outstanding == account.owed for open_claim in claims)
+    matches_claims = not claims or sum(open_claim.outstanding for open_claim in claims) == account.owed
     owed = {line.key: line.owed for line in account.lines if matches_claims}
     form = forms.build_lines_form(forms.RepaymentForm, account.lines, owed)
     _offer_vat(form, initiative, sum(open_claim.outstanding_vat for open_claim in claims if matches_claims))
@@ -216,13 +219,25 @@ def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
 def claim(initiative_id: int) -> ViewResponse:
     """Register a claim for repayment from the owner."""
     initiative, account = _load_initiative_and_account(initiative_id)
-    form = _build_claim_form(initiative, account)
+    form = _build_claim_form(initiative, debts.get_debt(db.session(), initiative).after_claims)
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.claim_repayment, initiative, claim=_read_claim(form)
     ):
         _warn_of_secret_claim(initiative)
         return flash_and_redirect("Återkravet är registrerat.", ".show", initiative_id=initiative.id)
     return _render_claim_form(form, initiative, money=account, settles=False)
+
+
+@pages.route("/efterskank", methods=GET_POST)
+@requires(HANDLE_MONEY)
+def waive(initiative_id: int) -> ViewResponse:
+    """Let the owner keep money that is owed."""
+    initiative = initiatives.get_permitted_grant(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
+    unclaimed = debts.sum_unclaimed(db.session(), initiative)
+    form = forms.WaiverForm(data={"amount": unclaimed or None})
+    if form.validate_on_submit() and _run_adjustment(form, adjusting.waive_debt, initiative, ore=form.amount.data or 0):
+        return flash_and_redirect("Beloppet är efterskänkt.", ".show", initiative_id=initiative.id)
+    return _render_adjustment_form(form, "funding/payments/waive.html", initiative, unclaimed=unclaimed)
 
 
 @pages.route("/slutreglera", methods=GET_POST)
@@ -241,20 +256,22 @@ def settle(initiative_id: int) -> ViewResponse:
         return redirect_to("reports.report", initiative_id=initiative.id, number=error.details["number"])
     claims = queries.list_outstanding_claims(db.session(), initiative)
     form, offset = forms.StepForm(), min(account.owed, account.left)
-    account = account.with_parts_paid(rules.compute_set_off(account))
-    if account.owed and not claims:
-        waived = "utan-krav" in request.args
+    debt = debts.get_debt(db.session(), initiative)
+    waives = "utan-krav" in request.args
+    if debt.unclaimed:
         default_note = "Enligt slutrapporten har medlen inte använts."
         if account.disallowed:
             default_note = "Mer har betalats ut än de kostnader som förbundet har godtagit i slutrapporten."
-        form = forms.NoteForm() if waived else _build_claim_form(initiative, account, default_note)
+        form = forms.NoteForm() if waives else _build_claim_form(initiative, debt.after_claims, default_note)
     if form.validate_on_submit():
         new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None
-        if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim):
+        if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim, waives=waives):
             if new_claim:
                 _warn_of_secret_claim(initiative)
             return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=initiative.id)
-    return _render_claim_form(form, initiative, money=account, settles=True, claims=claims, offset=offset)
+    return _render_claim_form(
+        form, initiative, money=debt.account, debt=debt, settles=True, claims=claims, offset=offset
+    )
 
 
 def _is_secret(initiative: Initiative) -> bool:

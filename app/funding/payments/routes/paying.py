@@ -7,7 +7,7 @@ from flask import Blueprint, flash, render_template, request
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import read_grants
-from app.funding.payments import documents, forms, queries, routes
+from app.funding.payments import debts, documents, forms, queries, routes
 from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
@@ -80,6 +80,7 @@ def index() -> ViewResponse:
         list_version=_compute_list_version(listable),
         lists=queries.list_payment_lists(session, year),
         claims=withhold_notes(session, require_actor(), queries.list_outstanding_claims(session)),
+        unclaimed=debts.list_unclaimed(session),
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),

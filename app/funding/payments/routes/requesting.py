@@ -13,7 +13,7 @@ from app.association.accounts.queries import load_second_factors
 from app.association.register.domain import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import documents, domain, forms, queries, routes
+from app.funding.payments import debts, documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain.account import (
     Account,
@@ -24,6 +24,7 @@ from app.funding.payments.domain.account import (
     spread_over_lines,
 )
 from app.funding.payments.domain.review import describe_early_money
+from app.funding.payments.domain.debt import Debt
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.services import requesting, reviewing
@@ -455,8 +456,8 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
     due = queries.compute_due_now(session, initiative, account)
     for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
         yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
-    if account.owed and not queries.list_outstanding_claims(session, initiative):
-        yield (f"{format_kronor(account.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
+    if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
+        yield (f"{format_kronor(unclaimed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
     if not account.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "

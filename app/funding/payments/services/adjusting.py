@@ -14,12 +14,22 @@ from app.documents.files.services import Source
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import notifications, queries, services
+from app.funding.payments import debts, notifications, queries, services
 from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers, validate_vat
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment
 from app.funding.payments.domain.vat import format_with_vat, validate_returned_vat
-from app.funding.payments.models import ClaimYear, LineChange, Payment, RepaymentClaim, Settlement, VoidableEntry
+from app.funding.payments.models import (
+    ClaimYear,
+    LineChange,
+    Payment,
+    RepaymentClaim,
+    Settlement,
+    VoidableEntry,
+    Waiver,
+)
+from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -194,7 +204,10 @@ def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None
 def record_repayment(
     session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date, to_frame: bool, vat_ore: int = 0
 ) -> Payment:
-    """Record a repayment, for the frame or for the initiative, and e-mail the owner."""
+    """Record a repayment, for the frame or for the initiative, and e-mail the owner.
+
+    One that covers several claims is stored as one payment for each; the first is returned.
+    """
     account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     services.raise_first(rules.check_repayable(account, amounts))
     _validate_payment_day(initiative, day)
@@ -203,21 +216,18 @@ def record_repayment(
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
     validate_returned_vat(vat_ore, sum(amounts.values()), queries.list_payments(session, initiative))
-    repayment = services.add_payment(
-        session,
-        adjustment.actor,
-        initiative,
-        PaymentKind.REPAID,
-        rules.allocate_repayment(account, amounts),
-        paid_on=day,
-        note=adjustment.note,
-        entered_vat_ore=-vat_ore or None,
-        claim_id=next((claim.id for claim in queries.list_outstanding_claims(session, initiative)), None),
-    )
-    if to_frame:
-        releasable = rules.compute_releasable(queries.get_account(session, initiative), amounts)
-        _add_line_changes(session, adjustment, releasable, payment_id=repayment.id)
-    total = format_with_vat(-repayment.ore, vat_ore)
+    repayments = []
+    claims = debts.list_open_claims(session, initiative)
+    shares = split_repayment(amounts, claims)
+    for (claim_id, share), vat in zip(shares.items(), split_repaid_vat(vat_ore, list(shares), claims), strict=True):
+        parts = rules.allocate_repayment(queries.get_account(session, initiative), share)
+        columns = {"paid_on": day, "note": adjustment.note, "claim_id": claim_id, "entered_vat_ore": -vat or None}
+        repayment = services.add_payment(session, adjustment.actor, initiative, PaymentKind.REPAID, parts, **columns)
+        repayments.append(repayment)
+        if to_frame:
+            releasable = rules.compute_releasable(queries.get_account(session, initiative), share)
+            _add_line_changes(session, adjustment, releasable, payment_id=repayment.id)
+    total = format_with_vat(sum(amounts.values()), vat_ore)
     _log_adjustment(session, adjustment, "repaid", f"registrerade att {total} betalades tillbaka {day}")
     email = render_email(
         "funding/payments/email/repayment_received.txt",
@@ -226,7 +236,7 @@ def record_repayment(
         note=adjustment.note,
     )
     notifications.queue_to_owner(session, adjustment.initiative, email)
-    return repayment
+    return repayments[0]
 
 
 def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -> None:
@@ -237,9 +247,11 @@ def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -
 def _create_claim(
     session: Session, adjustment: Adjustment, account: Account, claim: Claim, changes: Sequence[LineChange] = ()
 ) -> None:
-    """Validate a claim, then save, register and e-mail it; only one may be open."""
-    if queries.list_outstanding_claims(session, adjustment.initiative):
-        raise DomainError("payment.claim_open")
+    """Validate a claim, then save, register and e-mail it. Several may be open, together for at most what is paid."""
+    debt = Debt(account, debts.list_open_claims(session, adjustment.initiative))
+    if debt.claimed and claim.ore > (most := max(account.paid - debt.claimed, 0)):
+        amounts = {"claimed": format_kronor(debt.claimed), "most": format_kronor(most)}
+        raise DomainError("payment.claim_open", field="amount", **amounts)
     if not 0 < claim.ore <= account.paid:
         raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(account.paid))
     validate_returned_vat(claim.vat_ore, claim.ore, queries.list_payments(session, adjustment.initiative))
@@ -248,7 +260,7 @@ def _create_claim(
     if claim.year:
         years = rules.allocate_claim_to_year(account, claim.ore, claim.year)
     else:
-        years = rules.allocate_claim(account, claim.ore)
+        years = rules.allocate_claim(debt.after_claims, claim.ore)
     disallowed = rules.allocate_disallowed(account, years, claim.disallowed_ore)
     repayment_claim = RepaymentClaim(
         initiative_id=adjustment.initiative.id,
@@ -285,12 +297,50 @@ def send_claim(
     notifications.queue_to_owner(session, initiative, email)
 
 
-def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim | None) -> None:
+def waive_debt(session: Session, adjustment: Adjustment, *, ore: int) -> None:
+    """Let the owner keep money that is owed and not claimed, for a reason (rule BACK)."""
+    _lock_and_load_account(session, adjustment)
+    _add_waivers(session, adjustment, debts.get_debt(session, adjustment.initiative), ore)
+
+
+def _add_waivers(session: Session, adjustment: Adjustment, debt: Debt, ore: int) -> None:
+    if not 0 < ore <= debt.unclaimed:
+        raise DomainError("payment.waiver_amount", field="amount", most=format_kronor(debt.unclaimed))
+    if not adjustment.note.strip():
+        raise DomainError("payment.waiver_reason", field="note")
+    session.add_all(
+        Waiver(
+            initiative_id=adjustment.initiative.id,
+            text=key.text,
+            year=key.year,
+            ore=share,
+            note=adjustment.note,
+            made_on=clock.today(),
+            made_by=adjustment.actor.name,
+        )
+        for key, share in debt.allocate_waiver(ore).items()
+    )
+    _log_adjustment(session, replace(adjustment, note=""), "waived", f"efterskänkte {format_kronor(ore)}")
+
+
+def _account_for_debt(session: Session, adjustment: Adjustment, claim: Claim | None, *, waives: bool) -> None:
+    """Waive what neither the open claims nor the new one cover, or refuse to leave it so."""
+    debt = debts.get_debt(session, adjustment.initiative)
+    rest = debt.unclaimed - (claim.ore if claim else 0)
+    if rest > 0 and (claim or not waives):
+        raise DomainError("payment.unaccounted", amount=format_kronor(rest))
+    if rest > 0:
+        _add_waivers(session, adjustment, debt, rest)
+
+
+def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim | None, waives: bool = False) -> None:
     """Settle money against the final report: set off, release and claim (rule BACK).
 
     What is left to request on one line is set off against what is owed on another. What was never
     paid goes back to the frame now, and what is claimed when it has been repaid. The owner is
     e-mailed about a set-off, a claim or a remaining balance.
+
+    What is owed beyond the open claims must be covered by ``claim``, or else be waived, with the note as reason.
     """
     account = _lock_and_load_account(session, adjustment)
     report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.initiative)
@@ -301,6 +351,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     services.raise_first(queries.check_costs_decided(session, adjustment.initiative, account))
     if any(line.approved for line in account.lines):
         raise DomainError("payment.under_way")
+    _account_for_debt(session, adjustment, claim, waives=waives)
     session.add(Settlement(report_version_id=report_version_id, made_on=clock.today()))
     if parts := rules.compute_set_off(account):
         columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
@@ -330,6 +381,16 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
             "funding/payments/email/balance_left.txt", initiative=adjustment.initiative, ore=account.left
         )
         notifications.queue_to_owner(session, adjustment.initiative, email)
+
+
+def on_last_day_changed(session: Session, actor: Actor, initiative: Initiative) -> None:
+    """Outdate open money forms and e-mail the owner, when an early end is made or taken back."""
+    log_text = f"räknade om vad som kan betalas ut, med {initiative.ends_on} som sista dag"
+    services.record_account_change(session, actor, initiative, "last_day", log_text)
+    periods = reports.get_schedule(session, initiative).periods
+    due_on = next((period.deadline for period in periods if period.final and period.owed), None)
+    email = render_email("funding/payments/email/last_day_changed.txt", initiative=initiative, report_due_on=due_on)
+    notifications.queue_to_owner(session, initiative, email)
 
 
 def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:

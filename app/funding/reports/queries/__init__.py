@@ -224,7 +224,9 @@ def _select_possibly_late(*, today: date) -> db.Statement:
         )
         .where(AgreementReport.due_on < today, ~settled.exists())
     )
-    return initiatives.select_with_extensions(Initiative.id.in_(passed.correlate(None)))
+    return initiatives.select_with_extensions(
+        Initiative.id.in_(passed.correlate(None)) | Initiative.agreed_ends_on.is_not(None)
+    )
 
 
 def list_overdue_reports(session: Session, initiative: Initiative, today: date) -> list[Period]:

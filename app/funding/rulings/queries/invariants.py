@@ -54,6 +54,7 @@ def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tupl
             yield ("I2", _describe_excess(f"Överenskommelsen för {year}", agreed, granted.get(year, 0)))
         excess += max(sum(line.taken for line in account.list_year_lines(year)) - agreed, 0)
     claimed = sum(claim.outstanding for claim in payment_queries.list_outstanding_claims(session, initiative))
+    excess -= sum(line.waived for line in account.lines)
     if excess > claimed:
         uncovered = format_kronor(excess - claimed)
         yield "I2", f"{uncovered} har attesterats utöver överenskommelsen och är inte återkrävt."

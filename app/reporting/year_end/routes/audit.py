@@ -14,6 +14,7 @@ from app.finance.statements.domain import PaperKind
 from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
+from app.funding.payments.debts import list_unclaimed
 from app.funding.payments.queries import list_paid_in_or_for_year
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -66,6 +67,7 @@ def show(year: int) -> ViewResponse:
         paid_in_year=[payment for payment in payments if payment.paid_on and payment.paid_on.year == year],
         paid_otherwise=[payment for payment in payments if payment.paid_on and payment.paid_on.year != year],
         totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID_MEASURES],
+        unclaimed=list_unclaimed(session),
         places={key: decision_urls.get(citation, "") for key, citation in cited.items()},
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}

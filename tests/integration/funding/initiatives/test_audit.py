@@ -34,6 +34,7 @@ def test_beginning_start_and_end_are_logged(db_session, world, director, clock):
         initiative, _ = create_financed_initiative(db_session, world)
         clock.stop(f"{initiative.starts_on}T12:00")
         services.start_initiative(db_session, actor=director, initiative_id=initiative.id)
+        clock.stop(f"{initiative.ends_on}T12:00")
         services.end_initiative(db_session, actor=director, initiative_id=initiative.id)
 
     assert effects.audit == [

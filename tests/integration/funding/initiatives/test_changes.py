@@ -212,8 +212,10 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     page = story.owner.get(f"/insatser/{story.initiative.id}").words
     assert "Ändringar som inte gäller ännu" in page
     assert "Ansök om förlängning" not in page
-    with pytest.raises(DomainError):
-        services.end_initiative(story.session, actor=story.actor, initiative_id=story.initiative.id)
+    with pytest.raises(DomainError, match=r"transition\.blocked"):
+        services.end_initiative(
+            story.session, actor=story.actor, initiative_id=story.initiative.id, last_day=story.initiative.starts_on
+        )
 
     clauses = story.decide(more, DecisionKind.GRANT_IN_PART, amounts={(2019, 1): 30_000 * KR})
     assert clauses[-1] == "i övrigt avslå ansökan"

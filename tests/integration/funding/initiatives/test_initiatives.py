@@ -158,7 +158,7 @@ def test_rule_agr_initiative_cannot_start_early_and_can_be_ended(db_session, wor
     assert refusal.value.details["reasons"] == ["initiative.too_early"]
     clock.stop("2017-04-03T08:00")
     services.start_initiative(db_session, actor=actor, initiative_id=initiative.id)
-    services.end_initiative(db_session, actor=actor, initiative_id=initiative.id)
+    services.end_initiative(db_session, actor=actor, initiative_id=initiative.id, last_day=date(2017, 4, 3))
     assert initiative.state is InitiativeState.ENDED
 
 
@@ -308,7 +308,7 @@ def test_office_views_starts_and_ends_initiative(new_client, sign_in, db_session
     confirmation = office.post(f"/insatser/{initiative.id}", data={"do": "end"})
     assert "Den är beviljad till och med" in confirmation.words
     assert initiative.state == "running"
-    office.post(f"/insatser/{initiative.id}", data=confirmation.form())
+    office.post(f"/insatser/{initiative.id}", data=confirmation.form() | {"last_day": "2017-04-03"})
     assert initiative.state == "ended"
     assert office.post(f"/insatser/{initiative.id}", data={"do": "annat"}).status_code == 404
     assert office.get("/insatser/999").status_code == 404

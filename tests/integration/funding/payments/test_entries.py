@@ -85,7 +85,7 @@ def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
     shown = desk.enter("aterkrav", disallowed="2 000", amount="9 000", giro=GIRO)
     assert "Av kravet gäller 2 000 kr kostnader som inte godtas." in shown
     assert "varav 2 000 kr för kostnader som inte godtas" in shown
-    assert "redan ett återkrav" in desk.enter("aterkrav", disallowed="0", amount="5")
+    assert "högst 41 000 kr till" in desk.enter("aterkrav", disallowed="0", amount="41 001")
     assert "som har betalats ut" in desk.enter("aterbetalning", rent="10 001", day=TODAY)
     assert "var 0 kr utbetalt" in desk.enter("aterbetalning", rent="1", day="2017-04-02")
     desk.enter("aterbetalning", rent="3 000", day=TODAY, goes_to="initiative")

@@ -1,0 +1,121 @@
+"""The one reading of what owners owe, for every page and task (rule BACK)."""
+
+from sqlalchemy import Select, exists, extract, func, select, union_all
+from sqlalchemy.orm import Session, aliased
+
+from app.funding.figures.domain import Measure
+from app.funding.figures.models import Figure
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import queries
+from app.funding.payments.domain.account import compute_set_off
+from app.funding.payments.domain.debt import Debt, OpenClaim
+from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
+from app.funding.reports.domain import ReportState
+from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
+from app.funding.rulings.models import ApplicationDecision
+from app.kernel.database import db
+
+
+def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim]:
+    return [
+        OpenClaim(claim.id, claim.outstanding, [part.year for part in claim.years], claim.outstanding_vat)
+        for claim in queries.list_outstanding_claims(session, initiative)
+    ]
+
+
+def get_debt(session: Session, initiative: Initiative) -> Debt:
+    """Return an initiative's debt. While the settlement waits, it is what the set-off will leave."""
+    account = queries.get_account(session, initiative)
+    if account.owed and account.left and initiative in queries.map_unsettled_initiatives(session):
+        account = account.with_parts_paid(compute_set_off(account))
+    return Debt(account, list_open_claims(session, initiative))
+
+
+def sum_unclaimed(session: Session, initiative: Initiative) -> int:
+    """Return the öre that are owed, and neither claimed nor waived."""
+    return get_debt(session, initiative).unclaimed if queries.get_account(session, initiative).owed else 0
+
+
+def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
+    """List each initiative, running or long ended, with the öre that are neither claimed nor waived."""
+    candidates = [*queries.list_lowered_initiatives(session), *db.execute(session, _select_possibly_owing()).scalars()]
+    return [
+        (initiative, ore) for initiative in dict.fromkeys(candidates) if (ore := sum_unclaimed(session, initiative))
+    ]
+
+
+@db.prepared
+def _select_possibly_owing() -> db.Statement:
+    """Select the grants whose accounts are worth computing, so that twenty years of settled ones cost nothing."""
+    signed = initiatives.select_signed_applications()
+    revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
+    ids = union_all(
+        select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),
+        select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),
+        _select_running_with_disallowed_costs(),
+        _select_paid_beyond_final_report(),
+    )
+    return select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id)
+
+
+def _select_running_with_disallowed_costs() -> Select[int]:
+    final = aliased(ProgressReport)
+    has_final_report = exists().where(
+        final.initiative_id == ProgressReport.initiative_id,
+        final.final,
+        final.number >= ProgressReport.number,
+        final.state == ReportState.ACCEPTED,
+    )
+    return (
+        select(ProgressReport.initiative_id)
+        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+        .join(DisallowedCost, DisallowedCost.report_version_id == ReportVersion.id)
+        .where(~has_final_report)
+    )
+
+
+def _select_paid_beyond_final_report() -> Select[int]:
+    amounts = union_all(
+        select(Payment.initiative_id, PaymentPart.text, PaymentPart.year, PaymentPart.ore)
+        .join_from(Payment, PaymentPart)
+        .where(Payment.struck_on.is_(None), Payment.paid_on.is_not(None)),
+        select(Waiver.initiative_id, Waiver.text, Waiver.year, -Waiver.ore).where(Waiver.struck_on.is_(None)),
+    ).subquery()
+    line = (amounts.c.initiative_id, amounts.c.text, amounts.c.year)
+    paid = select(*line, func.sum(amounts.c.ore).label("ore")).group_by(*line).subquery()
+    later = aliased(ReportVersion)
+    is_replaced = exists().where(
+        later.report_id == ProgressReport.id, later.id > ReportVersion.id, later.accepted_at.is_not(None)
+    )
+    disallowed = (
+        select(func.coalesce(func.sum(DisallowedCost.ore), 0))
+        .where(DisallowedCost.report_version_id == ReportVersion.id, DisallowedCost.replaced_on.is_(None))
+        .where(DisallowedCost.text == paid.c.text, DisallowedCost.year == paid.c.year)
+        .correlate_except(DisallowedCost)
+        .scalar_subquery()
+    )
+    is_used = exists().where(
+        Figure.batch_id == ReportVersion.batch_id,
+        Figure.measure == Measure.USED,
+        Figure.breakdown == paid.c.text,
+        extract("year", Figure.ends_on) == paid.c.year,
+        Figure.value - disallowed >= paid.c.ore,
+    )
+    return (
+        select(ProgressReport.initiative_id)
+        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+        .join(paid, paid.c.initiative_id == ProgressReport.initiative_id)
+        .where(ProgressReport.final, ReportVersion.accepted_at.is_not(None), ~is_replaced, paid.c.ore > 0, ~is_used)
+    )
+
+
+def is_settled(session: Session, initiative: Initiative) -> bool:
+    """Return whether the money has been settled against a report that reaches the last day."""
+    settlements = (
+        select(Settlement.id)
+        .join(ReportVersion)
+        .join(ProgressReport, ProgressReport.id == ReportVersion.report_id)
+        .where(ProgressReport.initiative_id == initiative.id, ProgressReport.ends_on >= initiative.ends_on)
+    )
+    return session.scalar(settlements.limit(1)) is not None

@@ -1,0 +1,90 @@
+"""What an owner owes, and how much of it is claimed or waived (rule BACK). Pure, in öre."""
+
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from app.funding.payments.domain.account import Account, Key
+
+
+class OpenClaim(NamedTuple):
+    """What remains to be repaid on a claim, and the years that it concerns."""
+
+    claim_id: int
+    ore: int
+    years: Collection[int]
+    vat_ore: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Debt:
+    """An account beside its open claims."""
+
+    account: Account
+    claims: Sequence[OpenClaim]
+
+    @property
+    def owed(self) -> int:
+        return self.account.owed
+
+    @property
+    def claimed(self) -> int:
+        return sum(claim.ore for claim in self.claims)
+
+    @property
+    def waived(self) -> int:
+        return sum(line.excess - line.owed for line in self.account.lines)
+
+    @property
+    def unclaimed(self) -> int:
+        """The öre that are owed, and neither claimed nor waived."""
+        return max(self.owed - self.claimed, 0)
+
+    @property
+    def after_claims(self) -> Account:
+        """The account as it will be when the open claims have paid off what they can of the debt."""
+        owed = Counter({line.key: line.owed for line in self.account.lines})
+        covered = Counter[Key]()
+        for claim in self.claims:
+            covered += _take(claim.ore, owed - covered, claim.years)
+        lines = [replace(line, paid=line.paid - covered[line.key]) for line in self.account.lines]
+        return replace(self.account, lines=lines)
+
+    def allocate_waiver(self, ore: int) -> Counter[Key]:
+        """Split a waiver over the lines that no claim covers, oldest year first."""
+        return _take(ore, {line.key: line.owed for line in self.after_claims.lines})
+
+
+def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] = ()) -> Counter[Key]:
+    """Draw an amount from lines in order, those of ``first_years`` before the others."""
+    shares = Counter[Key]()
+    for key in sorted(available, key=lambda key: key.year not in first_years):
+        shares[key] = min(ore - shares.total(), available[key])
+    return +shares
+
+
+def split_repayment(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:
+    """Split a repayment among the open claims, by claim id. The last one that is reached gets any surplus.
+
+    Claims for the repaid years come first, then one of exactly the amount, then the oldest.
+    """
+    remaining = +Counter(amounts)
+    total = remaining.total()
+    years = {key.year for key in remaining}
+    shares: dict[int | None, Counter[Key]] = {}
+    for claim in sorted(claims, key=lambda claim: (years.isdisjoint(claim.years), claim.ore != total)):
+        if remaining:
+            shares[claim.claim_id] = _take(claim.ore, remaining, claim.years)
+            remaining -= shares[claim.claim_id]
+    last_id = next(reversed(shares), None)
+    return shares | {last_id: shares.get(last_id, Counter()) + remaining}
+
+
+def split_repaid_vat(vat_ore: int, claim_ids: Sequence[int | None], claims: Sequence[OpenClaim]) -> list[int]:
+    """Give each of the claims that a repayment reaches its own moms, and the last one the rest."""
+    claimed_vat: dict[int | None, int] = {claim.claim_id: claim.vat_ore for claim in claims}
+    shares: list[int] = []
+    for claim_id in claim_ids[:-1]:
+        shares.append(min(claimed_vat[claim_id], vat_ore - sum(shares)))
+    return [*shares, vat_ore - sum(shares)]

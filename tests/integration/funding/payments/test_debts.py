@@ -1,0 +1,113 @@
+"""What is owed is claimed or waived, and every page says the same (rule BACK)."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.finance.ledger.domain.year_end import list_accruals
+from app.funding.initiatives import services as initiatives
+from app.funding.ledger.queries import read_entries
+from app.funding.payments import debts, queries
+from app.funding.payments.models import Settlement
+from app.funding.payments.services import adjusting
+from app.kernel.database.db import Base
+from tests.factories.economy import KR
+from tests.integration.funding.payments.cashier import Cashier, by_line
+from tests.integration.funding.payments.test_entries import GIRO, TODAY, accept_final_report, void_entry
+
+
+@pytest.fixture
+def cashier(db_session, clock):
+    """80 000 kr is paid and 70 000 kr used, and 3 000 kr is claimed."""
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=70_000, rent=10_000)
+    cashier.claim(3_000)
+    cashier.accept_final_report(60_000, 10_000)
+    return cashier
+
+
+def claim_of(kronor):
+    return adjusting.Claim(kronor * KR, date(2018, 3, 3), "Bankgiro", GIRO)
+
+
+def list_outstanding(session):
+    session.expire_all()
+    return [claim.outstanding // KR for claim in queries.list_outstanding_claims(session)]
+
+
+@pytest.mark.both_databases
+def test_a_settlement_claims_what_the_open_claims_leave(cashier):
+    assert debts.list_unclaimed(cashier.session) == [(cashier.initiative, 7_000 * KR)]
+    for claim in (None, claim_of(6_999)):
+        with cashier.refused("payment.unaccounted"):
+            cashier.adjust(adjusting.settle_initiative, claim=claim)
+    with cashier.refused("payment.waiver_reason"):
+        cashier.adjust(adjusting.settle_initiative, note="", claim=None, waives=True)
+
+    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+
+    assert list_outstanding(cashier.session) == [3_000, 7_000]
+    assert debts.list_unclaimed(cashier.session) == []
+
+
+@pytest.mark.parametrize(("repaid", "left"), [(7_000, [3_000]), (4_000, [6_000]), (10_000, [])])
+def test_one_repayment_can_cover_several_claims(cashier, repaid, left):
+    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+
+    cashier.adjust(adjusting.record_repayment, amounts=by_line(repaid), day=date(2018, 2, 1), to_frame=True)
+
+    assert list_outstanding(cashier.session) == left
+    assert cashier.account.owed == (10_000 - repaid) * KR
+
+
+def test_a_waived_debt_is_a_cost_until_the_waiver_is_voided(cashier):
+    def read_year_end():
+        (accrual,) = list_accruals(2017, read_entries(cashier.session))
+        return accrual.cost // KR, accrual.accrued // KR, accrual.claimed // KR
+
+    with cashier.refused("payment.waiver_amount"):
+        cashier.adjust(adjusting.waive_debt, ore=7_001 * KR)
+    assert read_year_end() == (70_000, -7_000, 3_000)
+
+    cashier.adjust(adjusting.waive_debt, note="Enligt presidiet", ore=7_000 * KR)
+
+    assert read_year_end() == (77_000, 0, 3_000)
+    holders = [
+        table.name
+        for table in Base.metadata.sorted_tables
+        if "Enligt presidiet" in str(cashier.session.execute(select(table)).all())
+    ]
+    assert holders == ["waiver"]
+    cashier.adjust(adjusting.void_entry, row=queries.list_waivers(cashier.session, cashier.initiative)[0])
+    assert read_year_end() == (70_000, -7_000, 3_000)
+
+
+def test_a_debt_that_an_earlier_settlement_forgot_is_on_every_page(desk):
+    director = desk.actors[desk.director]
+    desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
+    accept_final_report(desk, 60_000, 10_000)
+    initiatives.start_initiative(desk.session, actor=director, initiative_id=desk.found.id)
+    version_id = queries.map_unsettled_initiatives(desk.session)[desk.found]
+    desk.session.add(Settlement(report_version_id=version_id, made_on=date(2018, 2, 1)))
+    desk.session.flush()
+
+    for path in (desk.home, f"{desk.home}/pengar", "/utbetalningar", "/aret/2017/revision"):
+        assert "10 000 kr är varken återkrävt eller efterskänkt" in desk.clerk.get(path).words, path
+    overview = desk.clerk.get("/oversikt").words
+    assert "Återkräv 10 000 kr för Vägen vidare" in overview
+    assert "allt är redovisat" not in overview
+    assert "Återkräv eller efterskänk" in desk.clerk.post(desk.home, data={"do": "end", "fragat": "ja"}).words
+    assert desk.found.state == "running"
+
+    assert "6 000 kr är varken" in desk.enter("efterskank", amount="4 000")
+    assert "varken" not in desk.enter("efterskank")
+    assert "allt är redovisat" in desk.clerk.get("/oversikt").words
+    desk.clerk.post(desk.home, data={"do": "end", "fragat": "ja"})
+    assert desk.found.state == "ended"
+    assert "Ångra avslutet" not in desk.clerk.get(desk.home).words
+
+    void_entry(desk, "eftergift")
+    assert "Återkräv 6 000 kr för Vägen vidare" in desk.clerk.get("/oversikt").words

@@ -1,0 +1,98 @@
+"""An initiative that is ended before its last day gets no money for the time after it."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from app.funding.initiatives import services as initiatives
+from app.funding.initiatives.domain import InitiativeState
+from app.funding.payments.services import adjusting, requesting
+from app.funding.reports import queries as reports
+from tests.factories.economy import KR
+from tests.factories.reports import send_report
+from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
+
+LAST_DAY = date(2017, 4, 30)
+
+
+@pytest.fixture
+def cashier(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    step(cashier, initiatives.start_initiative)
+    clock.stop("2017-05-02T12:00")
+    return cashier
+
+
+def step(cashier, service, **values):
+    service(cashier.session, actor=cashier.director, initiative_id=cashier.initiative.id, **values)
+
+
+def list_reports(cashier):
+    periods = reports.get_schedule(cashier.session, cashier.initiative).periods
+    return [(period.ends_on, period.due_on, period.final) for period in periods]
+
+
+def test_an_early_end_stops_waiting_money_until_it_is_taken_back(cashier):
+    agreed_reports = list_reports(cashier)
+    agreed_end, agreed_due, _ = agreed_reports[-1]
+    approved = cashier.approve(40_000)
+    sent = cashier.send(1_000)
+    for day in (None, date(2017, 5, 3), date(2016, 12, 31)):
+        with cashier.refused("initiative.last_day"):
+            step(cashier, initiatives.end_initiative, last_day=day)
+
+    with cashier.effects() as effects:
+        step(cashier, initiatives.end_initiative, last_day=LAST_DAY)
+
+    assert effects.mail == ["Insatsens sista dag är ändrad"]
+    assert list_reports(cashier) == [(LAST_DAY, LAST_DAY + (agreed_due - agreed_end), True)]
+    assert not requesting.can_be_listed(cashier.session, approved)
+    with cashier.refused("payment.after_end"):
+        cashier.step(requesting.mark_request_checked, sent)
+
+    step(cashier, initiatives.reopen_initiative)
+
+    assert (cashier.initiative.state, cashier.initiative.ends_on) == (InitiativeState.RUNNING, agreed_end)
+    assert list_reports(cashier) == agreed_reports
+    assert requesting.can_be_listed(cashier.session, approved)
+
+
+def test_the_settlement_returns_the_rest_and_makes_the_ending_final(cashier):
+    step(cashier, initiatives.end_initiative, last_day=LAST_DAY)
+    with cashier.refused("payment.after_end"):
+        cashier.save(40_000)
+    send_report(cashier.session, cashier.director, cashier.initiative, by_line(40_000, 0), accept=True)
+    assert cashier.account.left == 40_000 * KR
+
+    cashier.adjust(adjusting.settle_initiative, claim=None)
+
+    assert cashier.list_changes() == [("Personal", 40_000, None, True), ("Lokal", 20_000, None, True)]
+    with cashier.refused("transition.blocked"):
+        step(cashier, initiatives.reopen_initiative)
+
+
+def test_money_waits_for_the_last_day_of_an_ending_that_has_none(cashier):
+    cashier.initiative.state = InitiativeState.ENDED
+    with cashier.refused("payment.after_end"):
+        cashier.save(1)
+
+    step(cashier, initiatives.reopen_initiative)
+
+    assert cashier.account.left == 100_000 * KR
+
+
+def test_the_button_leads_to_the_application_and_asks_for_the_true_day(desk):
+    desk.clerk.post(desk.home, data={"do": "start"})
+    question = desk.clerk.post(desk.home, data={"do": "end"})
+    assert "Ansök om avslut i förtid" in question.words
+    assert desk.clerk.get(f"/ansokningar/{desk.found.application_id}/andra?amne=end").form()["topic"] == "end"
+    assert "Ange insatsens sista dag" in desk.clerk.post(desk.home, data=question.form()).words
+
+    page = desk.clerk.post(desk.home, data=question.form() | {"last_day": str(TODAY)}, follow_redirects=True).words
+
+    assert "med 3 april 2017 som sista dag" in page
+    assert "Återför det som blir över" in page
+    assert "– 2017-04-03" in desk.clerk.get(f"/beviljade-insatser/{desk.found.id}").words
+    assert "Avslutet är ångrat" in desk.clerk.post(desk.home, data={"do": "reopen"}, follow_redirects=True).words
