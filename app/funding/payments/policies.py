@@ -10,8 +10,8 @@ from app.association.register.domain import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import APPROVE_REQUEST
-from app.funding.rulings.queries.conditions import DecidedConditions
 from app.funding.payments.models import LineChange, Payment, RepaymentClaim, VoidableEntry, Waiver
+from app.funding.rulings.queries.conditions import DecidedConditions
 from app.kernel.core.actor import Actor
 
 WITHHELD = "Texten har en sekretessmarkering."

@@ -1,7 +1,7 @@
 """What an initiative costs the association in a year: the accepted cost, within the grant. In öre."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
@@ -17,10 +17,11 @@ class YearCost:
     overspent: int  # accepted, but beyond the grant
     disallowed: int
     assumed: int = 0  # of ``disallowed``, what comes from claims that do not say why they were made
+    waived: int = 0  # paid beyond that, and not claimed back
 
     @property
     def ore(self) -> int:
-        return self.used - self.overspent - self.disallowed
+        return self.used - self.overspent - self.disallowed + self.waived
 
 
 def _sum_on_claim(entries: Sequence[Entry], claim: Entry, after: int = 0) -> int:
@@ -52,7 +53,8 @@ def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost
     stated = sum(report.disallowed or 0 for report in ledger.list_at(Stage.USED, activity, year))
     accepted = compute_accepted(used, stated + _sum_claimed_costs(ledger, year, activity, in_doubt=False))
     covered, assumed = _apply_unexplained_claims(ledger, year, activity, accepted)
-    return YearCost(used, accepted - covered, used - accepted + assumed, assumed)
+    cost = YearCost(used, accepted - covered, used - accepted + assumed, assumed)
+    return replace(cost, waived=ledger.waived(year, activity, cost.ore))
 
 
 def _apply_unexplained_claims(ledger: Ledger, year: int, activity: Activity, accepted: int) -> tuple[int, int]:

@@ -54,6 +54,8 @@ class Comparison:
             return f"{paid} efter återkrav" if self.outstanding else paid
         if self.cost == self.used:
             return "förbrukat"
+        if self.used is not None and self.cost > self.used:
+            return "förbrukat och efterskänkt"
         if self.claimed:
             return "förbrukat efter återkrav"
         return "godtagen kostnad" if self.disallowed else "förbrukat inom det beviljade"
@@ -166,6 +168,7 @@ class Accrual:
     claimed_earlier: int = 0  # the same for earlier years, claimed by 31 December
     claimed_for_no_year: int = 0
     requested: int = 0  # for the year, whenever, and not paid by 31 December
+    waived: int = 0  # part of the cost
     estimate: int | None = None  # the owner's, while the cost is unknown
     disallowed: int = 0
     assumed: int = 0  # of that, what comes from old claims that give no reason
@@ -203,6 +206,8 @@ class Accrual:
             yield f"{format_whole_kronor(self.assumed)} av ett äldre återkrav antas gälla kostnader som inte godtas."
         if self.claimed and self.cost is not None:
             yield f"Årets kostnad efter återkrav är {format_whole_kronor(self.cost)}."
+        if self.waived:
+            yield f"{format_whole_kronor(self.waived)} är efterskänkt och ingår i kostnaden."
         if self.claimed_earlier:
             yield f"{format_whole_kronor(self.claimed_earlier)} av fordran gäller tidigare år."
         if self.claimed_for_no_year:
@@ -237,7 +242,11 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         earlier_years = {entry.year for entry in at_year_end.list_at(Stage.CLAIMED, activity)} - {UNKNOWN_YEAR}
         claimed_earlier = sum(at_year_end.receivable(other, activity) for other in earlier_years if other < year)
         if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
-            cost = compute_year_cost(ledger, year, activity) if has_grant else YearCost(used or 0, used or 0, 0)
+            cost = (
+                compute_year_cost(ledger, year, activity)
+                if has_grant
+                else YearCost(used or 0, used or 0, 0, waived=ledger.waived(year, activity, 0))
+            )
             yield Accrual(
                 activity,
                 used,
@@ -250,6 +259,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
                 claimed_earlier=claimed_earlier,
                 claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
                 requested=ledger.unpaid(year, activity, last_day),
+                waived=cost.waived if cost else 0,
                 estimate=ledger.owner_estimate(year, activity),
                 disallowed=cost.disallowed if cost else 0,
                 assumed=cost.assumed if cost else 0,

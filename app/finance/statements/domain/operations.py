@@ -259,6 +259,7 @@ def build_project_results_table(books: Books) -> Table | None:
 _COST_ITEMS = (
     Item("overspent", "Avgår: kostnader som inte ersätts", rare=True),
     Item("disallowed", "Avgår: kostnader som inte godtas", rare=True),
+    Item("waived", "Tillkommer: efterskänkt", rare=True),
     total_item("cost", "Förbundets kostnad"),
 )
 
@@ -278,9 +279,10 @@ def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity
             Measure.USED.value: cost.used,
             "overspent": -cost.overspent,
             "disallowed": -cost.disallowed,
+            "waived": cost.waived,
             "cost": cost.ore,
         }
-        items += _COST_ITEMS if cost.ore != cost.used else ()
+        items += _COST_ITEMS if cost.ore != cost.used or cost.waived else ()
     column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})
     reported_to = ledger.reported_to(year, activity)
     is_partial = reported_to is not None and reported_to < date(year, 12, 31)

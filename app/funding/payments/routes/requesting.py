@@ -23,8 +23,8 @@ from app.funding.payments.domain.account import (
     compute_ahead_of_plan,
     spread_over_lines,
 )
-from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.domain.debt import Debt
+from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.services import requesting, reviewing
