@@ -8,7 +8,6 @@ import pytest
 from sqlalchemy import select
 
 from app.finance.ledger.domain.year_end import list_accruals
-from app.funding.initiatives import services as initiatives
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import debts, queries
 from app.funding.payments.models import Settlement
@@ -86,10 +85,8 @@ def test_a_waived_debt_is_a_cost_until_the_waiver_is_voided(cashier):
 
 
 def test_a_debt_that_an_earlier_settlement_forgot_is_on_every_page(desk):
-    director = desk.actors[desk.director]
     desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
     accept_final_report(desk, 60_000, 10_000)
-    initiatives.start_initiative(desk.session, actor=director, initiative_id=desk.found.id)
     version_id = queries.map_unsettled_initiatives(desk.session)[desk.found]
     desk.session.add(Settlement(report_version_id=version_id, made_on=date(2018, 2, 1)))
     desk.session.flush()
