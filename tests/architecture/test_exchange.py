@@ -14,6 +14,7 @@ from app.meetings.minutes.exchange import MEETING
 # Tables that point at rows of the file and are not in it, and why.
 ELSEWHERE = {
     MEETING: {
+        "appeal": "followed up by the association that is party to it",
         "attested_document": "documents under way to an archive, which is the association's own",
         "circulation": "sent from where the minutes were attested",
         "commission": "followed up where it was given",

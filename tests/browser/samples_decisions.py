@@ -52,6 +52,8 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "registry.numbered": _sample_case_numbers,
     "matters.ruling": _sample_rulings,
     "findings.review": _sample_findings,
+    # Without an appeal, the address leads to the list of meetings.
+    "appeals.show": lambda _session: [{"appeal_id": 1}],
     # Without an election that waits, the address leads to the page after the meeting.
     "elections.enter": lambda _session: [{"day": date(2016, 11, 18), "key": "0"}],
 }

@@ -1,10 +1,25 @@
-"""What the audit of decisions can find, and who may enter a ruling on a signed §. Pure."""
+"""What the audit of decisions can find, and how an appeal stands, what doubt holds back, and who may do what. Pure."""
 
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
+from typing import Any
 
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import capfirst
 
 SENTENCES = {
+    "decision.in_doubt": "{sentence}",
+    "appeal.day": "Ange ett datum från och med {first}, senast i dag.",
+    "appeal.court_case": "Skriv målnumret som 1234-27. Skilj flera nummer med kommatecken.",
+    "appeal.no_stay": "Ange också när domstolen beslutade om inhibition.",
+    "appeal.no_outcome": "Välj också hur målet slutade, eller lämna datumet tomt.",
+    "appeal.no_remedy_due": (
+        "Ärendet behöver inte tas upp: det är redan på väg till styrelsen, eller så är beslutet inte slutligt upphävt."
+    ),
     "matter.meeting_begun": (
         "Ärendet är uppe på ett sammanträde som har börjat. Vänta tills paragrafen är justerad, "
         "eller ta bort den ur protokollet om ärendet utgick."
@@ -57,6 +72,115 @@ class FindingKind(StrEnum):
     ASSIGNMENT = "assignment"
 
 
+class AppealOutcome(StrEnum):
+    PENDING = "pending"
+    REJECTED = "rejected"
+    WITHDRAWN = "withdrawn"
+    ANNULLED = "annulled"
+
+
+OUTCOME_LABELS = {
+    AppealOutcome.PENDING: "Målet är inte avgjort",
+    AppealOutcome.REJECTED: "Överklagandet är avslaget eller avvisat",
+    AppealOutcome.WITHDRAWN: "Överklagandet är återkallat",
+    AppealOutcome.ANNULLED: "Beslutet är upphävt",
+}
+_COURT_CASES = re.compile(r"\d{1,6}-\d{2}(, ?\d{1,6}-\d{2})*")
+
+
+@dataclass(frozen=True, slots=True)
+class AppealCourse:
+    """What has happened to an appeal. ``final_on`` is when the outcome could no longer be appealed."""
+
+    appealed_on: date
+    court_case: str = ""
+    stayed_on: date | None = None
+    stay_lifted_on: date | None = None
+    outcome: AppealOutcome = AppealOutcome.PENDING
+    final_on: date | None = None
+    remedied_on: date | None = None  # when the rättelse of an annulled decision was settled without a new ruling
+
+    @property
+    def status(self) -> str:
+        if classify_appeal(self) is DoubtKind.STAYED:
+            return "Domstolen har beslutat om inhibition"
+        is_open = self.outcome is not AppealOutcome.PENDING and self.final_on is None
+        return OUTCOME_LABELS[self.outcome] + (", men avgörandet har inte fått laga kraft" if is_open else "")
+
+
+def check_appeal_course(course: AppealCourse, *, decided_on: date, today: date) -> None:
+    """Refuse a course that cannot have happened, on the field that is wrong."""
+    if course.court_case and not _COURT_CASES.fullmatch(course.court_case):
+        raise DomainError("appeal.court_case", field="court_case")
+    if course.stay_lifted_on and not course.stayed_on:
+        raise DomainError("appeal.no_stay", field="stayed_on")
+    if course.final_on and course.outcome is AppealOutcome.PENDING:
+        raise DomainError("appeal.no_outcome", field="final_on")
+    for field, day, first in (
+        ("appealed_on", course.appealed_on, decided_on),
+        ("stayed_on", course.stayed_on, course.appealed_on),
+        ("stay_lifted_on", course.stay_lifted_on, course.stayed_on),
+        ("final_on", course.final_on, course.appealed_on),
+        ("remedied_on", course.remedied_on, course.appealed_on),
+    ):
+        if day and first and not first <= day <= today:
+            raise DomainError("appeal.day", field=field, first=first)
+
+
+class DoubtKind(StrEnum):
+    """Why a decision in effect may not stand, the gravest first."""
+
+    ANNULLED = "annulled"
+    STAYED = "stayed"
+    CORRECTION = "correction"
+    FINDING = "finding"
+    APPEALED = "appealed"
+
+
+def classify_appeal(course: AppealCourse) -> DoubtKind | None:
+    """An annulment holds from the judgment, also before it is final. A stay ends with the case at the latest."""
+    if course.outcome is AppealOutcome.ANNULLED:
+        return DoubtKind.ANNULLED
+    if course.final_on:
+        return None
+    return DoubtKind.STAYED if course.stayed_on and not course.stay_lifted_on else DoubtKind.APPEALED
+
+
+_WAITING = "Beslutsmeddelande, överenskommelse och utbetalningar väntar tills"
+_DOUBT_SENTENCES = {
+    DoubtKind.ANNULLED: f"Domstolen har upphävt {{decision}}. {_WAITING} styrelsen har avgjort ärendet på nytt.",
+    DoubtKind.STAYED: f"Domstolen har beslutat om inhibition av {{decision}}. {_WAITING} inhibitionen har upphört.",
+    DoubtKind.CORRECTION: f"En rättelse av {{decision}} är inte färdig. {_WAITING} den är undertecknad eller avbruten.",
+    DoubtKind.FINDING: f"Kontrollen av beslut har en anmärkning på {{decision}}. {_WAITING} kansliet har avslutat den.",
+    DoubtKind.APPEALED: "{decision} är överklagat. Det får ändå verkställas, om inte särskilda skäl talar mot det.",
+}
+_DOUBT_LINK_LABELS = {DoubtKind.CORRECTION: "Öppna rättelsen", DoubtKind.FINDING: "Öppna anmärkningen"}
+
+
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    """One doubt about a decision, and the page where it is ended. Its words hold no typed text."""
+
+    kind: DoubtKind
+    reference: str  # "§ 5 den 8 januari 2027", if it is known
+    endpoint: str
+    url_values: Mapping[str, Any]
+
+    @property
+    def holds(self) -> bool:
+        return self.kind is not DoubtKind.APPEALED
+
+    @property
+    def sentence(self) -> str:
+        decision = f"beslutet ({self.reference})" if self.reference else "beslutet"
+        return capfirst(_DOUBT_SENTENCES[self.kind].format(decision=decision))
+
+    @property
+    def link_label(self) -> str:
+        return _DOUBT_LINK_LABELS.get(self.kind, "Öppna överklagandet")
+
+
+RECORD_APPEAL = permission("matters.record_appeal", is_office)
 REVIEW_FINDINGS = permission("matters.review", is_office)
 READ_RULING = permission("matters.read", is_office, is_board, is_auditor)
 STATE_RULING = permission("matters.state", is_office)

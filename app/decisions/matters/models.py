@@ -1,4 +1,4 @@
-"""The rulings of signed §§, and what the audit of decisions has found."""
+"""The rulings of signed §§, the appeals against decisions, and what the audit of decisions has found."""
 
 from datetime import date, datetime
 from typing import Any
@@ -7,11 +7,12 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.register.domain.authority import Origin
-from app.decisions.matters.domain import FindingKind
+from app.decisions.matters.domain import AppealCourse, AppealOutcome, FindingKind
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import freeze_once_set
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import Base, enum_check, from_row
 from app.kernel.database.holds import Stays
+from app.kernel.text.swedish import format_day
 
 
 class SignedRuling(Base):
@@ -108,6 +109,45 @@ class RecusalRelease(Base):
     reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till att ett jäv inte gäller", personal=True))
     noted_at: Mapped[datetime]
     noted_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+
+
+class Appeal(Base):
+    """An appeal (laglighetsprövning) against a signed §, or against a decision between meetings."""
+
+    __tablename__ = "appeal"
+    __table_args__ = (
+        enum_check("outcome", AppealOutcome),
+        CheckConstraint("paragraph_id IS NOT NULL OR record_id IS NOT NULL", name="of_a_decision"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    # The decision's record and case. A § without a case has neither.
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    label: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 5", "Delegationsbeslut 3/2027"
+    decided_on: Mapped[date]
+    # The fields of ``AppealCourse``.
+    appealed_on: Mapped[date]
+    court_case: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "1234-27"; words are refused
+    stayed_on: Mapped[date | None]
+    stay_lifted_on: Mapped[date | None]
+    outcome: Mapped[AppealOutcome]
+    final_on: Mapped[date | None]
+    remedied_on: Mapped[date | None]
+    waiting_matter_id: Mapped[int | None] = mapped_column(ForeignKey("waiting_matter.id", ondelete="SET NULL"))
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def reference(self) -> str:
+        return f"{self.label} den {format_day(self.decided_on)}"
+
+    @property
+    def course(self) -> AppealCourse:
+        return from_row(AppealCourse, self)
 
 
 secrecy.link(RecusalRelease.case_id, RecusalRelease.id)

@@ -4,9 +4,10 @@ from flask import Flask
 
 from app.association.register import services as register
 from app.association.register.domain import authority
+from app.decisions.after_meeting import services as after_meeting
 from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.queries import between
-from app.decisions.matters.routes import findings, recusals
+from app.decisions.matters.routes import appeals, findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed
 from app.decisions.matters.services.recusals import list_hints
 from app.kernel.cli import audit_commands
@@ -23,6 +24,11 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(findings.pages)
     app.register_blueprint(recusals.pages)
+    app.register_blueprint(appeals.pages)
+    app.add_template_filter(appeals.build_doubt_url, "doubt_url")
+    after_meeting.sections.subscribe(appeals.render_section)
+    register.case_panels.subscribe(appeals.build_case_panel)
+    hooks.tasks.subscribe(appeals.list_tasks)
     register.case_panels.subscribe(recusals.build_case_panel)
     register.recusal_hints.subscribe(list_hints)
     audit_commands.add_command(cli.audit_decisions)

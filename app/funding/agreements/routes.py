@@ -34,6 +34,7 @@ from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION, SUBMIT_APPLICATION
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
@@ -88,6 +89,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
         by_post = [row for row in by_post if row.email not in sent_letter.sent_to.split(", ")]
     return form.render(
         "funding/agreements/letter.html",
+        doubts=list_doubts(db.session(), [application.id]),
         application=application,
         d=context,
         row=decision,
@@ -218,6 +220,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     return form.render(
         "funding/agreements/agreement.html",
+        doubts=list_doubts(db.session(), [application.id]),
         application=application,
         d=context,
         shown_version=editing.content_version(context),
@@ -380,7 +383,11 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
         db.session(), application, _get_agreement_or_404(application).our_signatory
     )
     return form.render(
-        "funding/agreements/agreement_sign.html", application=application, handed_in=handed_in, recused=recused
+        "funding/agreements/agreement_sign.html",
+        doubts=list_doubts(db.session(), [application.id]),
+        application=application,
+        handed_in=handed_in,
+        recused=recused,
     )
 
 

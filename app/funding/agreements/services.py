@@ -28,6 +28,7 @@ from app.funding.applications.domain import WriterPart, budget
 from app.funding.applications.domain.changes import Line, Topic
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
+from app.funding.applications.queries.doubts import require_no_doubt
 from app.funding.applications.services import Colleague
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -138,6 +139,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application
     AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.OFFER, None)
+    require_no_doubt(session, application.id)
     terms = drafts.get_draft_terms(session, application, agreement)
     for error in drafts.list_open_points(session, application, terms):
         raise error
@@ -333,6 +335,7 @@ def sign_agreement(
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application
     AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
+    require_no_doubt(session, application.id)
     _validate_signing_date(application, signed_on)
     if minutes.has_locked_ruling(session, [application.case_id]):
         raise DomainError("decision.awaits_signatures")

@@ -18,6 +18,7 @@ from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import get_applicant_status_label
 from app.funding.applications.domain.form import FOLLOW_UP_METHODS
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
@@ -113,6 +114,7 @@ def initiative(initiative_id: int) -> ViewResponse:
     panels += filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders))
     return render_template(
         f"funding/initiatives/{'own' if shown_initiative.is_own else 'granted'}.html",
+        doubts=list_doubts(db.session(), shown_initiative.application_ids),
         initiative=shown_initiative,
         status=_get_status(shown_initiative),
         panels=_render_panels(shown_initiative, panels),

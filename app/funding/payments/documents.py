@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
+from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
@@ -166,6 +167,8 @@ def _build_payment_list_row(session: Session, payment: Payment, request: Payment
         remark = f"Redan betald {payment.paid_on}: {request.amount_words}"
     elif payment.struck_on or queries.check_request(session, request):
         remark = f"Ska inte betalas: {request.amount_words}"
+    elif list_doubt_errors(session, initiative.application_ids):
+        remark = f"Ska inte betalas tills vidare: {request.amount_words}"
     shares = [f"{year}: {format_kronor(ore)}" for year, ore in payment.by_year.items()]
     return [
         request.payee,

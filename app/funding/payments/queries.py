@@ -19,6 +19,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
+from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
@@ -441,7 +442,12 @@ def check_costs_decided(session: Session, initiative: Initiative, balances: Acco
 def list_holds(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
     """List the errors that now block checking or approving any request (rule PAY)."""
     unknown = [DomainError("payment.earlier_unknown")] if balances.unknown else []
-    return [*unknown, *check_costs_decided(session, initiative, balances), *check_overdue_reports(session, initiative)]
+    return [
+        *list_doubt_errors(session, initiative.application_ids),
+        *unknown,
+        *check_costs_decided(session, initiative, balances),
+        *check_overdue_reports(session, initiative),
+    ]
 
 
 def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:

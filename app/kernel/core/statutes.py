@@ -82,6 +82,10 @@ STATUTES = (
             "13 kap.": "Laglighetsprövning: a written appeal to förvaltningsrätten, which names the decision and the "
             "circumstances that it rests on.",
             "13 kap. 5 §": "Three weeks from the notice, which must be up for the whole time.",
+            "13 kap. 14 §": "A decision may be carried out before it has legal force, unless special reasons speak "
+            "against it.",
+            "13 kap. 15 §": "After a final annulment, the body that decided puts right what has been carried out, as "
+            "far as it can and without undue delay.",
         },
         "It binds a samordningsförbund where lag (2003:1210) says so. That law's 19, 21 and 28 §§ lead to every row "
         "below, directly or through 6 kap. 33 and 35 §§, except those cited for comparison.",

@@ -133,6 +133,10 @@ class RuledMatter(Protocol):
     def accepts_ruling(self) -> bool: ...
 
     @property
+    def is_annulled(self) -> bool:
+        """Whether a court has annulled its decision, so that the board may also postpone it."""
+
+    @property
     def verdict_labels(self) -> Mapping[Verdict, str]:
         """What adopting and rejecting are called."""
 

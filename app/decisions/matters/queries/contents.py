@@ -6,7 +6,7 @@ from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.models import RecusalRelease
+from app.decisions.matters.models import Appeal, RecusalRelease
 from app.decisions.matters.queries.recusals import select_entries
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db
@@ -16,6 +16,7 @@ class Contents(NamedTuple):
     has_delegated: bool
     has_per_capsulam: bool
     has_recusals: bool
+    has_appeals: bool
 
 
 def get_contents(session: Session, case_id: int) -> Contents:
@@ -31,4 +32,5 @@ def _select(*, case_id: int) -> db.Statement:
         exists().where(DelegatedDecision.case_id == case_id).label("has_delegated"),
         exists().where(PerCapsulamDecision.case_id == case_id).label("has_per_capsulam"),
         (select_entries([case_id]).exists() | has_release).label("has_recusals"),
+        exists().where(Appeal.case_id == case_id).label("has_appeals"),
     )

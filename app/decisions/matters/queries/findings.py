@@ -8,10 +8,11 @@ from sqlalchemy.orm import Session
 
 from app.decisions.assignments.models import Commission
 from app.decisions.matters.domain import FindingKind
-from app.decisions.matters.models import DecisionFinding, SignedRuling
+from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 
@@ -21,16 +22,27 @@ IS_OPEN = DecisionFinding.closed_at.is_(None)
 class Pending(NamedTuple):
     has_findings: bool
     has_unconfirmed: bool
+    has_appeals: bool
+    has_waiting_corrections: bool
+
+    @property
+    def may_have_doubts(self) -> bool:
+        return self.has_findings or self.has_appeals or self.has_waiting_corrections
 
 
 def find_pending(session: Session) -> Pending:
-    """Check in one query for open findings and unconfirmed rulings; usually there are none."""
+    """Check in one query for open findings, unconfirmed rulings, appeals and rättelser; usually there are none."""
     return db.memoize(session, "pending rulings", lambda: Pending(*db.fetch_rows(session, _select_pending()).one()))
 
 
 @db.prepared
 def _select_pending() -> db.Statement:
-    return select(exists().where(IS_OPEN), exists().where(SignedRuling.applied_at.is_(None)))
+    return select(
+        exists().where(IS_OPEN),
+        exists().where(SignedRuling.applied_at.is_(None)),
+        select(Appeal.id).exists(),
+        exists().where(CorrectionProposal.closed_at.is_(None)),
+    )
 
 
 def list_open(session: Session, *, locked: bool = False) -> Sequence[DecisionFinding]:

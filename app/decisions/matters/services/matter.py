@@ -12,6 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.decisions.matters.queries.appeals import has_annulled_decision
 from app.decisions.matters.queries.between import describe_mentions, list_notes
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -60,6 +61,10 @@ class Matter(ABC):
     @property
     def accepts_ruling(self) -> bool:
         return self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA, MatterStage.DECIDED}
+
+    @property
+    def is_annulled(self) -> bool:
+        return has_annulled_decision(self.session, self.case_id)
 
     @property
     def is_undecided(self) -> bool:

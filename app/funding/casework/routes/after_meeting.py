@@ -22,6 +22,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries import after_decision
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
@@ -61,6 +62,8 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     is_only_tabled = decision.kind is domain.DecisionKind.TABLE and not decision.cause
     if is_only_tabled or application.declined_on:
         return None
+    if held := _hold_for_doubts(session, replace(row, state="Inte skickat"), application):
+        return held
     _, context = letters.get_decision_and_letter(session, application)
     if obstacle := _find_letter_obstacle(session, decision, context) or _find_obstacle(session, application, context):
         actions = [Action("Öppna beslutsmeddelandet", href), *_list_remedies(application, obstacle)]
@@ -70,7 +73,8 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         application_queries.get_application_for_update(session, application.id)
         letters.send_letter(session, actor=actor, application_id=application.id, own_lines=own_lines or "")
 
-    note = _describe_recipients(session, application)
+    appeals = [doubt.sentence for doubt in list_doubts(session, [application.id])]
+    note = " ".join([_describe_recipients(session, application), *appeals])
     return replace(
         row,
         note=note,
@@ -79,6 +83,15 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         question=Question.OWN_LINES,
         version=editing.content_version([context, note]),
     )
+
+
+def _hold_for_doubts(session: Session, row: Row, application: Application) -> Row | None:
+    """Return the row as waiting, with why and what ends the wait; None if no doubt holds it."""
+    doubts = [doubt for doubt in list_doubts(session, [application.id]) if doubt.holds]
+    if not doubts:
+        return None
+    actions = [Action(doubt.link_label, url_for(doubt.endpoint, **doubt.url_values)) for doubt in doubts]
+    return replace(row, note=" ".join(doubt.sentence for doubt in doubts), actions=[*actions, *row.actions])
 
 
 def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) -> Row:
@@ -131,6 +144,8 @@ def _describe_recipients(session: Session, application: Application) -> str:
 
 def _describe_offered(session: Session, row: Row, application: Application) -> Row:
     agreement = db.require(agreement_queries.find_agreement(session, application.id))
+    if held := _hold_for_doubts(session, replace(row, state="Ska inte undertecknas ännu"), application):
+        return held
     if recused := signatory.describe_recused_signatory(session, application, agreement.our_signatory):
         return replace(row, state="Behöver ändras", note=f"{recused} Återkalla den och ange en annan företrädare.")
     return replace(row, state="Väntar på underskrift", mark="current", is_done=True)
@@ -148,8 +163,8 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
         signed = replace(row, state="Undertecknad", mark="done", is_done=True)
         return signed if is_signed else _describe_offered(session, row, application)
     waiting = replace(row, state="Inte skickad", actions=[Action("Öppna överenskommelsen", href)])
-    if readiness.open_points:
-        return replace(waiting, note=" ".join(map(format_error, readiness.open_points)))
+    if (held := _hold_for_doubts(session, waiting, application)) or readiness.open_points:
+        return held or replace(waiting, note=" ".join(map(format_error, readiness.open_points)))
     if letter and letter.stage is Stage.WAITING:
         return replace(waiting, note="Den skickas när den sökande har fått beslutsmeddelandet.")
     context = get_agreement_context(session, application, agreement_queries.find_agreement(session, application.id))

@@ -20,6 +20,7 @@ from app.funding.applications.domain import GRANTED, Access, ApplicationState, C
 from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.tailoring import FILES, FormPreset
 from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
 from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
 from app.funding.applying.services import submissions
@@ -339,6 +340,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
+        doubts=list_doubts(db.session(), [application.id]),
         application=application,
         document=build_document(session, application, content, _build_file_rows(session, application, access)),
         task=task,

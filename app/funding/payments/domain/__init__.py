@@ -244,6 +244,10 @@ SENTENCES = {
         "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha återbetalats då. Kontrollera dagen."
     ),
     "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
+    "payment.only_in_doubt": (
+        "Det som återstår på listan väntar på grund av beslutet. Har en betalning ändå gjorts registrerar du det på "
+        "rekvisitionen."
+    ),
     "payment.held": (
         "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller registrera "
         "där att den ändå har betalats."

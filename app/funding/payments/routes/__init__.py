@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
 from app.association.register.services import map_decision_urls
+from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
@@ -21,6 +22,7 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.money import format_kronor
@@ -130,6 +132,17 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
 
 
 def _build_request_task(session: Session, actor: Actor, payment_request: PaymentRequest) -> Task | None:
+    """A request whose decision is in doubt has a task only if the accounting firm may already have it."""
+    if not list_doubt_errors(session, payment_request.initiative.application_ids):
+        return _build_next_step_task(session, actor, payment_request)
+    if not (payment_request.payment and payment_request.payment.listed):
+        return None
+    name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
+    text = f"Be ekonomibyrån vänta med {name}, eller registrera att den redan är betald"
+    return Task(text, payment_request.place, clock.today())
+
+
+def _build_next_step_task(session: Session, actor: Actor, payment_request: PaymentRequest) -> Task | None:
     """Build the actor's next task for a sent or approved request, or None."""
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     if payment_request.payment is None:

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 
 from flask import Blueprint, flash, render_template, request
 
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import read_grants
@@ -55,8 +56,14 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
         blockers := queries.check_request(session, payment_request)
     ):
         kind, label = "late", "Ryms inte längre"
+    reasons = [format_error(error) for error in blockers[:1]]
+    is_unpaid = payment_request.state in {*WITH_ASSOCIATION, RequestState.APPROVED}
+    doubts = list_doubts(session, payment_request.initiative.application_ids) if is_unpaid else []
+    if any(doubt.holds for doubt in doubts):
+        kind, label = "warning", "Väntar på grund av beslutet"
+    explanation = " ".join([*(doubt.sentence for doubt in doubts), *reasons])
     text = f"{payment_request.initiative.name}, rekvisition {payment_request.number}"
-    return PanelLink(text, payment_request.place, ". ".join([note, *map(format_error, blockers[:1])]), label, kind)
+    return PanelLink(text, payment_request.place, ". ".join(filter(None, (note, explanation))), label, kind)
 
 
 @pages.get("")
@@ -158,7 +165,11 @@ def list_paid(number: int) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         requesting.mark_list_paid, actor=require_actor(), listed=payment_list, day=form.day.data
     ):
-        return flash_and_redirect("Listan är registrerad som betald.", ".show_list", number=number)
+        is_whole = not payment_list.unpaid
+        message = "Listan är registrerad som betald" + (
+            "." if is_whole else ", utom det som väntar på grund av beslutet."
+        )
+        return flash_and_redirect(message, ".show_list", number=number)
     return _render_list_page(payment_list, form)
 
 

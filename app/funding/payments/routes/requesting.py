@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import load_second_factors
 from app.association.register.domain import READ_REGISTER
 from app.documents.files.domain import DOCX
+from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import debts, documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
@@ -258,6 +259,8 @@ def _render_request_page(
         else []
     )
     holds = queries.list_holds(session, initiative, account) if is_open else []
+    is_unpaid = is_open or payment_request.state is RequestState.APPROVED
+    hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
     participants = queries.load_participants(session, payment_request, actor.person_id)
     reasons = {
         event: domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
@@ -302,7 +305,9 @@ def _render_request_page(
         is_unconfirmed=actor.person_id in participants.unconfirmed,
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(payment_request.payment and payment_request.payment.listed),
-        hindrances=_build_error_links(initiative.id, errors + holds) if can_read_money else [],
+        hindrances=_build_error_links(initiative.id, hindrances) if can_read_money else [],
+        doubts=list_doubts(session, initiative.application_ids) if can_read_money and is_unpaid else [],
+        is_held=bool(holds),
         cautions=list_approver_warnings(session, actor, payment_request, account) if is_reviewing else [],
         why_not=list(dict.fromkeys(format_error(DomainError(codes[0])) for codes in reasons.values() if codes)),
         in_turn=queries.list_next_approvers(session, payment_request)

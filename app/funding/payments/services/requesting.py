@@ -17,6 +17,7 @@ from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files
 from app.documents.files.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
+from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
 from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
@@ -415,9 +416,15 @@ def _require_payment(payment_request: PaymentRequest) -> Payment:
 
 
 def can_be_listed(session: Session, payment_request: PaymentRequest) -> bool:
-    """Return whether a request is approved, unlisted and within the grant (rule PAY)."""
+    """Return whether a request is approved, unlisted, within the grant and not held by a doubt (rule PAY)."""
     is_unlisted = payment_request.state is RequestState.APPROVED and _require_payment(payment_request).list_id is None
-    return is_unlisted and not queries.check_request(session, payment_request)
+    return is_unlisted and not (
+        queries.check_request(session, payment_request) or is_in_doubt(session, payment_request)
+    )
+
+
+def is_in_doubt(session: Session, payment_request: PaymentRequest) -> bool:
+    return bool(list_doubt_errors(session, payment_request.initiative.application_ids))
 
 
 def create_payment_list(session: Session, *, actor: Actor) -> PaymentList:
@@ -446,6 +453,9 @@ def mark_paid(session: Session, *, actor: Actor, row: PaymentRequest, version: i
 def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: date) -> None:
     """Mark a payment list's remaining requests as paid, and e-mail their payees.
 
+    The list tells the accounting firm not to pay one whose decision is in doubt, so such a one is left. If it has
+    left the bank all the same, :func:`mark_paid` records that.
+
     Raises:
         DomainError: on ``day``; when nothing is left; when one of them is not to be paid.
     """
@@ -454,6 +464,9 @@ def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: 
     payment_requests = [candidate for candidate in payment_requests if candidate.state is RequestState.APPROVED]
     if not payment_requests:
         raise DomainError("payment.changed")
+    payment_requests = [candidate for candidate in payment_requests if not is_in_doubt(session, candidate)]
+    if not payment_requests:
+        raise DomainError("payment.only_in_doubt")
     for payment_request in payment_requests:
         if queries.check_request(session, payment_request):
             raise DomainError("payment.held", number=payment_request.number, name=payment_request.initiative.name)

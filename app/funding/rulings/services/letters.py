@@ -18,6 +18,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
+from app.funding.applications.queries.doubts import require_no_doubt
 from app.funding.applications.services import advance_application, get_case_id, record_audit, register_in_case
 from app.funding.rulings import documents, queries
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
@@ -68,6 +69,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int, own_line
     decision, context = get_decision_and_letter(session, application)
     if queries.find_letter(session, decision.id) is not None:
         raise DomainError("agreement.letter_sent")
+    require_no_doubt(session, application.id)
     file = files.render_and_store(
         session,
         kinds.BESLUTSMEDDELANDE,

@@ -57,7 +57,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         return None
     if keeps_earlier_decision(facts, paragraph, matter):
         return RulingFields(matter, facts.held_on, decision.entered_ruling, verdicts=(), no_ruling=KEEPS_DECISION)
-    is_decided = matter.stage is MatterStage.DECIDED
+    is_decided = matter.stage is MatterStage.DECIDED and not matter.is_annulled
     is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
     no_ruling = KEEPS_DECISION if is_decided else "Avgör inte ärendet"
     is_expected = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION

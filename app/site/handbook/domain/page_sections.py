@@ -221,6 +221,7 @@ PAGE_SECTIONS = {
     "published": "allmanheten#läs-beslut-och-protokoll",
     "reading": "ledamot#läs-handlingarna",
     "record_requests": "allmanna-handlingar#lämna-ut-en-handling",
+    "appeals": "anslag#registrera-ett-överklagande",
     "recusals": "delegation#jäv-i-ett-ärende",
     "registry": "diarium#hitta-ett-ärende",
     "registry.case": "diarium#diarieför-en-handling",

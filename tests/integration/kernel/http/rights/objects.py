@@ -9,6 +9,9 @@ from sqlalchemy import insert, select, text
 
 from app.association.organisation.models import Setting
 from app.association.saved_mail import services as saved_mail
+from app.decisions.matters.domain import AppealCourse
+from app.decisions.matters.queries.appeals import list_signed_paragraphs
+from app.decisions.matters.services import appeals
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import hash_finding_key
@@ -140,6 +143,12 @@ def add_missing_objects(session):
     add_signing_objects(session, director, frozen)
 
 
+def add_appeal(session, director):
+    meeting = session.scalar(select(Meeting).filter_by(state=MeetingState.POSTED))
+    decision = list_signed_paragraphs(session, meeting)[0]
+    appeals.record_appeal(session, actor=director, decision=decision, course=AppealCourse(decision.decided_on))
+
+
 def add_saved_mail(session, director):
     messages.register(session, director, build_eml(files={"Bilaga.txt": b"Bilaga"}))
     saved_mail.store_original(session, actor=director, content=build_eml())
@@ -179,6 +188,7 @@ def add_meeting_objects(session, director):
     add("earlier_minutes", body_id=summoned.body_id, case_id=record.case_id, **minutes_fields)
     minutes_id = session.scalar(text("SELECT max(id) FROM earlier_minutes"))
     add("earlier_paragraph", minutes_id=minutes_id, number=1, heading="Budget", case_number="", withheld=False)
+    add_appeal(session, director)
 
 
 def add_signing_objects(session, director, meeting):

@@ -1,0 +1,171 @@
+"""The recorded appeals, the decisions that can be appealed, and what doubt there is about a decision in effect."""
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import RecordFile
+from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
+from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
+from app.decisions.matters.queries import findings, list_applied
+from app.decisions.per_capsulam.models import PerCapsulamDecision
+from app.kernel.database import db
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.corrections.models import CorrectionProposal
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.terms import ATTESTED, format_label
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries.writing import find_day_of_paragraph
+
+
+class Appealable(NamedTuple):
+    """A signed §, or a decision between meetings. ``key`` is the id of the §, or else of the record."""
+
+    key: int
+    label: str
+    heading: str
+    decided_on: date
+    body_id: int
+    case_id: int | None
+    record_id: int | None
+    paragraph_id: int | None = None
+
+
+def list_signed_paragraphs(session: Session, meeting: Meeting) -> list[Appealable]:
+    """List the §§ that all have signed, in the whole minutes or each by itself."""
+    statement = select(Paragraph).filter_by(meeting_id=meeting.id).where(Paragraph.number.is_not(None))
+    if meeting.state not in ATTESTED:
+        versions = minutes.list_immediate_versions(session, meeting.id)
+        statement = statement.where(Paragraph.number.in_([row.paragraph_number for row in versions if not row.waiting]))
+    year = meeting.held_on.year
+    pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
+    return [
+        Appealable(
+            row.id,
+            format_label(pattern, row.number or 0, year),
+            row.heading,
+            find_day_of_paragraph(session, meeting, row),
+            meeting.body_id,
+            row.case_id,
+            row.record_id,
+            row.id,
+        )
+        for row in session.scalars(statement.order_by(Paragraph.number)).all()
+    ]
+
+
+def list_decisions_between_meetings(session: Session, case_id: int) -> list[Appealable]:
+    """List a case's delegated and urgent decisions, and those made per capsulam."""
+    rows: list[DelegatedDecision | PerCapsulamDecision] = [
+        *session.scalars(select(DelegatedDecision).filter_by(case_id=case_id)),
+        *session.scalars(select(PerCapsulamDecision).filter_by(case_id=case_id)),
+    ]
+    decisions = []
+    for row in rows:
+        first_record = select(func.min(RecordFile.record_id)).filter_by(file_version_id=row.file_version_id)
+        if row.decided_on and (record_id := session.scalar(first_record)):
+            decisions.append(
+                Appealable(record_id, row.label, row.heading, row.decided_on, row.body_id, case_id, record_id)
+            )
+    return sorted(decisions, key=lambda decision: decision.key)
+
+
+def get_appeal(session: Session, appeal_id: int) -> Appeal:
+    return db.or_404(session.get(Appeal, appeal_id))
+
+
+def _list_appeals(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Appeal]:
+    return session.scalars(select(Appeal).where(*conditions).order_by(Appeal.id)).all()
+
+
+def list_meeting_appeals(session: Session, meeting_id: int) -> Sequence[Appeal]:
+    return _list_appeals(session, Appeal.paragraph_id.in_(select(Paragraph.id).filter_by(meeting_id=meeting_id)))
+
+
+def list_case_appeals(session: Session, case_id: int) -> Sequence[Appeal]:
+    return _list_appeals(session, Appeal.case_id == case_id)
+
+
+_IS_DECIDED_ANEW = exists().where(
+    SignedRuling.case_id == Appeal.case_id,
+    SignedRuling.record_id > Appeal.record_id,
+    SignedRuling.content.is_not(None),
+    SignedRuling.applied_at.is_not(None),
+)
+_STANDS_ANNULLED = (Appeal.outcome == AppealOutcome.ANNULLED) & ~_IS_DECIDED_ANEW
+
+
+def has_annulled_decision(session: Session, case_id: int) -> bool:
+    """Tell whether a decision in the case is annulled, and the matter has had no ruling since."""
+    return bool(_list_appeals(session, Appeal.case_id == case_id, _STANDS_ANNULLED))
+
+
+def list_awaiting_remedy(session: Session) -> list[Appeal]:
+    """List the final annulments that the office has yet to bring to the board (13 kap. 15 § kommunallagen)."""
+    appeals = _list_appeals(session, _STANDS_ANNULLED, Appeal.final_on.is_not(None), Appeal.remedied_on.is_(None))
+    return [appeal for appeal in appeals if not _is_before_board(session, appeal)]
+
+
+def _is_before_board(session: Session, appeal: Appeal) -> bool:
+    """Tell whether the matter waits for a meeting or is on an agenda.
+
+    Once the board has had it, a decision that carried a ruling needs a new ruling. For any other, that is enough.
+    """
+    queued = session.get(WaitingMatter, appeal.waiting_matter_id) if appeal.waiting_matter_id else None
+    has_ruling = session.scalar(
+        select(exists().where(SignedRuling.record_id == (appeal.record_id or 0), SignedRuling.content.is_not(None)))
+    )
+    if queued and (queued.waits or (queued.dropped_at is None and not has_ruling)):
+        return True
+    if appeal.case_id is None:
+        return False
+    in_case = select(WaitingMatter).filter_by(case_id=appeal.case_id, kind=ItemKind.DECISION)
+    is_waiting = any(matter.waits for matter in session.scalars(in_case))
+    return is_waiting or bool(minutes.list_open_treatments(session, appeal.case_id))
+
+
+def list_decision_doubts(session: Session, case_id: int, record_id: int | None, reference: str) -> list[Doubt]:
+    """List the doubts about the decision in effect in a case, the gravest first.
+
+    ``record_id`` is the record that it rests on; None stands for that of the case's last ruling.
+    """
+    if record_id is None:
+        applied = (row for row in reversed(list_applied(session, case_id)) if row.content)
+        record_id = next((row.record_id for row in applied), None)
+    doubts = [*_find_open_findings(session, case_id, reference)]
+    if record_id is not None:
+        doubts += _find_waiting_corrections(session, record_id, reference)
+        doubts += filter(None, map(describe_appeal, _list_appeals(session, Appeal.record_id == record_id)))
+    return sorted(doubts, key=lambda doubt: list(DoubtKind).index(doubt.kind))
+
+
+def _find_open_findings(session: Session, case_id: int, reference: str) -> Iterator[Doubt]:
+    """Any § of the case can put its decision in doubt. A finding about an uppdrag does not."""
+    statement = select(DecisionFinding.key).where(
+        findings.IS_OPEN, DecisionFinding.case_id == case_id, DecisionFinding.kind != FindingKind.ASSIGNMENT
+    )
+    if key := session.scalar(statement.order_by(DecisionFinding.id).limit(1)):
+        yield Doubt(DoubtKind.FINDING, reference, "findings.review", {"key": key})
+
+
+def _find_waiting_corrections(session: Session, record_id: int, reference: str) -> Iterator[Doubt]:
+    statement = (
+        select(Meeting.day, Paragraph.number)
+        .join(Paragraph, Paragraph.meeting_id == Meeting.id)
+        .join(CorrectionProposal, CorrectionProposal.paragraph_id == Paragraph.id)
+        .where(Paragraph.record_id == record_id, CorrectionProposal.closed_at.is_(None))
+    )
+    for day, number in session.execute(statement):
+        yield Doubt(DoubtKind.CORRECTION, reference, "correction.waiting", {"day": day, "number": number})
+
+
+def describe_appeal(appeal: Appeal) -> Doubt | None:
+    """Return the doubt that an appeal casts; None once it is finally rejected or withdrawn."""
+    kind = classify_appeal(appeal.course)
+    return Doubt(kind, appeal.reference, "appeals.show", {"appeal_id": appeal.id}) if kind else None

@@ -1,0 +1,104 @@
+"""Recording an appeal against a decision (laglighetsprövning), what the court does, and the way back to the board."""
+
+from dataclasses import asdict
+from itertools import count
+
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register
+from app.decisions.matters.domain import AppealCourse, check_appeal_course
+from app.decisions.matters.models import Appeal
+from app.decisions.matters.queries import appeals as queries
+from app.decisions.matters.queries.appeals import Appealable
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.minutes import queries as minutes
+
+_record_audit = audit_log.Recorder("appeal")
+
+
+def record_appeal(session: Session, *, actor: Actor, decision: Appealable, course: AppealCourse) -> Appeal:
+    """Record that a decision is appealed. Several people may appeal the same one."""
+    check_appeal_course(course, decided_on=decision.decided_on, today=clock.today())
+    appeal = Appeal(
+        paragraph_id=decision.paragraph_id,
+        record_id=decision.record_id,
+        case_id=decision.case_id,
+        body_id=decision.body_id,
+        label=decision.label,
+        decided_on=decision.decided_on,
+        **asdict(course),
+    )
+    session.add(appeal)
+    session.flush()
+    _log(session, actor, appeal, "recorded", "registrerade ett överklagande av")
+    return appeal
+
+
+def update_appeal(session: Session, *, actor: Actor, appeal_id: int, course: AppealCourse) -> None:
+    """Store how the appeal stands now. A mistake is taken back by leaving it out; the log keeps each state."""
+    appeal = queries.get_appeal(session, appeal_id)
+    check_appeal_course(course, decided_on=appeal.decided_on, today=clock.today())
+    if course == appeal.course:
+        return
+    for name, value in asdict(course).items():
+        setattr(appeal, name, value)
+    _log(session, actor, appeal, "updated", "ändrade uppgifterna om överklagandet av")
+
+
+def remove_appeal(session: Session, *, actor: Actor, appeal_id: int) -> None:
+    """Take back an appeal that was recorded by mistake."""
+    appeal = queries.get_appeal(session, appeal_id)
+    _log(session, actor, appeal, "removed", "tog bort ett felaktigt registrerat överklagande av")
+    session.delete(appeal)
+
+
+def bring_back_to_board(session: Session, *, actor: Actor, appeal_id: int) -> None:
+    """Queue the rättelse of an annulled decision for the body that made it (13 kap. 15 § kommunallagen)."""
+    appeal = queries.get_appeal(session, appeal_id)
+    if appeal not in queries.list_awaiting_remedy(session):
+        raise DomainError("appeal.no_remedy_due")
+    final_day = format_day(db.require(appeal.final_on))
+    waiting_matter = agenda_services.enqueue_matter(
+        session,
+        actor=actor,
+        body_id=appeal.body_id,
+        reason=WaitingReason.WISHED,
+        kind=ItemKind.DECISION,
+        heading=f"Rättelse efter upphävt beslut, {appeal.reference}",
+        background=(
+            f"Domstolen har upphävt beslutet. Avgörandet fick laga kraft den {final_day}. "
+            "Det som har verkställts ska rättas så långt det är möjligt (13 kap. 15 § kommunallagen)."
+        ),
+        case_id=appeal.case_id,
+        source_label=appeal.reference,
+        origin=_find_unused_origin(session, appeal.paragraph_id) if appeal.paragraph_id else None,
+    )
+    session.flush()
+    appeal.waiting_matter_id = waiting_matter.id
+
+
+def _find_unused_origin(session: Session, paragraph_id: int) -> Origin:
+    """The § may have queued other matters, and one origin is never queued twice."""
+    origins = (Origin(paragraph_id=paragraph_id, part=part) for part in count(1))
+    return next(origin for origin in origins if agenda_queries.find_matter_by_origin(session, origin) is None)
+
+
+def _log(session: Session, actor: Actor, appeal: Appeal, action: str, lead: str) -> None:
+    subject = (
+        register.get_case(session, appeal.case_id)
+        if appeal.case_id
+        else agenda_queries.get_meeting(
+            session, minutes.get_paragraph(session, db.require(appeal.paragraph_id)).meeting_id
+        )
+    )
+    course = {name: str(value) for name, value in asdict(appeal.course).items() if value and name != "court_case"}
+    sentence = f"{lead} {appeal.reference}: {appeal.course.status.lower()}"
+    _record_audit(session, actor, subject, action, sentence, appeal_id=appeal.id, **course)

@@ -1,0 +1,224 @@
+"""A rättelse that waits, an open finding, a stay and an annulment hold back what rests on a decision."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+from sqlalchemy import select
+
+from app.decisions.matters.domain import AppealCourse, DoubtKind, FindingKind
+from app.decisions.matters.models import Appeal, DecisionFinding
+from app.decisions.matters.queries import appeals as appeal_queries
+from app.decisions.matters.routes.appeals import list_tasks
+from app.decisions.matters.services import appeals, audit
+from app.funding.applications.queries.doubts import list_doubts
+from app.funding.payments.domain import RequestState
+from app.funding.payments.services import requesting
+from app.kernel.core import clock as klubba_clock
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes.models import Paragraph
+from tests.factories.decisions import countersign_correction, propose_correction
+from tests.integration.decisions.matters.office import Office, create_association
+from tests.integration.decisions.matters.sitting import Sitting
+from tests.integration.decisions.matters.test_machine import SIGNED, play
+from tests.support import snapshots
+from tests.support.html_client import form_values
+
+IN_DOUBT = "decision.in_doubt"
+AGREED = ["offer_agreement", "sign_agreement"]
+
+
+class Case:
+    """A granted application, and the office's browser."""
+
+    def __init__(self, office):
+        self.office = office
+        self.session = office.session
+        self.application = office.get_application(office.cases[0])
+        self.meeting = office.get_meeting(office.meetings[0])
+        self.paragraph = self.session.scalars(select(Paragraph).filter_by(case_id=self.application.case_id)).one()
+        self.after = f"/sammantraden/{self.meeting.day.slug}/efter"
+
+    @property
+    def browser(self):
+        return self.office.get_writer(0)
+
+    @property
+    def kinds(self):
+        self.session.expire_all()
+        return [doubt.kind for doubt in list_doubts(self.session, [self.application.id])]
+
+    @property
+    def task_links(self):
+        self.session.expire_all()
+        with self.browser.application.test_request_context():
+            return [task.href for task in list_tasks(self.session, self.office.actor, klubba_clock.today())]
+
+    def appeal(self, paragraph=None):
+        address = f"/sammantraden/{self.meeting.day.slug}/overklagande"
+        fields = {"decision": (paragraph or self.paragraph).id, "appealed_on": today(), "court_case": "1234-17"}
+        response = self.browser.post(address, data=self.browser.get(address).form() | fields)
+        assert response.status_code == 303
+        self.page = response.location
+
+    def read_form(self):
+        (form,) = self.browser.get(self.page).tree.xpath("//form[.//input[@name='outcome']]")
+        return form_values(form)
+
+    def record(self, **fields):
+        response = self.browser.post(self.page, data=self.read_form() | fields)
+        self.session.expire_all()
+        assert response.status_code == 303, response.words
+
+    def list_links(self, address):
+        return self.browser.get(address).tree.xpath("//main//a/@href")
+
+    def list_ready_rows(self):
+        values = self.browser.get(self.after).tree.xpath("//input[@name='row']/@value")
+        return {value.partition("-")[0] for value in values} & {"letter", "agreement"}
+
+
+def today():
+    return klubba_clock.today().isoformat()
+
+
+@pytest.fixture
+def case(db_session, clock, new_client):
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    snapshots.forget()
+    play(office, [("propose", {"percent": 100}), *SIGNED[1:]])
+    return Case(office)
+
+
+def test_a_stay_holds_each_step_until_it_is_lifted(case):
+    case.appeal()
+    for step in ("send_letter", *AGREED, "request", "approve"):
+        case.record(stayed_on=today(), stay_lifted_on="")
+        assert (step, case.office.do(step)) == (step, IN_DOUBT)
+        case.record(stay_lifted_on=today())
+        assert case.kinds == [DoubtKind.APPEALED]
+        play(case.office, [step])
+
+    (request,) = case.office.list_requests()
+    pages = (request.place, f"/insatser/{request.initiative_id}", f"/ansokningar/{case.application.id}", case.after)
+    assert [page for page in pages if case.page not in case.list_links(page)] == []
+    case.record(stay_lifted_on="")
+    assert case.office.do("list_payments") == "payment.none_to_list"
+    case.record(outcome="rejected", final_on=today())
+    assert case.kinds == []
+    play(case.office, ["list_payments"])
+
+
+def test_a_listed_payment_is_not_to_be_paid_during_a_stay_but_can_be_recorded(case):
+    play(case.office, [*AGREED, "request", "approve", "list_payments"])
+    (request,) = case.office.list_requests()
+    case.appeal()
+    case.record(stayed_on=today())
+
+    sheet = load_workbook(BytesIO(case.browser.get("/utbetalningar/listor/1/lista.xlsx").data), data_only=True).active
+    assert "Summa att betala: 0 kr" in [" ".join(str(row[0]).split()) for row in sheet.values]
+    with pytest.raises(DomainError, match=r"payment\.only_in_doubt"):
+        requesting.mark_list_paid(
+            case.session, actor=case.office.actor, listed=request.payment.listed, day=klubba_clock.today()
+        )
+    case.session.rollback()
+    play(case.office, ["pay"])
+    assert request.state is RequestState.PAID
+
+
+def test_the_rows_wait_for_a_correction_and_lead_to_it(case):
+    office = case.office
+    where = (case.meeting, case.paragraph.number)
+    sha256 = propose_correction(case.session, office.world, *where, office.build_ruling(office.cases[0], 80)[1])
+    case.session.commit()
+
+    assert (case.kinds, case.list_ready_rows()) == ([DoubtKind.CORRECTION], set())
+    assert f"/sammantraden/{case.meeting.day.slug}/paragraf/{where[1]}/ratta/vantar" in case.list_links(case.after)
+    assert (office.do("send_letter"), office.do("offer_agreement")) == (IN_DOUBT, IN_DOUBT)
+    countersign_correction(case.session, office.world, *where, sha256)
+    case.session.commit()
+    assert case.kinds == []
+    play(office, ["send_letter"])
+
+
+@pytest.mark.parametrize("invariant", ["I4", "I20"])
+def test_an_open_finding_holds_until_it_is_closed(case, invariant):
+    where = (case.application.case_id, case.paragraph.id)
+    audit.store_findings(case.session, [audit.Finding("a1", FindingKind.VIOLATION, invariant, "Fel.", *where)])
+    case.session.commit()
+
+    assert case.office.do("send_letter") == IN_DOUBT
+    assert "/sammantraden/beslut/kontroll/a1" in case.list_links(case.after)
+    audit.close_findings(case.session, actor=case.office.actor, key="a1", shown="a1", note="Kontrollerat.")
+    play(case.office, ["send_letter"])
+    assert case.session.scalars(select(DecisionFinding)).one().closed_at
+
+
+@pytest.mark.parametrize(("percent", "granted"), [(100, True), (0, False)], ids=["granted", "rejected"])
+def test_an_annulment_holds_until_the_board_decides_anew(case, percent, granted):
+    play(case.office, [*AGREED, "request"])
+    case.appeal()
+    case.record(outcome="annulled")
+    assert (case.office.do("approve"), case.task_links) == (IN_DOUBT, [])
+    case.record(final_on=today())
+    assert case.task_links == [case.page]
+
+    play(case.office, ["reconsider"])
+    assert (case.kinds, case.task_links) == ([DoubtKind.ANNULLED], [])
+    play(case.office, ["send", "hold", ("enter_ruling", {"percent": percent}), "confirm", "lock", "sign"])
+
+    assert (case.kinds, case.task_links, bool(case.application.granted_ore)) == ([], [], granted)
+    assert (case.office.do("approve") is None) is granted
+    assert audit.list_findings(case.session) == []
+
+
+def test_an_annulled_grant_can_be_referred_back_and_its_money_still_waits(case):
+    office = case.office
+    play(office, [*AGREED, "request"])
+    case.appeal()
+    case.record(outcome="annulled", final_on=today())
+    assert case.browser.post(f"{case.page}/styrelsen").status_code == 303
+    assert case.task_links == []
+    play(office, ["take_up", "send", "hold"])
+
+    meeting = office.get_meeting(office.meetings[-1])
+    sitting = Sitting(case.session, office.world, case.browser, meeting, case.application.case_id)
+    assert "refer_back" in sitting.office.get(sitting.opened).tree.xpath("//input[@name='ruling_verdict']/@value")
+    sitting.save(ruling_verdict="refer_back", ruling_reason="Ny beredning utan jäv")
+    sitting.attest()
+
+    assert (case.kinds, case.task_links, office.do("approve")) == ([DoubtKind.ANNULLED], [], IN_DOUBT)
+    assert audit.list_findings(case.session) == []
+
+
+def test_any_paragraph_can_be_annulled_and_a_mistake_is_taken_back(case):
+    other = case.session.scalars(select(Paragraph).filter_by(meeting_id=case.meeting.id, case_id=None)).first()
+    case.appeal(other)
+    case.record(outcome="annulled", final_on=today())
+    assert (case.kinds, case.task_links) == ([], [case.page])
+    case.record(remedied_on=today())
+    assert case.task_links == []
+
+    case.appeal()
+    stale = case.read_form()
+    case.record(stayed_on=today())
+    assert (case.browser.post(case.page, data=stale).status_code, case.kinds) == (422, [DoubtKind.STAYED])
+    remove = f"{case.page}/ta-bort"
+    assert case.browser.post(remove, data=case.browser.get(case.page).form(remove)).status_code == 303
+    assert (case.kinds, [row.paragraph_id for row in case.session.scalars(select(Appeal))]) == ([], [other.id])
+
+
+def test_a_stay_holds_a_decision_between_meetings(db_session, clock, new_client):
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    snapshots.forget()
+    play(office, [("propose", {"percent": 100}), ("decide_by_delegate", {"percent": 100})])
+    (decision,) = appeal_queries.list_decisions_between_meetings(db_session, office.cases[0].case_id)
+    course = AppealCourse(decision.decided_on, stayed_on=decision.decided_on)
+    appeals.record_appeal(db_session, actor=office.actor, decision=decision, course=course)
+    db_session.commit()
+
+    links = office.get_writer(0).get(f"/diarium/{decision.case_id}", follow_redirects=True).tree.xpath("//a/@href")
+    assert f"/sammantraden/beslut/arende/{decision.case_id}/overklagande" in links
+    assert office.do("send_letter") == IN_DOUBT
