@@ -59,7 +59,7 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
-    form = between.build_form(DecisionForm, {})
+    form = _build_form(session)
     form.offer(queries.map_deciders(session, form.decided_on.data), services.build_case_choices(session))
     is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
     if (
@@ -70,6 +70,18 @@ def new() -> ViewResponse:
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
     return between.render_form(form, "decisions/delegated/new.html", kind_help=domain.KIND_HELP)
+
+
+def _build_form(session: Session) -> DecisionForm:
+    """Build the form; with ``?rattar=ID`` it opens with what that decision says."""
+    corrected_id = request.args.get("rattar", type=int) if request.method == "GET" else None
+    if corrected_id is None:
+        return between.build_form(DecisionForm, {}, may_correct=True)
+    corrected = queries.get_decision(session, corrected_id)
+    values = {name: getattr(corrected, name) for name in ("kind", "decided_by_id", "ground", "case_id")}
+    values["heading"] = f"Rättelse av {corrected.label}"
+    ruling = services.find_correctable_ruling(session, corrected)
+    return between.build_form(DecisionForm, values, ruling, may_correct=True)
 
 
 def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:
@@ -85,6 +97,9 @@ def decision(decision_id: int) -> ViewResponse:
     return render_template(
         "decisions/delegated/decision.html",
         decision=stored_decision,
+        correction=services.find_correction(session, stored_decision),
+        may_correct=require_actor().may(domain.REGISTER_DELEGATED)
+        and services.find_correctable_ruling(session, stored_decision) is not None,
         context=stored_decision.file_version.data,
         entries=audit_log.list_entries(session, stored_decision),
     )

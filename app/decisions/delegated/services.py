@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date
 from functools import partial
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from sqlalchemy.orm import Session
@@ -22,13 +23,15 @@ from app.association.organisation.services import get_association_name
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.authority import Delegation, UrgentDecision
+from app.association.register.domain.authority import DelegateCorrection, Delegation, UrgentDecision
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services import between, gate, recusals
+from app.decisions.matters.services.matter import find_matter
 from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.documents.word import parse_prose
@@ -102,8 +105,8 @@ def register_decision(
     """Number, write and register a decision, and put it in the queue for notification (F17/K16).
 
     The number is the next of its kind and year, from a locked counter. Without ``case_id`` a case
-    is opened for it. A ``ruling`` settles the case's matter; ``leaves_matter`` says that the
-    decision does not.
+    is opened for it. A ``ruling`` settles the case's matter, or corrects the decider's own earlier
+    ruling on it; ``leaves_matter`` says that the decision does neither.
 
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
@@ -112,7 +115,7 @@ def register_decision(
         NotFound: when there is no such person or case.
     """
     typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
-    att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter)
+    att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True)
     facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
     domain.check_decision(facts, today=clock.today())
     body = organisation_queries.get_board(session)
@@ -144,20 +147,38 @@ def register_decision(
     decision.number = counters.allocate(session, domain.build_counter_name(kind, decision.year))
     context = build_base_context(session, body, case, decision.heading, decision.label, decided_on)
     context |= _build_decision_context(decision, decider)
+    corrected = between.find_delegate_ruling(between.get_matter(session, case.id)) if ruling else None
+    if corrected:
+        context["anmals"] = f"Beslutet rättar och ersätter {corrected.label}. {context['anmals']}"
     decision.file_version_id = store_document(session, actor, DELEGATIONSBESLUT, context).id
     session.add(decision)
     session.flush()
     _record_audit(session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}")
     summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
+    if corrected:
+        summary += f", som rättelse av {corrected.label}"
     origin = Origin(delegated_decision_id=decision.id)
     record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, origin=origin)
     if ruling is not None:
-        authority = (UrgentDecision if kind is DecisionKind.URGENT else Delegation)(decider.roles)
+        mandate = UrgentDecision(decider.roles) if kind is DecisionKind.URGENT else Delegation(decider.roles)
+        authority = DelegateCorrection(mandate, decided_by_id, mandate.origin) if corrected else mandate
         name = capfirst(f"{decider.title} {decider.name}")
         recorded = DecisionRecorded(case.id, record_id, decided_on, body.id, name, decision.label, ruling.clauses)
         gate.put_into_effect(between.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
     _tell_decider(session, actor, decision)
     return decision
+
+
+def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> MatterRuling | None:
+    """Return the ruling of a decision for as long as it is in effect."""
+    in_effect = between.find_delegate_ruling(find_matter(session, decision.case_id))
+    return in_effect.ruling if in_effect and in_effect.decision_id == decision.id else None
+
+
+def find_correction(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
+    """Return the decision that has corrected this one."""
+    ruling_decisions = map_ruling_decisions(session, decision.case_id).values()
+    return next((later for earlier, later in pairwise(ruling_decisions) if earlier is decision), None)
 
 
 def build_case_choices(session: Session) -> dict[str, str]:

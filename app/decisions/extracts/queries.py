@@ -2,11 +2,12 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
+from functools import cache
 from itertools import chain
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, literal, or_, select, union_all
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
 from app.decisions.circulation.queries import select_member_addresses
@@ -15,9 +16,10 @@ from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 
 
@@ -29,6 +31,7 @@ class WaitingLine(NamedTuple):
     case_id: int | None
     name: str
     way: DeliveryMethod | None  # None: nothing has been done yet
+    is_outdated: bool
 
 
 class LetterRow(NamedTuple):
@@ -63,8 +66,13 @@ applicant_contacts: Hook[[Session], list[Contact]] = Hook()
 
 def list_recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
     """Return everybody that the §§ of a meeting go to, in the order of the minutes."""
-    return session.scalars(
-        select(DispatchRecipient)
+    return list(map_outdated(session, meeting_id))
+
+
+def map_outdated(session: Session, meeting_id: int) -> dict[DispatchRecipient, bool]:
+    """Map each recipient, in the order of the minutes, to whether their extract lacks a rättelse."""
+    rows = session.execute(
+        select(DispatchRecipient, _is_outdated())
         .join(DispatchRecipient.paragraph)
         .where(DispatchRecipient.meeting_id == meeting_id)
         .order_by(Paragraph.number, DispatchRecipient.position, DispatchRecipient.id)
@@ -74,7 +82,28 @@ def list_recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecip
             joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.extract),
         )
         .execution_options(populate_existing=True)
-    ).all()
+    )
+    return {recipient: bool(is_outdated) for recipient, is_outdated in rows}
+
+
+@cache
+def _is_outdated() -> ColumnElement[bool]:
+    """Build the SQL condition for a recipient whose extract prints a § that has been corrected since."""
+    dispatch = aliased(Dispatch)
+    extract = aliased(Extract)
+    file = aliased(FileVersion)
+    corrected = aliased(Paragraph)
+    return (
+        select(Correction.id)
+        .join(corrected, corrected.id == Correction.paragraph_id)
+        .join(extract, extract.file_version_id < Correction.file_version_id)  # files are numbered as they are made
+        .join(dispatch, dispatch.extract_id == extract.id)
+        .join(file, file.id == extract.file_version_id)
+        .where(Correction.meeting_id == DispatchRecipient.meeting_id, dispatch.id == DispatchRecipient.dispatch_id)
+        .where(secrecy.json_list_has(file.data, "paragrafer", "tal", corrected.number))
+        .correlate(DispatchRecipient)
+        .exists()
+    )
 
 
 def get_recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
@@ -178,7 +207,7 @@ def _needs_action() -> ColumnElement[bool]:
     """Build the SQL condition for a recipient that needs action, as in domain.WAITING."""
     untouched = and_(DispatchRecipient.dispatch_id.is_(None), DispatchRecipient.not_needed == "")
     unposted = and_(Dispatch.way == DeliveryMethod.LETTER, Dispatch.posted_on.is_(None))
-    return or_(untouched, unposted, OutboxMessage.failed_at.is_not(None))
+    return or_(untouched, unposted, OutboxMessage.failed_at.is_not(None), _is_outdated())
 
 
 def list_waiting_recipients(session: Session) -> list[WaitingLine]:
@@ -203,6 +232,7 @@ def _select_waiting() -> db.Statement:
             Paragraph.case_id,
             DispatchRecipient.name,
             Dispatch.way,
+            _is_outdated().label("is_outdated"),
         )
         .join(Meeting, Meeting.id == DispatchRecipient.meeting_id)
         .join(Paragraph, Paragraph.id == DispatchRecipient.paragraph_id)

@@ -11,6 +11,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import may_email
 from app.association.register.domain import CasePanel
 from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
 from app.decisions.circulation.services.sensitivity import format_front_place, list_extract_findings
@@ -52,6 +53,7 @@ class RecipientLine:
     row: DispatchRecipient
     state: DeliveryState
     word: str
+    is_outdated: bool = False  # the extract lacks a rättelse
 
     @property
     def mark(self) -> str:
@@ -102,13 +104,13 @@ def build_sections(session: Session, meeting: Meeting) -> list[Section]:
 
 
 def _load_sections(session: Session, meeting: Meeting) -> list[Section]:
-    rows = queries.list_recipients(session, meeting.id)
+    rows = queries.map_outdated(session, meeting.id)
     case_ids = {recipient.paragraph.case_id for recipient in rows if recipient.paragraph.case_id is not None}
     letters = queries.list_decision_letters(session, case_ids)
     sections_by_paragraph: dict[int, Section] = {}
-    for row in rows:
+    for row, is_outdated in rows.items():
         section = sections_by_paragraph.setdefault(row.paragraph_id, Section(row.paragraph, row.label, []))
-        section.lines.append(_build_line(row, meeting, letters))
+        section.lines.append(replace(_build_line(row, meeting, letters), is_outdated=is_outdated))
     return list(sections_by_paragraph.values())
 
 
@@ -167,10 +169,16 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
     contacts = queries.list_contacts(session) if open_numbers else []
     findings = list_extract_findings(session, meeting, open_numbers) if open_numbers else []
     held_places = {finding.place for finding in screening.list_unapproved_findings(session, findings)}
+    outdated_ids: set[int | None] = set()
     for section in sections:
         is_held = bool(held_places & {f"paragraph:{section.paragraph.id}", format_front_place(meeting.id)})
         for line in section.lines:
             if line.state is DeliveryState.DECISION_LETTER:
+                continue
+            if line.is_outdated:
+                if line.row.dispatch_id not in outdated_ids:
+                    yield _build_corrected_row(session, actor, meeting, line, may_send=may_send)
+                outdated_ids.add(line.row.dispatch_id)
                 continue
             row = Row(
                 f"extract-{line.row.id}",
@@ -187,6 +195,48 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]
                 obstacle = domain.find_obstacle(suggestion, is_held=is_held)
                 row = _prepare_row(session, actor, meeting, row, line.row, suggestion, obstacle)
             yield row
+
+
+def _build_corrected_row(
+    session: Session, actor: Actor, meeting: Meeting, line: RecipientLine, *, may_send: bool
+) -> Row:
+    """Build the row of a new extract for those whose extract lacks a rättelse."""
+    dispatch = db.require(line.row.dispatch)
+    row = Row(
+        f"extract-{line.row.id}",
+        Topic.EXTRACT,
+        f"Rättat utdrag av {dispatch.extract.paragraphs} till {dispatch.recipient}",
+        note="Det tidigare utdraget saknar rättelsen.",
+        state="Inte skickat",
+    )
+    if not may_send:
+        return row
+    reopen_url = url_for("dispatch.reopen", day=meeting.day, recipient_id=line.row.id)
+    actions = [Action("Ändra leveranssätt", reopen_url, is_post=True)]
+    if obstacle := _find_mail_obstacle(session, meeting, line):
+        return replace(row, note=f"{row.note} {obstacle}", actions=actions)
+    how = f"Till {dispatch.address}." if dispatch.message else "Ett nytt brev skapas, som du skriver ut och postar."
+    return replace(
+        row,
+        note=f"{row.note} {how}",
+        actions=[Action("Läs i protokollet", url_for("minutes.read", day=meeting.day)), *actions],
+        run=lambda _: services.send_corrected_extract(
+            session, actor=actor, meeting_id=meeting.id, dispatch_id=dispatch.id
+        ),
+        version=editing.content_version([dispatch.id, how]),
+    )
+
+
+def _find_mail_obstacle(session: Session, meeting: Meeting, line: RecipientLine) -> str:
+    """Say why a new extract cannot simply be e-mailed where the last one went; "" if it can, or is a letter."""
+    dispatch = db.require(line.row.dispatch)
+    if dispatch.message is None:
+        return ""
+    if line.state is DeliveryState.FAILED or not may_email(session, dispatch.address):
+        return f"Adressen {dispatch.address} kan inte nås."
+    findings = list_extract_findings(session, meeting, queries.list_numbers(dispatch.extract))
+    is_held = screening.list_unapproved_findings(session, findings)
+    return "Något i utdraget behöver prövas innan det skickas med e-post." if is_held else ""
 
 
 def _list_numbers(sections: Iterable[Section]) -> list[int]:
@@ -404,7 +454,7 @@ def list_dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
     if not actor.may(domain.SEND_EXTRACTS):
         return []
     waiting = queries.list_waiting_recipients(session)
-    days = dict.fromkeys(line.held_on for line in waiting if line.way is not DeliveryMethod.MAIL)
+    days = dict.fromkeys(line.held_on for line in waiting if line.is_outdated or line.way is not DeliveryMethod.MAIL)
     return [
         build_task(
             f"Expediera beslut från den {ui.long_date(day)}", url_for("after.index", day=day), day, Topic.EXTRACT

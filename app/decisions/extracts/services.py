@@ -336,12 +336,7 @@ def resend_extract(
     approval = _require_release(session, actor, meeting, numbers, release_reason)
     version, current = _get_or_create_extract(session, actor, meeting, numbers)
     if _list_corrections(current) != _list_corrections(dispatch.extract):
-        if not message.sent_at:
-            outbox.dismiss(message)
-        lines = _list_dispatch_recipients(session, meeting, dispatch)
-        choice = Choice(tuple(line.id for line in lines), DeliveryMethod.MAIL, dispatch.address)
-        mail = _build_extract_email(session, meeting, version, current, numbers)
-        _Sending(session, actor, meeting, current, approval).dispatch_all(mail, [(choice, lines)])
+        _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch)
         return
     if message.sent_at:
         sending = _Sending(session, actor, meeting, dispatch.extract, approval)
@@ -352,6 +347,33 @@ def resend_extract(
         outbox.resend(message, approval)
     sentence = f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
     _record_audit(session, actor, meeting, "sent_again", sentence)
+
+
+def send_corrected_extract(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
+    """Give those who hold an extract a new one with its rättelser, the same way and to the same address.
+
+    Raises:
+        DomainError: ``dispatch.secret`` as when it was first sent.
+        NotFound: when the sending is not about this meeting.
+    """
+    agenda_queries.lock_meeting(session, meeting_id)
+    dispatch = queries.get_dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
+    numbers = queries.list_numbers(dispatch.extract)
+    approval = _require_release(session, actor, meeting, numbers, "") if dispatch.message else None
+    version, current = _get_or_create_extract(session, actor, meeting, numbers)
+    _replace_dispatch(_Sending(session, actor, meeting, current, approval), version, dispatch)
+
+
+def _replace_dispatch(sending: _Sending, version: MinutesVersion, earlier: Dispatch) -> None:
+    session = sending.session
+    if earlier.message and not earlier.message.sent_at:
+        outbox.dismiss(earlier.message)
+    lines = _list_dispatch_recipients(session, sending.meeting, earlier)
+    choice = Choice(tuple(line.id for line in lines), earlier.way, earlier.address)
+    numbers = queries.list_numbers(earlier.extract)
+    mail = _build_extract_email(session, sending.meeting, version, sending.extract, numbers)
+    sending.dispatch_all(mail, [(choice, lines)] if lines else [])
 
 
 def _list_dispatch_recipients(session: Session, meeting: Meeting, dispatch: Dispatch) -> list[DispatchRecipient]:

@@ -36,6 +36,14 @@ SENTENCES = {
     "matter.unanswered": (
         "Ärendet väntar på beslut. Ange i fälten vad som beslutas om {matter}, eller att beslutet inte avgör ärendet."
     ),
+    "matter.unanswered_slip": (
+        "Ärendet är avgjort genom {label}, och egna att-satser ändrar inte det beslutet. "
+        "Rätta beslutet i fälten, eller ange att det inte ändras."
+    ),
+    "matter.unanswered_settled": (
+        "Egna att-satser ändrar ingenting i beslutsmeddelande, överenskommelse eller utbetalningar för {matter}. "
+        "Bekräfta att beslutet inte gör det, eller ta upp ärendet på ett sammanträde."
+    ),
     "matter.own_clauses": (
         "Att-satserna skrivs av beslutets fält. Ta bort de egna att-satserna, och skriv villkor under Villkor."
     ),

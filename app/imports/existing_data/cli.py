@@ -20,7 +20,7 @@ from app.imports.existing_data.domain.rows import Context, ImportRow, format_row
 from app.imports.existing_data.domain.source import comparison_key
 from app.imports.existing_data.domain.unread import Unread
 from app.imports.existing_data.services import KINDS, drafting, saving
-from app.imports.existing_data.services.kind import Kind
+from app.imports.existing_data.services.kind import Kind, SaveContext
 from app.imports.existing_data.services.reading import Reading, explain_no_rows, read_file
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
@@ -82,6 +82,8 @@ def _add_command(kind: Kind) -> None:
         if as_json and all(reading.rows for reading in readings):
             payloads = [_build_json(kind, reading) for reading in readings]
             click.echo(json.dumps(payloads if payloads[1:] else payloads[0], ensure_ascii=False, indent=2))
+        if context.association:
+            readings = [_add_conflicts(kind, reading) for reading in readings]
         is_valid_by_file = [_print_reading(kind, reading, whole=check and not as_json) for reading in readings]
         if not all(is_valid_by_file):
             raise click.ClickException(_NOTHING_SAVED_MESSAGE)
@@ -94,6 +96,12 @@ def _load_context() -> Context:
     with suppress(DBAPIError), db.new_session(read_only=True) as session:
         return queries.load_import_context(session)
     return Context()
+
+
+def _add_conflicts(kind: Kind, reading: Reading) -> Reading:
+    with db.new_session(read_only=True) as session:
+        save_context = SaveContext(session, None, reading.name)
+        return replace(reading, rows=[kind.add_conflicts(save_context, row) for row in reading.rows])
 
 
 def _read_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:

@@ -11,6 +11,8 @@ from sqlalchemy.orm import Session, selectinload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Application
 from app.imports.existing_data.domain.drafts import MoveState
 from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.models import Move
@@ -135,3 +137,12 @@ def list_later_log_entries(session: Session, table: str, ids: Collection[int], a
     """List the audit log entries about the given rows after a given entry."""
     statement = select(AuditEntry).where(AuditEntry.subject_type == table, AuditEntry.id > after_entry_id)
     return [entry for entry in session.scalars(statement.order_by(AuditEntry.id)) if entry.subject_id in ids]
+
+
+def list_standing_applications(session: Session) -> Sequence[Application]:
+    """List the applications that have come in here and are not withdrawn or dismissed; memoized."""
+    ended = (ApplicationState.DRAFT, ApplicationState.WITHDRAWN, ApplicationState.DISMISSED)
+    statement = select(Application).where(~Application.moved_in, Application.state.not_in(ended))
+    return db.memoize(
+        session, "standing applications", lambda: session.scalars(statement.order_by(Application.id)).all()
+    )

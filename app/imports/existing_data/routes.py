@@ -241,10 +241,11 @@ def _add_faults(context: Context, entry: _DraftRow) -> _DraftRow:
 
 
 def _add_question(session: Session, entry: _DraftRow) -> _DraftRow:
-    """Attach the row's current question; an unanswered one blocks saving the row."""
+    """Attach the row's conflicts and its current question; a conflict or a missing answer blocks saving it."""
     if not drafts.will_be_saved(entry.kind.by_name, entry.row):
         return entry
     saving = SaveContext(session, require_actor(), entry.part.name, entry.part.content)
+    entry = replace(entry, row=entry.kind.add_conflicts(saving, entry.row))
     question = entry.kind.ask(saving, entry.row)
     if question is None:
         return entry

@@ -8,7 +8,7 @@ from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Label, and_, func, or_, select
+from sqlalchemy import ColumnElement, Label, and_, exists, func, or_, select, tuple_
 from sqlalchemy.orm import Session, aliased
 
 from app.association.organisation.models import Body, NoticeBoard
@@ -184,6 +184,43 @@ def list_grants_between_meetings(session: Session, *, since: date, until: date) 
     )
     ids = session.scalars(statement).all()
     return [grant for grant in list_public_grants(session, among=ids) if grant.open] if ids else []
+
+
+class LaterRow(NamedTuple):
+    """An attested § in the same case as an earlier one."""
+
+    record_id: int
+    meeting_id: int
+    meeting_on: date
+    number: int
+    has_ruling: bool
+
+
+def list_later_paragraphs(session: Session, meeting_id: int, number: int) -> list[LaterRow]:
+    """List the attested §§ that follow a § in its case and are not secret, the earliest first."""
+    earlier = aliased(Paragraph)
+    earlier_meeting = aliased(Meeting)
+    has_ruling = exists().where(
+        SignedRuling.record_id == Paragraph.record_id,
+        SignedRuling.applied_at.is_not(None),
+        SignedRuling.content.is_not(None),
+    )
+    statement = (
+        select(Paragraph.record_id, Paragraph.meeting_id, Meeting.day.label("meeting_on"), Paragraph.number)
+        .add_columns(has_ruling.label("has_ruling"))
+        .select_from(Paragraph)
+        .join(Meeting, Meeting.id == Paragraph.meeting_id)
+        .join(earlier, earlier.case_id == Paragraph.case_id)
+        .join(earlier_meeting, earlier_meeting.id == earlier.meeting_id)
+        .where(earlier.meeting_id == meeting_id, earlier.number == number, Paragraph.record_id.is_not(None))
+        .where(
+            tuple_(Meeting.held_on, Meeting.id, Paragraph.number)
+            > tuple_(earlier_meeting.held_on, earlier_meeting.id, earlier.number),
+            ~secrecy.is_secret(Paragraph.id),
+        )
+        .order_by(Meeting.held_on, Meeting.id, Paragraph.number)
+    )
+    return db.fetch_all(session, LaterRow, statement)
 
 
 class NoticeSubjectRow(NamedTuple):

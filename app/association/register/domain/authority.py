@@ -30,6 +30,12 @@ SENTENCES = {
         "Sätt upp det på dagordningen, om det behövs till ett extra sammanträde."
     ),
     "authority.not_pending": "Ärendet väntar inte på beslut längre. Ett beslut ändras på ett sammanträde.",
+    "authority.other_delegate": (
+        "Bara den som fattade beslutet kan rätta det. Välj samma beslutsfattare, eller sätt upp ärendet "
+        "på dagordningen för ett nytt beslut."
+    ),
+    "authority.before_corrected": "Beslutet som rättas fattades den {day}. Rättelsen kan inte vara äldre än så.",
+    "authority.nothing_corrected": "Fälten säger detsamma som beslutet som gäller. Ändra det som blev fel.",
     "authority.not_ready": (
         "Ärendet är inte färdigberett. Registrera ansökan, och avsluta den beredning eller komplettering som pågår."
     ),
@@ -75,6 +81,17 @@ class CorrectorRole(StrEnum):
 _CORRECTORS = (CorrectorRole.CHAIR, CorrectorRole.ATTESTER)
 
 
+@dataclass(frozen=True, slots=True)
+class DelegateRuling:
+    """A ruling in effect that one person made for the board."""
+
+    decision_id: int
+    label: str
+    decided_by_id: int
+    decided_on: date
+    ruling: MatterRuling
+
+
 class Situation(Protocol):
     """What is stored about a matter, and about the decision that would rule on it."""
 
@@ -106,6 +123,10 @@ class Situation(Protocol):
     @property
     def in_effect(self) -> MatterRuling | None:
         """The ruling in effect, if it rests on this decision."""
+
+    @property
+    def delegate_ruling(self) -> DelegateRuling | None:
+        """The matter's ruling in effect, if a delegate made it."""
 
     @property
     def as_signed(self) -> MatterRuling | None:
@@ -239,7 +260,7 @@ class SignedCorrection(Authority):
 
 
 class _BetweenMeetings(Authority):
-    """Settles a pending matter that no meeting has begun on. It never replaces a decision."""
+    """Settles a pending matter that no meeting has begun on."""
 
     def check_open(self, situation: Situation) -> None:
         if situation.needs_meeting:
@@ -291,6 +312,36 @@ class UrgentDecision(_ByOnePerson):
     def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
         if self.roles.isdisjoint(BOARD_ROLES):
             raise DomainError("authority.not_a_delegate", field="decided_by_id")
+
+
+@dataclass(frozen=True)
+class DelegateCorrection(Authority):
+    """A delegate mends a slip in the terms of her own ruling, by a new decision. Only the board changes the verdict."""
+
+    mandate: Delegation | UrgentDecision
+    decided_by_id: int
+    origin: Origin | None  # that of the mandate
+
+    def check_open(self, situation: Situation) -> None:
+        earlier = situation.delegate_ruling
+        if earlier is None:
+            raise DomainError("authority.not_pending")
+        if situation.is_before_meeting:
+            raise DomainError("matter.meeting_begun")
+        if earlier.decided_by_id != self.decided_by_id:
+            raise DomainError("authority.other_delegate", field="decided_by_id")
+        if situation.day < earlier.decided_on:
+            raise DomainError("authority.before_corrected", field="decided_on", day=format_day(earlier.decided_on))
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        earlier = situation.delegate_ruling
+        if ruling is None or earlier is None or ruling.verdict is not earlier.ruling.verdict:
+            raise DomainError("authority.other_verdict", field="ruling_verdict")
+        if ruling.has_same_effect(earlier.ruling) and ruling.clauses == earlier.ruling.clauses:
+            raise DomainError("authority.nothing_corrected", field="ruling_verdict")
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        self.mandate.check_signers(situation, ruling)
 
 
 @dataclass(frozen=True)

@@ -54,6 +54,18 @@ def list_notes(session: Session, case_id: int) -> list[Note]:
     ]
 
 
+def map_ruling_decisions(session: Session, case_id: int) -> dict[int, DelegatedDecision]:
+    """Map the record of each delegate's ruling in a case to its decision, the earliest first."""
+    statement = (
+        select(SignedRuling.record_id, DelegatedDecision)
+        .join(RecordFile, RecordFile.record_id == SignedRuling.record_id)
+        .join(DelegatedDecision, DelegatedDecision.file_version_id == RecordFile.file_version_id)
+        .where(SignedRuling.case_id == case_id)
+        .order_by(SignedRuling.id)
+    )
+    return {row.record_id: row.DelegatedDecision for row in session.execute(statement)}
+
+
 def describe_mentions(session: Session, case_id: int, name: str, since: date) -> list[str]:
     """Point out what has been asked or decided in words alone in other cases, and uses a matter's name.
 

@@ -6,9 +6,18 @@ from typing import Any, TypeVar
 
 from flask import render_template, request
 from werkzeug.datastructures import MultiDict
+from wtforms import BooleanField
 
+from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, TermType, Verdict
-from app.decisions.matters.services.between import Review, find_undecided_matter, list_case_warnings, review_ruling
+from app.decisions.matters.services.between import (
+    Review,
+    find_delegate_ruling,
+    list_case_warnings,
+    name_settled_matter,
+    review_ruling,
+)
+from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -18,6 +27,7 @@ from app.meetings.minutes.forms.rulings import NO_RULING, SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 F = TypeVar("F", bound=Form)
+_UNCHANGED = f"{FIELD_PREFIX}unchanged"
 
 
 def build_form(
@@ -26,32 +36,54 @@ def build_form(
     stored: MatterRuling | None = None,
     *,
     leaves_matter: bool = False,
+    may_correct: bool = False,
     **options: Any,
 ) -> F:
-    """Build a form that has ``case_id``, with the fields of a ruling if that case awaits one."""
+    """Build a form that has ``case_id``, with the fields of a ruling if that case awaits one.
+
+    With ``may_correct``, a delegate's ruling in effect gets them too. Any other settled matter gets a question.
+    """
+    session = db.session()
     is_post = request.method == "POST"
     case_id = request.form.get("case_id", type=int) if is_post else data.get("case_id")
-    matter = find_undecided_matter(db.session(), case_id)
-    if matter is None:
-        return form_class(data=data, **options)
+    matter = find_matter(session, case_id) if case_id else None
+    corrected = find_delegate_ruling(matter) if may_correct else None
     if case_id != data.get("case_id"):
         stored, leaves_matter = None, False
-    fields = RulingFields(
-        matter, clock.today(), stored, matter.find_proposed_ruling(), verdicts=SETTLING, no_ruling="Avgör inte ärendet"
-    )
-    values = (fields if leaves_matter else replace(fields, no_ruling="")).data
-    is_stored = stored is not None or leaves_matter
     was_shown = is_post and request.form.get("ruled_case_id", type=int) == case_id
     if is_post and not was_shown:
         # What was entered about another case must not become the ruling on this one.
         pairs = request.form.items(multi=True)
         options["formdata"] = MultiDict(pair for pair in pairs if not pair[0].startswith(FIELD_PREFIX))
-    attributes = fields.fields | {"ruled_case_id": case_id, "is_ruling_new": is_post and not was_shown}
+    if matter is None or not (matter.is_undecided or corrected):
+        title = name_settled_matter(session, case_id)
+        if not title:
+            return form_class(data=data, **options)
+        question = {_UNCHANGED: BooleanField(f"Beslutet ändrar ingenting om {title}"), "ruled_case_id": case_id}
+        return form_class.with_fields(question, data=data | {_UNCHANGED: leaves_matter}, **options)
+    fields = _build_fields(matter, stored, corrected)
+    values = (fields if leaves_matter else replace(fields, no_ruling="")).data
+    is_stored = stored is not None or leaves_matter
+    attributes = fields.fields | {
+        "ruled_case_id": case_id,
+        "is_ruling_new": is_post and not was_shown,
+        "corrected": corrected,
+    }
     form = form_class.with_fields(attributes, data=data | values if is_stored else data, **options)
     if not (was_shown or is_stored):  # The proposal is only offered: as data, it would count as stored.
         for name, value in values.items():
             form[name].data = value
     return form
+
+
+def _build_fields(matter: Matter, stored: MatterRuling | None, corrected: DelegateRuling | None) -> RulingFields:
+    if corrected:
+        base = corrected.ruling
+        return RulingFields(
+            matter, clock.today(), stored, base=base, verdicts=(base.verdict,), no_ruling="Ändrar inte beslutet"
+        )
+    proposed = matter.find_proposed_ruling()
+    return RulingFields(matter, clock.today(), stored, proposed, verdicts=SETTLING, no_ruling="Avgör inte ärendet")
 
 
 def is_complete(form: Form) -> bool:
@@ -86,7 +118,7 @@ def review_form(form: Form) -> Review:
     fields: RulingFields | None = getattr(form, "ruling", None)
     if fields is None or form.errors.keys() & {f"{FIELD_PREFIX}{name}" for name in ("verdict", *_name_amounts(fields))}:
         return Review()
-    if form.ruling_verdict.data not in {None, "", Verdict.ADOPT}:
+    if Verdict.ADOPT not in fields.verdicts or form.ruling_verdict.data not in {None, "", Verdict.ADOPT}:
         return Review()
     terms = {term.name: term.default for term in fields.matter.fields}
     terms |= {name: form[f"{FIELD_PREFIX}{name}"].data for name in _name_amounts(fields)}
@@ -114,4 +146,5 @@ def read_ruling(form: Form) -> dict[str, Any]:
     ruling = fields.read(form) if fields else None
     if fields and ruling:
         fields.check(form, ruling, require_actor())
-    return {"ruling": ruling, "leaves_matter": bool(fields) and form.ruling_verdict.data == NO_RULING}
+    is_unchanged = _UNCHANGED in form and bool(form[_UNCHANGED].data)
+    return {"ruling": ruling, "leaves_matter": form.ruling_verdict.data == NO_RULING if fields else is_unchanged}

@@ -6,16 +6,23 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
+from app.association.register.domain.authority import DelegateRuling
+from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.services import list_recusal_hints
+from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.frame_warnings import describe_excesses
 
 _POSTPONED_WORDS = {Outcome.TABLED: "bordlade", Outcome.REFERRED_BACK: "återremitterade"}
+
+
+imported_grant_titles: Hook[[Session, int], str] = Hook()
+"""Asked what the imported grant in a case is called; "" if it has none."""
 
 
 class Review(NamedTuple):
@@ -40,6 +47,25 @@ def review_ruling(matter: RuledMatter | None, ruling: MatterRuling | None) -> Re
 def find_undecided_matter(session: Session, case_id: int | None) -> Matter | None:
     matter = find_matter(session, case_id) if case_id else None
     return matter if matter and matter.is_undecided else None
+
+
+def find_delegate_ruling(matter: Matter | None) -> DelegateRuling | None:
+    """Return the ruling in effect if a delegate made it, and so may correct it."""
+    if matter is None or matter.stage is not MatterStage.DECIDED:
+        return None
+    for record_id, row in map_ruling_decisions(matter.session, matter.case_id).items():
+        if ruling := matter.find_ruling_in_effect(record_id):
+            return DelegateRuling(row.id, row.label, row.decided_by_id, row.decided_on, ruling)
+    return None
+
+
+def name_settled_matter(session: Session, case_id: int | None) -> str:
+    """Name the case's application or grant if it no longer awaits a decision; else ""."""
+    if not case_id:
+        return ""
+    if matter := find_matter(session, case_id):
+        return "" if matter.is_undecided or matter.needs_meeting else matter.title
+    return next(filter(None, imported_grant_titles(session, case_id)), "")
 
 
 def list_case_warnings(session: Session, case_id: int) -> list[str]:
@@ -75,16 +101,28 @@ def get_matter(session: Session, case_id: int | None) -> Matter:
 
 
 def word_decision(
-    session: Session, case_id: int | None, clauses: Sequence[str], ruling: MatterRuling | None, *, leaves_matter: bool
+    session: Session,
+    case_id: int | None,
+    clauses: Sequence[str],
+    ruling: MatterRuling | None,
+    *,
+    leaves_matter: bool,
+    may_correct: bool = False,
 ) -> Sequence[str]:
     """Return the att-satser: those of the ruling alone, or else the typed ones.
 
-    Typed ones could be read as deciding a pending matter, so somebody must say that they do not.
+    Typed ones could be read as deciding a matter or changing a grant, so somebody must say that they do not.
     """
     if ruling is not None:
         if clauses:
             raise DomainError("matter.own_clauses", field="clauses")
         return ruling.clauses
-    if not leaves_matter and (matter := find_undecided_matter(session, case_id)):
+    if leaves_matter:
+        return clauses
+    if matter := find_undecided_matter(session, case_id):
         raise DomainError("matter.unanswered", field="ruling_verdict", matter=matter.title)
+    if may_correct and (earlier := find_delegate_ruling(find_matter(session, case_id))):
+        raise DomainError("matter.unanswered_slip", field="ruling_verdict", label=earlier.label)
+    if title := name_settled_matter(session, case_id):
+        raise DomainError("matter.unanswered_settled", field="ruling_unchanged", matter=title)
     return clauses

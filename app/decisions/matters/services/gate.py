@@ -5,12 +5,19 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.authority import BETWEEN_MEETINGS, Authority, Origin
+from app.association.register.domain.authority import (
+    BETWEEN_MEETINGS,
+    Authority,
+    DelegateCorrection,
+    DelegateRuling,
+    Origin,
+)
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import between, unruled
 from app.decisions.matters.services import lifecycle, mending
+from app.decisions.matters.services.between import find_delegate_ruling
 from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -49,7 +56,7 @@ def put_into_effect(
         matter.on_registration_undone(actor)
     elif ruling is None:
         matter.await_ruling(None)
-    elif authority.origin in BETWEEN_MEETINGS:
+    elif authority.origin in BETWEEN_MEETINGS and not isinstance(authority, DelegateCorrection):
         agenda_services.take_case_off_agenda(session, actor, matter.case_id)
         matter.on_decided_between_meetings(actor, ruling, decision)
     elif matter.stage is MatterStage.DECIDED:
@@ -143,6 +150,10 @@ class _Situation:
     @property
     def in_effect(self) -> MatterRuling | None:
         return self.matter.find_ruling_in_effect(self.decision.record_id)
+
+    @property
+    def delegate_ruling(self) -> DelegateRuling | None:
+        return find_delegate_ruling(self.matter)
 
     @property
     def as_signed(self) -> MatterRuling | None:

@@ -2,12 +2,13 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, literal_column, select, union_all
+from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, func, literal_column, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
+from app.association.register.models import Record, RecordFile
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
@@ -167,3 +168,9 @@ def _select_with_effective_decision() -> Select[*tuple[Any, ...]]:
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
         .join(RecordedDecision, RecordedDecision.record_id == ApplicationDecision.record_id)
     )
+
+
+def find_registered_at(session: Session, file_version_id: int) -> datetime | None:
+    """Return when a file was first registered, which is the last step of sending it."""
+    statement = select(func.min(Record.registered_at)).join(RecordFile, RecordFile.record_id == Record.id)
+    return session.scalar(statement.where(RecordFile.file_version_id == file_version_id))

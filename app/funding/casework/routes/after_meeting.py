@@ -24,6 +24,7 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries import after_decision
+from app.funding.casework.routes import deliveries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
@@ -95,16 +96,13 @@ def _hold_for_doubts(session: Session, row: Row, application: Application) -> Ro
 
 
 def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) -> Row:
-    since = letter.file_version.created_at
-    until = letter.sent_at or since
+    until = letter.sent_at or letter.file_version.created_at
     if not letter.sent_to:
         return replace(row, note=ui.date_and_time(until), state="Skickas på papper", mark="done", is_done=True)
-    messages = outbox.messages_about(
-        session, subject_type=notifications.SUBJECT_TYPE, subject_id=letter.decision.application_id
-    )
-    statuses = [outbox.get_status(message) for message in messages if since <= message.created_at <= until]
-    mark, word, is_done = describe_mail(statuses)
-    return replace(row, note=f"{ui.date_and_time(until)}: {letter.sent_to}", state=word, mark=mark, is_done=is_done)
+    messages = deliveries.list_messages(session, letter.decision.application_id, letter.file_version, until=until)
+    mark, word, _ = describe_mail([outbox.get_status(message) for message in messages])
+    sent = replace(row, note=f"{ui.date_and_time(until)}: {letter.sent_to}", state=word, mark=mark, is_done=True)
+    return deliveries.add_undelivered(sent, messages)
 
 
 def _find_letter_obstacle(session: Session, decision: ApplicationDecision, context: Context) -> str:
@@ -148,7 +146,11 @@ def _describe_offered(session: Session, row: Row, application: Application) -> R
         return held
     if recused := signatory.describe_recused_signatory(session, application, agreement.our_signatory):
         return replace(row, state="Behöver ändras", note=f"{recused} Återkalla den och ange en annan företrädare.")
-    return replace(row, state="Väntar på underskrift", mark="current", is_done=True)
+    file = agreement.file_version
+    until = after_decision.find_registered_at(session, file.id) if file else None
+    messages = deliveries.list_messages(session, application.id, file, until=until) if file and until else []
+    offered = replace(row, state="Väntar på underskrift", mark="current", is_done=True)
+    return deliveries.add_undelivered(offered, messages)
 
 
 def _build_agreement_row(session: Session, actor: Actor, application: Application, letter: Row | None) -> Row | None:

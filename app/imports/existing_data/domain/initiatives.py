@@ -223,6 +223,12 @@ def _sum_row_by_year(row: ImportRow) -> dict[int, int]:
     return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
 
 
+def find_period(row: ImportRow) -> tuple[date, date]:
+    """Return a row's first and last day; without them, those of the years that have amounts."""
+    years = [year for year in _sum_row_by_year(row) if year in _YEARS] or _YEARS
+    return row["starts_on"] or date(min(years), 1, 1), row["ends_on"] or date(max(years), 12, 31)
+
+
 def total_by_year(rows: Sequence[ImportRow]) -> dict[int, int]:
     """Return the öre that the rows grant for each year."""
     totals: Counter[int] = Counter()
@@ -258,8 +264,7 @@ def build_grant(row: ImportRow, today: date) -> EarlierGrant:
             raise DomainError("moving_in.amount_year", name=row["name"], year=year)
         if amount < 0:
             raise DomainError("moving_in.amount_below_zero", year=year)
-    starts_on = row["starts_on"] or date(min(ore_by_year), 1, 1)
-    ends_on = row["ends_on"] or date(max(ore_by_year), 12, 31)
+    starts_on, ends_on = find_period(row)
     if ends_on < starts_on:
         raise DomainError("moving_in.ends_before_start", field="ends_on")
     if row["decided_on"] and row["decided_on"] > today:

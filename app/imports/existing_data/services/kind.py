@@ -1,11 +1,12 @@
 """The definition of an import kind. The pages, command and undo are shared by all kinds."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.imports.existing_data.domain.drafts import list_faults, will_be_saved
 from app.imports.existing_data.domain.mapping import Mapper
 from app.imports.existing_data.domain.rows import Context, Group, ImportRow, Question, validate_row
 from app.imports.existing_data.domain.source import Source
@@ -42,6 +43,7 @@ class Kind:
             adds to the database is noted, and is removed when the import is undone.
         ask: what the office has to choose before a row can be saved, if anything.
         check: the faults, by field, that a row has with what the association has now.
+        map_conflicts: what is decided in Klubba that a new row would go past, by field.
         totals: the öre by year that the person confirms before saving.
         keeps_file: whether the file itself is handed to ``save``, so that nothing is unread.
         list_undo_obstacles: messages on what depends on an import, beyond the rows that refer to
@@ -61,6 +63,7 @@ class Kind:
     save: Callable[[SaveContext, ImportRow], None]
     ask: Callable[[SaveContext, ImportRow], Question | None] = lambda *_: None
     check: Callable[[Context, ImportRow], Mapping[str, str]] = lambda *_: {}
+    map_conflicts: Callable[[Session, ImportRow], Mapping[str, str]] | None = None
     totals: Callable[[Sequence[ImportRow]], dict[int, int]] | None = None
     keeps_file: bool = False
     list_undo_obstacles: Callable[[Session, CreatedIds], Iterable[str]] = lambda *_: ()
@@ -72,6 +75,14 @@ class Kind:
     def by_name(self) -> dict[str, Group]:
         """Return the groups by their names."""
         return {group.name: group for group in self.groups}
+
+    def add_conflicts(self, saving: SaveContext, row: ImportRow) -> ImportRow:
+        """Add a new row's conflicts to its faults. The review, the command and the save all ask here."""
+        groups = self.by_name
+        if self.map_conflicts is None or not will_be_saved(groups, row) or any(list_faults(groups, row)):
+            return row
+        conflicts = self.map_conflicts(saving.session, row)
+        return replace(row, faults=dict(conflicts)) if conflicts and not self.describe_duplicate(saving, row) else row
 
     def rows(self, source: Source, context: Context, mapper: Mapper | None = None) -> list[ImportRow]:
         """Parse a source into validated rows."""

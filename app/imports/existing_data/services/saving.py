@@ -136,6 +136,8 @@ def _save_part(
         try:
             if any(drafts.list_faults(groups, row)):
                 refusals[part.id, n] = {}
+            elif conflicts := kind.add_conflicts(saving, row).faults:
+                refusals[part.id, n] = conflicts
             elif new_cases and new_cases.take(row):
                 saved_count += groups[row.group].counted
             elif kind.describe_duplicate(saving, row):

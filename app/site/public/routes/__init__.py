@@ -13,7 +13,7 @@ from app.association.register.domain import DecisionCited
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
-from app.decisions.public_minutes.domain import build_anchor, masking
+from app.decisions.public_minutes.domain import MASK, build_anchor, masking
 from app.decisions.public_minutes.queries import NewestRow, PublishedDecision
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.kernel.core import clock
@@ -186,12 +186,54 @@ def _render_decision_page(
         paragraph=paragraph,
         reasons=masking.list_mask_explanations({"paragrafer": [paragraph]}) if paragraph else (),
         corrected=corrected_at,
+        later=_list_later_decisions(session, meeting_row, paragraph) if paragraph else (),
         minutes=minutes_url if paragraph else "",
         appeal=describe_paragraph_appeal(appeal_periods, meeting_row.meeting_id, number, today),
         last_day=period.last_day if period else None,
         today=today,
         appeal_text=organisation.get_charter(session).how_to_appeal,
     )
+
+
+def _list_later_decisions(
+    session: Session, meeting_row: NewestRow | queries.AwardRow, paragraph: dict[str, Any]
+) -> list[PanelLink]:
+    """List what has been decided since in the case of a published §. A masked case number ties it to nothing."""
+    case_number = paragraph["dnr"]
+    if not case_number or MASK.search(case_number):
+        return []
+    rows = queries.list_later_paragraphs(session, meeting_row.meeting_id, paragraph["tal"])
+    links = [link for row in rows if (link := _link_later_paragraph(session, row, case_number))]
+    day_after = meeting_row.meeting_on + timedelta(days=1)
+    grants = queries.list_grants_between_meetings(session, since=day_after, until=clock.today())
+    return links + [
+        PanelLink(
+            f"{grant.paragraph_label}, den {ui.long_date(grant.decided_on)}",
+            url_for("grants.index", ar=grant.decided_on.year),
+        )
+        for grant in grants
+        if grant.number == case_number
+    ]
+
+
+def _link_later_paragraph(session: Session, row: queries.LaterRow, case_number: str) -> PanelLink | None:
+    """Link to a § that can be read. Of another that has changed the matter, only the day is told."""
+    text = f"Beslut den {ui.long_date(row.meeting_on)}"
+    on_day = public_minutes.list_published_minutes(session, clock.today(), day=row.meeting_on)
+    minutes = [published for published in on_day if published.meeting_id == row.meeting_id]
+    for _, paragraph, _ in public_minutes.list_decisions(session, minutes):
+        if (paragraph["tal"], paragraph["dnr"]) == (row.number, case_number) and not MASK.fullmatch(
+            paragraph["rubrik"]
+        ):
+            return PanelLink(f"{text}, {paragraph['nummer']}", build_decision_url(row.meeting_on, paragraph["nummer"]))
+    if minutes or not row.has_ruling:
+        return None
+    if any(cited.record_id == row.record_id for cited in public_minutes.map_masked_paragraphs(session)):
+        return None
+    awards = queries.list_awards(session, record_ids=[row.record_id])
+    for award in filter_announced_grants(awards, map_appeal_periods(session, [row.meeting_id])):
+        return PanelLink(f"{text}, {award.label}", build_decision_url(row.meeting_on, award.label))
+    return PanelLink(text, "")
 
 
 def map_notice_links(session: Session, posting_ids: Collection[int]) -> dict[int, PanelLink]:

@@ -356,3 +356,24 @@ def test_nothing_is_offered_as_sent_to_a_contact_who_has_left(db_session, world,
     send_letter(db_session, actor=cycle.office(world), application_id=granted.id)
     assert db_session.scalars(select(DecisionLetter.sent_to)).all() == [""]
     assert "Byt kontakt" in map_rows(office.get(PAGE), WAITING)[f"agreement-{granted.id}"]
+
+
+@pytest.mark.parametrize("refused", ["letter", "agreement"])
+def test_a_document_whose_email_was_refused_remains_and_is_sent_again(
+    db_session, world, granted, as_user, outbox, refused
+):
+    office = as_user(world.director)
+    press(office, PAGE, only=("letter", "agreement"))
+    file = db_session.scalars(select(DecisionLetter if refused == "letter" else Agreement)).one().file_version
+    message = next(sent for sent in outbox() if file.sha256 in str(sent.attachments))
+    message.failed_at = kernel_clock.now()
+    message.last_error = "550 okänd mottagare"
+    keys = {f"letter-{granted.id}", f"agreement-{granted.id}"}
+
+    page = office.get(PAGE)
+
+    assert keys & map_rows(page, WAITING).keys() == {f"{refused}-{granted.id}"}
+    (again,) = page.tree.xpath(f"//li[@id='{refused}-{granted.id}']//form/@action")
+    office.post(again)
+    assert message.failed_at is None
+    assert keys <= map_rows(office.get(PAGE), DONE).keys()

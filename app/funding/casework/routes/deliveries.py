@@ -1,0 +1,51 @@
+"""How the e-mails with a letter or an agreement have fared, as the page after a meeting shows it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.decisions.after_meeting.domain import Action, Row, describe_mail
+from app.funding.applications import notifications
+from app.kernel.mail import outbox
+from app.kernel.mail.statuses import UNDELIVERED_STATES
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+def list_messages(
+    session: Session, application_id: int, file: FileVersion, *, until: datetime
+) -> list[outbox.OutboxMessage]:
+    """List the e-mails that sent a document. A secret one is not attached, so they are known by their time."""
+    messages = outbox.messages_about(session, subject_type=notifications.SUBJECT_TYPE, subject_id=application_id)
+    return [
+        message
+        for message in messages
+        if file.created_at <= message.created_at <= until
+        and all(attachment["sha256"] == file.sha256 for attachment in message.attachments)
+    ]
+
+
+def add_undelivered(row: Row, messages: Sequence[outbox.OutboxMessage]) -> Row:
+    """Reopen a row whose e-mail has not arrived, and offer to send it again."""
+    undelivered = [message for message in messages if outbox.get_status(message).state in UNDELIVERED_STATES]
+    if not undelivered:
+        return row
+    mark, word, _ = describe_mail([outbox.get_status(message) for message in undelivered])
+    note = " ".join(f"{message.recipient}: {outbox.get_status(message).sentence}" for message in undelivered)
+    actions = [*_iter_remedies(undelivered), *row.actions]
+    return replace(row, state=word, mark=mark, note=note, is_done=False, actions=actions)
+
+
+def _iter_remedies(undelivered: Sequence[outbox.OutboxMessage]) -> Iterator[Action]:
+    for message in undelivered:
+        if not outbox.get_status(message).is_stopped:
+            href = url_for("letters.again", message_id=message.id)
+            yield Action(f"Skicka igen till {message.recipient}", href, is_post=True)
+    yield Action("Visa e-post som inte kom fram", url_for("letters.index"))

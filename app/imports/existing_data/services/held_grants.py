@@ -1,0 +1,61 @@
+"""An imported grant never stands in for a decision that is made in Klubba."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register import queries as register
+from app.funding.applications import queries as applications
+from app.funding.applications.models import Application
+from app.imports.existing_data import queries
+from app.imports.existing_data.domain.initiatives import find_period
+from app.imports.existing_data.domain.rows import ImportRow
+from app.imports.existing_data.domain.source import comparison_key
+from app.kernel.core import clock
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain import OPENED
+
+_DECIDED_HERE = "Ansökan avgörs i sitt ärende och kan inte importeras. Utelämna raden"
+
+
+def map_conflicts(session: Session, row: ImportRow) -> dict[str, str]:
+    """Say, by field, which application or minutes in Klubba a row would go past."""
+    conflicts = {}
+    case = register.find_case(session, row["case"]) if row["case"] else None
+    if case and applications.find_application_for_case(session, case.id):
+        conflicts["case"] = (
+            f"Ärende {case.number} är en ansökan som finns i Klubba. {_DECIDED_HERE}, eller rätta diarienumret."
+        )
+    elif namesake := _find_namesake(session, row):
+        conflicts["name"] = (
+            f"En ansökan med samma namn och period finns i Klubba, i ärende {namesake.case_number}. {_DECIDED_HERE}, "
+            "eller ange period och beslutsdatum om den gäller ett tidigare beslut."
+        )
+    names_minutes = row["paragraph"] or not row["delegated"]
+    if row["decided_on"] and names_minutes and _keeps_minutes(session, row["decided_on"]):
+        conflicts["decided_on"] = (
+            f"Styrelsens protokoll från den {format_day(row['decided_on'])} förs i Klubba, och då gäller det som står "
+            "i paragrafen. Utelämna raden och handlägg insatsen som en ansökan, eller rätta beslutsdatumet."
+        )
+    return conflicts
+
+
+def _find_namesake(session: Session, row: ImportRow) -> Application | None:
+    """Find an application of the same name for an overlapping period, unless it came in after the decision."""
+    first, last = find_period(row)
+    for application in queries.list_standing_applications(session):
+        if comparison_key(application.name) != comparison_key(row["name"] or ""):
+            continue
+        overlaps = first <= (application.ends_on or date.max) and (application.starts_on or date.min) <= last
+        came_in = clock.local_date(application.submitted_at) if application.submitted_at else date.min
+        if overlaps and came_in <= (row["decided_on"] or date.max):
+            return application
+    return None
+
+
+def _keeps_minutes(session: Session, day: date) -> bool:
+    """Tell whether the board's minutes of a day are written here. Imported ones put nothing into effect."""
+    meetings = agenda_queries.list_meetings_on_day(session, body_id=organisation.get_board(session).id, day=day)
+    return any(meeting.state in OPENED and not meeting.is_imported for meeting in meetings)
