@@ -17,10 +17,13 @@ from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
 from app.finance.budget.domain.sharing import EntryKind
 from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
+from app.funding.initiatives.models import Initiative
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.payments.queries import sum_beyond_lines
 from app.kernel.core import clock
+from app.kernel.database import db
 
 _INTERIM_MONTH_DAY = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 
@@ -167,8 +170,22 @@ def read_ledger_known_on(session: Session, year: int, as_of: date | None, known_
     return Ledger.on(funding.read_entries(session, [year]), as_of or known_on, known_on)
 
 
+def read_cost_entries(session: Session, year: int, *, all_years: bool = False) -> list[Entry]:
+    """Load the entries that a year's cost is computed from. The report that closes the year is held to its lines."""
+    entries = list(funding.read_entries(session, None if all_years else [year]))
+    for place, entry in enumerate(entries):
+        closes_year = entry.year == year and (entry.covers_to or date.min) >= date(year, 12, 31)
+        if entry.stage is Stage.USED and entry.has_several_lines and closes_year and entry.counts_on(None):
+            initiative = session.get_one(Initiative, db.require(entry.activity).initiative_id)
+            if not initiative.is_own:
+                entries[place] = replace(entry, beyond_lines=sum_beyond_lines(session, initiative, year))
+    return entries
+
+
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
     """Compare each initiative's booked cost with its payments and reports (rule PAID)."""
+    if booked.whole_year:
+        return year_end.reconcile(booked, read_cost_entries(session, booked.year))
     return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
 
 
@@ -182,7 +199,7 @@ def list_possible_duplicates(
 
 
 def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
-    return list(year_end.list_accruals(year, funding.read_entries(session)))
+    return list(year_end.list_accruals(year, read_cost_entries(session, year, all_years=True)))
 
 
 def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:

@@ -457,6 +457,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             Figure.measure,
             Figure.ends_on.label("year_end"),
             cast(func.sum(Figure.value), BigInteger).label("ore"),
+            func.count().label("line_count"),
             disallowed.scalar_subquery().label("disallowed"),
         )
         .join_from(report, initiative, initiative.id == report.initiative_id)
@@ -505,6 +506,7 @@ def _to_reported_entry(row: Any, activity: Activity, stage: Stage, known_at: dat
         f"/insatser/{row.initiative_id}/rapporter/{row.number}",
         known_on=known_on,
         covers_to=date.max if row.is_last else row.ends_on,
+        has_several_lines=row.line_count > 1,
         disallowed=row.disallowed if row.measure is ReportedMeasure.USED else None,
     )
 

@@ -119,6 +119,14 @@ def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
     )
 
 
+def sum_beyond_lines(session: Session, initiative: Initiative, year: int) -> int:
+    """Sum a year's accepted costs beyond what each line has. They are not paid unless money is moved."""
+    account = get_account(session, initiative)
+    reported = acceptance.load_reported_costs(session, initiative, always=True).reported
+    lines = {account.get_line(Key(*key)): ore for key, ore in reported.items() if key[1] == year}
+    return sum(max(compute_accepted(ore, line.disallowed) - max(line.in_force, 0), 0) for line, ore in lines.items())
+
+
 def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[ClaimedCost]:
     """List the costs that claims disallow and that no statement has taken over."""
     if not session.scalar(select(claimed_costs.select_whether_any(initiative))):

@@ -14,7 +14,7 @@ class YearCost:
     """The way from what an owner has used in a year to what that costs the association."""
 
     used: int
-    overspent: int  # accepted, but beyond the grant
+    overspent: int  # accepted, but beyond the grant or a line of it
     disallowed: int
     assumed: int = 0  # of ``disallowed``, what comes from claims that do not say why they were made
     waived: int = 0  # paid beyond that, and not claimed back
@@ -50,9 +50,11 @@ def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost
     if reported_to is None or reported_to < date(year, 12, 31) or sum_undecided(ledger, year, activity):
         return None
     used = ledger.total(Measure.USED, year, activity)
-    stated = sum(report.disallowed or 0 for report in ledger.list_at(Stage.USED, activity, year))
+    reports = ledger.list_at(Stage.USED, activity, year)
+    stated = sum(report.disallowed or 0 for report in reports)
     accepted = compute_accepted(used, stated + _sum_claimed_costs(ledger, year, activity, in_doubt=False))
-    covered, assumed = _apply_unexplained_claims(ledger, year, activity, accepted)
+    within_lines = accepted - sum(report.beyond_lines for report in reports)
+    covered, assumed = _apply_unexplained_claims(ledger, year, activity, within_lines)
     cost = YearCost(used, accepted - covered, used - accepted + assumed, assumed)
     return replace(cost, waived=ledger.waived(year, activity, cost.ore))
 

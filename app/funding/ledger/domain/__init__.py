@@ -106,6 +106,8 @@ class Entry:
     covers_to: date | None = None  # the last day that a report accounts for
     claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
     disallowed: int | None = None  # the part of a report that is not accepted; of an old claim, what it disallows
+    has_several_lines: bool = False  # of a report
+    beyond_lines: int = 0  # accepted, but more than the lines have; only from ``read_cost_entries``
     is_in_doubt: bool = False  # whether a later report includes what the claim disallows is not known
     request_number: int | None = None
 

@@ -455,9 +455,7 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
                 "men sammanlagt "
                 f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
-    for line in map(account.get_line, payment_request.amounts):
-        if line.disallowed:
-            yield f"{line.key}: kostnader på {format_kronor(line.disallowed)} har inte godtagits och ska inte ingå."
+    yield from _iter_disallowed_warnings(payment_request, account)
     due = queries.compute_due_now(session, initiative, account)
     for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
         yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
@@ -468,6 +466,12 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
             "bokföringen att beloppet inte redan har betalats."
         )
+
+
+def _iter_disallowed_warnings(payment_request: PaymentRequest, account: Account) -> Iterator[str]:
+    for line in map(account.get_line, payment_request.amounts):
+        if line.disallowed:
+            yield f"{line.key}: kostnader på {format_kronor(line.disallowed)} har inte godtagits och ska inte ingå."
 
 
 def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:

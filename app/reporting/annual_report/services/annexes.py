@@ -7,11 +7,10 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.ledger.domain.year_cost import compute_year_cost
-from app.finance.ledger.queries import read_ledger
+from app.finance.ledger.queries import read_cost_entries, read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
-from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import PaperKind, initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind
 from app.reporting.annual_report.models import YearDocument
@@ -27,7 +26,7 @@ def build_initiative_pages(
 ) -> list[initiatives.InitiativePage]:
     """Build a page per public initiative, with its amounts unless its papers are secret."""
     initiative_facts = contents.list_initiatives(session, last_day)
-    entries, amounts = read_entries(session, [document.year]), {}
+    entries, amounts = read_cost_entries(session, document.year), {}
     ledger = Ledger.on(entries, last_day)
     present = Ledger.on(entries, None)  # a claim that is made after the year lowers its cost
     own_projects = {

@@ -79,6 +79,13 @@ def test_a_repaid_cost_that_the_final_report_includes_is_not_offered_again(cashi
     assert read_amounts(cashier) == (3_500, 0, 70_000)
 
 
+def test_a_line_that_is_overspent_does_not_make_up_for_one_that_is_unused(cashier):
+    cashier.pay(staff=80_000, rent=20_000)
+    cashier.accept_final_report(staff=85_000, rent=15_000)
+
+    assert read_amounts(cashier) == (5_000, 0, 95_000)
+
+
 def test_the_statement_can_be_changed_until_the_settlement(cashier):
     cashier.pay(staff=65_000)
     first = accept(cashier, 40_000)
