@@ -40,7 +40,7 @@ PARTS = {
     "budget": ("costs",),
     "redovisning": ("reports",),
     "utbetalning": ("payments", "early_reason"),
-    "villkor": ("terms", "amounts_confirmed"),
+    "villkor": ("terms",),
     "underskrifter": ("our_signatory", "owner_signatory"),
 }
 _LISTS = ("costs", "reports", "payments")
@@ -49,6 +49,8 @@ _LISTS = ("costs", "reports", "payments")
 def find_part(input_name: str | None) -> str | None:
     """Return the part of the document that a field, or a cell in one of its rows, belongs to."""
     field_name = (input_name or "").partition("-")[0]
+    if field_name == "amounts_confirmed":  # asked only when the terms name another amount
+        return "villkor"
     return next((part for part, names in PARTS.items() if field_name in names), None)
 
 

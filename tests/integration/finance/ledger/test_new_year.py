@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from datetime import date
+from functools import partial
 
 import pytest
 
@@ -23,6 +24,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services.reviewing import confirm_as_shown
 from app.kernel.core import clock
 from app.reporting.annual_report.services import build_draft, writing
 from app.reporting.year_end.queries.exports import build_export
@@ -69,10 +71,11 @@ class NewYear(Story):
         row = requesting.save_request(
             session, actor=owner, initiative=initiative, version=0, content_entered=request_values
         )
+        review = confirm_as_shown(session, row, "Enligt planen")
         steps = (
             (requesting.submit_request, owner),
-            (requesting.mark_request_checked, clerk),
-            (requesting.approve_request, director),
+            (partial(requesting.mark_request_checked, review=review), clerk),
+            (partial(requesting.approve_request, review=review), director),
         )
         for step, actor in steps:
             step(session, actor=actor, row=row, version=row.version_id)
