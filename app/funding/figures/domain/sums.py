@@ -59,10 +59,17 @@ def _adds_up(total: Cell, terms: Sequence[tuple[Cell, int]]) -> bool:
 
 
 def _find_terms(grid: _Grid, index: int, section: Sequence[int], untaken: Sequence[int]) -> Terms:
-    """Return the first candidate that holds in every column, or else the section if it explains some amount."""
-    columns = _list_amount_columns(grid[index])
+    """Return the first candidate that holds in every column, or else the section if it explains some amount.
+
+    A column in which the section has no figures, such as a year that is known only by its balances, has no say.
+    """
+    columns = {
+        column
+        for column in _list_amount_columns(grid[index])
+        if not section or any(grid[row][column].value is not None for row in section)
+    }
     for terms in _iter_candidates(section, untaken):
-        if _list_agreeing_columns(grid, index, terms) == columns:
+        if columns.issubset(_list_agreeing_columns(grid, index, terms)):
             return terms
     terms = dict.fromkeys(section, 1)
     return terms if any(grid[index][column].value for column in _list_agreeing_columns(grid, index, terms)) else {}

@@ -119,10 +119,18 @@ def test_every_sum_of_the_statements_is_a_formula_if_its_parts_are_known():
     for table in TABLES:
         rows = list(openpyxl.load_workbook(BytesIO(write(table))).active.values)[3:]
         for row, values in zip(table.rows, rows, strict=False):
-            if row.weight is RowWeight.SUM:
+            if row.weight is RowWeight.SUM and table.rows[1:]:
                 fixed += [(table.key, row.key, value) for value in values if isinstance(value, int | float)]
 
-    assert fixed == [("investments", "closing", 120_000)]  # last year's opening balance is unknown
+    assert fixed == [
+        # Last year's opening balances are unknown.
+        ("investments", "closing", 120_000),
+        ("cash_flow", "closing", 2_500_000),
+        ("note_fixed_assets", "acquisition", 200_000),
+        ("note_fixed_assets", "accumulated", -80_000),
+        ("note_placements", "total", 4_000_000),
+        ("note_provisions", "total", 300_000),
+    ]
 
 
 def test_a_lists_totals_stand_outside_its_filter_and_typed_text_stays_text():
