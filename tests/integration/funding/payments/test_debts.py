@@ -15,6 +15,7 @@ from app.funding.payments.services import adjusting
 from app.kernel.database.db import Base
 from tests.factories.economy import KR
 from tests.integration.funding.payments.cashier import Cashier, by_line
+from tests.integration.funding.payments.test_accepted_costs import accept
 from tests.integration.funding.payments.test_entries import GIRO, TODAY, accept_final_report, void_entry
 
 
@@ -108,3 +109,16 @@ def test_a_debt_that_an_earlier_settlement_forgot_is_on_every_page(desk):
 
     void_entry(desk, "eftergift")
     assert "Återkräv 6 000 kr för Vägen vidare" in desk.clerk.get("/oversikt").words
+
+
+@pytest.mark.both_databases
+def test_a_disallowed_cost_is_followed_until_it_is_waived(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=50_000)
+    accept(cashier, 30_000)
+    accept(cashier, 50_000, refused=6_000)
+    assert debts.list_unclaimed(db_session) == [(cashier.initiative, 6_000 * KR)]
+
+    cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)
+
+    assert debts.list_unclaimed(db_session) == []
