@@ -6,9 +6,10 @@ from app.association.register.services import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives.services import initiative_panels, last_day_changed, settled, unclaimed
-from app.funding.payments import debts, domain, notifications, queries, routes
+from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
+from app.funding.payments.queries import debts
 from app.funding.payments.routes import accounts, paying, requesting
 from app.funding.payments.services import accepting, adjusting
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions

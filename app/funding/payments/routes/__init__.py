@@ -15,11 +15,12 @@ from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
-from app.funding.payments import debts, domain, queries
+from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
+from app.funding.payments.queries import debts
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock

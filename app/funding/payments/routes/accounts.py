@@ -12,11 +12,12 @@ from app.documents.files.domain import clean_filename_part
 from app.funding.initiatives import queries as initiatives
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
-from app.funding.payments import debts, documents, forms, queries, routes
+from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
 from app.funding.payments.models import Payment
 from app.funding.payments.policies import withhold_notes
+from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error

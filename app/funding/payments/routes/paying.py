@@ -8,11 +8,12 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import read_grants
-from app.funding.payments import debts, documents, forms, queries, routes
+from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
 from app.funding.payments.policies import withhold_notes
+from app.funding.payments.queries import debts
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error

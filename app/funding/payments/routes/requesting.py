@@ -14,7 +14,7 @@ from app.association.register.domain import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import debts, documents, domain, forms, queries, routes
+from app.funding.payments import documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain.account import (
     Account,
@@ -28,6 +28,7 @@ from app.funding.payments.domain.debt import Debt
 from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
+from app.funding.payments.queries import debts
 from app.funding.payments.services import requesting, reviewing
 from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
 from app.kernel.core import clock

@@ -14,7 +14,7 @@ from app.documents.files.services import Source
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import debts, notifications, queries, services
+from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers, validate_vat
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
@@ -29,6 +29,7 @@ from app.funding.payments.models import (
     VoidableEntry,
     Waiver,
 )
+from app.funding.payments.queries import debts
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

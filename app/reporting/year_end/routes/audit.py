@@ -14,8 +14,8 @@ from app.finance.statements.domain import PaperKind
 from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
-from app.funding.payments.debts import list_unclaimed
 from app.funding.payments.queries import list_paid_in_or_for_year
+from app.funding.payments.queries.debts import list_unclaimed
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed

@@ -9,8 +9,9 @@ from sqlalchemy import select
 
 from app.finance.ledger.domain.year_end import list_accruals
 from app.funding.ledger.queries import read_entries
-from app.funding.payments import debts, queries
+from app.funding.payments import queries
 from app.funding.payments.models import Settlement
+from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
 from app.kernel.database.db import Base
 from tests.factories.economy import KR
