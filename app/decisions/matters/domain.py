@@ -162,6 +162,11 @@ _DOUBT_SENTENCES = {
     DoubtKind.FINDING: f"Kontrollen av beslut har en anmärkning på {{decision}}. {_WAITING} kansliet har avslutat den.",
     DoubtKind.APPEALED: "{decision} är överklagat. Det får ändå verkställas, om inte särskilda skäl talar mot det.",
 }
+PUBLIC_SENTENCES = {
+    DoubtKind.ANNULLED: "Domstolen har upphävt beslutet.",
+    DoubtKind.STAYED: "Beslutet är överklagat, och domstolen har beslutat att det inte får verkställas tills vidare.",
+    DoubtKind.APPEALED: "Beslutet är överklagat.",
+}
 _DOUBT_LINK_LABELS = {DoubtKind.CORRECTION: "Öppna rättelsen", DoubtKind.FINDING: "Öppna anmärkningen"}
 
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.models import RecordFile
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
+from app.decisions.matters.domain import PUBLIC_SENTENCES, AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -169,3 +169,10 @@ def describe_appeal(appeal: Appeal) -> Doubt | None:
     """Return the doubt that an appeal casts; None once it is finally rejected or withdrawn."""
     kind = classify_appeal(appeal.course)
     return Doubt(kind, appeal.reference, "appeals.show", {"appeal_id": appeal.id}) if kind else None
+
+
+def describe_for_public(session: Session, meeting_id: int, label: str) -> str:
+    """Say that a § is appealed, stayed or annulled, which the end of the time to appeal would hide; else ""."""
+    appeals = (appeal for appeal in list_meeting_appeals(session, meeting_id) if appeal.label == label)
+    kinds = {classify_appeal(appeal.course) for appeal in appeals}
+    return next((sentence for kind, sentence in PUBLIC_SENTENCES.items() if kind in kinds), "")

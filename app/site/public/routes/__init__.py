@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.register.domain import DecisionCited
+from app.decisions.matters.queries.appeals import describe_for_public
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
@@ -189,6 +190,7 @@ def _render_decision_page(
         later=_list_later_decisions(session, meeting_row, paragraph) if paragraph else (),
         minutes=minutes_url if paragraph else "",
         appeal=describe_paragraph_appeal(appeal_periods, meeting_row.meeting_id, number, today),
+        in_court=describe_for_public(session, meeting_row.meeting_id, label),
         last_day=period.last_day if period else None,
         today=today,
         appeal_text=organisation.get_charter(session).how_to_appeal,

@@ -19,6 +19,7 @@ from app.funding.payments.services import requesting
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.models import Paragraph
+from tests.factories import board
 from tests.factories.decisions import countersign_correction, propose_correction
 from tests.integration.decisions.matters.office import Office, create_association
 from tests.integration.decisions.matters.sitting import Sitting
@@ -208,6 +209,23 @@ def test_any_paragraph_can_be_annulled_and_a_mistake_is_taken_back(case):
     remove = f"{case.page}/ta-bort"
     assert case.browser.post(remove, data=case.browser.get(case.page).form(remove)).status_code == 303
     assert (case.kinds, [row.paragraph_id for row in case.session.scalars(select(Appeal))]) == ([], [other.id])
+
+
+def test_the_public_page_tells_of_the_court_until_the_appeal_is_finally_rejected(case):
+    board.post_decision(case.session, case.office.world, case.application)
+    case.session.commit()
+    case.appeal()
+
+    def list_notices():
+        page = case.office.visitor.get(f"/beslut/{case.meeting.day.slug}/{case.paragraph.number}")
+        assert page.status_code == 200
+        return page.tree.xpath("//div[@class='notice-text']/p/text()")
+
+    assert list_notices() == ["Beslutet är överklagat."]
+    case.record(outcome="annulled")
+    assert list_notices() == ["Domstolen har upphävt beslutet."]
+    case.record(outcome="rejected", final_on=today())
+    assert list_notices() == []
 
 
 def test_a_stay_holds_a_decision_between_meetings(db_session, clock, new_client):
