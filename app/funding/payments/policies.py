@@ -1,18 +1,22 @@
 """Withhold the notes on money entries, and a decision's conditions, in a confidential case (rule O3)."""
 
+from __future__ import annotations
+
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import APPROVE_REQUEST
 from app.funding.payments.models import LineChange, Payment, RepaymentClaim, VoidableEntry, Waiver
 from app.funding.rulings.queries.conditions import DecidedConditions
 from app.kernel.core.actor import Actor
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
 
 WITHHELD = "Texten har en sekretessmarkering."
 

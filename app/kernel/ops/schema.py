@@ -47,6 +47,7 @@ _FOREIGN_SCHEMA_ADVICE = (
     "säkerhetskopia i en tom databas."
 )
 _MAX_DIFFERENCES_SHOWN = 5
+_SQL_DEFAULT = re.compile(r"DEFAULT \(?'[^']*'")  # SQLite gives a table's whole definition, not only its CHECKs
 _SQL_STRING = re.compile(r"'((?:[^']|'')*)'")
 
 _CREATE_VERSION_TABLE = """CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL,
@@ -180,7 +181,7 @@ def _iter_differences(connection: Connection) -> Iterator[str]:
         columns[str(table)][str(column)] = bool(not_null)
     check_values: dict[str, set[str]] = defaultdict(set)
     for table, definition in _query(connection, _CHECKS_SQL):
-        check_values[str(table)].update(_SQL_STRING.findall(str(definition)))
+        check_values[str(table)].update(_SQL_STRING.findall(_SQL_DEFAULT.sub("", str(definition))))
     for name, model in sorted(db.Base.metadata.tables.items()):
         if name not in columns:
             yield f"tabellen {name} saknas"
