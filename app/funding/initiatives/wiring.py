@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.association.register.services import case_panels
-from app.decisions.matters.services.between import imported_grant_titles
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secrecy.queries import secret_names
 from app.funding.agreements.services import agreement_signed
@@ -22,7 +21,6 @@ def init_app(app: Flask) -> None:
     case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
     related_cases.subscribe(queries.list_related_cases)
-    imported_grant_titles.subscribe(queries.name_imported_grant)
     secret_names.subscribe(queries.list_secret_names)
     menu.add_item(
         app,

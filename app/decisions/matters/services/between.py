@@ -8,21 +8,16 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
-from app.association.register.services import list_recusal_hints
+from app.association.register.services import find_funding_case, list_recusal_hints
 from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
-from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.frame_warnings import describe_excesses
 
 _POSTPONED_WORDS = {Outcome.TABLED: "bordlade", Outcome.REFERRED_BACK: "återremitterade"}
-
-
-imported_grant_titles: Hook[[Session, int], str] = Hook()
-"""Asked what the imported grant in a case is called; "" if it has none."""
 
 
 class Review(NamedTuple):
@@ -65,7 +60,8 @@ def name_settled_matter(session: Session, case_id: int | None) -> str:
         return ""
     if matter := find_matter(session, case_id):
         return "" if matter.is_undecided or matter.needs_meeting else matter.title
-    return next(filter(None, imported_grant_titles(session, case_id)), "")
+    imported = find_funding_case(session, case_id)
+    return f"insatsen {imported.name}" if imported else ""
 
 
 def list_case_warnings(session: Session, case_id: int) -> list[str]:

@@ -1,13 +1,15 @@
 """An imported grant never stands in for a decision that is made in Klubba."""
 
+from __future__ import annotations
+
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register
 from app.funding.applications import queries as applications
-from app.funding.applications.models import Application
 from app.imports.existing_data import queries
 from app.imports.existing_data.domain.initiatives import find_period
 from app.imports.existing_data.domain.rows import ImportRow
@@ -16,6 +18,9 @@ from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import OPENED
+
+if TYPE_CHECKING:
+    from app.funding.applications.models import Application
 
 _DECIDED_HERE = "Ansökan avgörs i sitt ärende och kan inte importeras. Utelämna raden"
 
