@@ -275,7 +275,7 @@ class ClaimForm(NoteForm, _GiroForm, VatForm):
     """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
-    disallowed = MoneyField("Varav kostnader som inte godtas", [Optional()])  # not shown; 1.0.0 posts it
+    disallowed = MoneyField("Varav kostnader som inte godtas", [Optional()])  # shown only to a post from 1.0.0
     year = SelectField("År som återkravet gäller")
     day = DateField("Betalas senast", "Ange sista dag att betala.")
 

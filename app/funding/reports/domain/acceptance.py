@@ -120,12 +120,12 @@ def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Lin
 
 
 def name_amount(line: Line) -> str:
-    return f"refused-{_name_line(line)}"
+    return f"refused-{line[1]}-{_hash_text(line)}"
 
 
 def name_reason(line: Line) -> str:
-    return f"refusal-{_name_line(line)}"
+    return f"refusal-{line[1]}-{int(_hash_text(line), 16)}"
 
 
-def _name_line(line: Line) -> str:
-    return f"{line[1]}-{sha256(line[0].encode()).hexdigest()[:10]}"
+def _hash_text(line: Line) -> str:
+    return sha256(line[0].encode()).hexdigest()[:10]

@@ -188,3 +188,35 @@ def test_the_office_states_costs_on_the_page_and_a_right_claim_is_not_called_wro
 
     assert desk.money.owed == 16_000 * KR
     assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="16 000", giro=GIRO)
+
+
+def test_an_earlier_refusal_is_proposed_for_an_amount_that_is_judged_and_is_not_offered_again(desk):
+    def accept_as_proposed():
+        desk.session.commit()
+        page = desk.clerk.get(url)
+        fields = {
+            control.name: control.value or ""
+            for control in page.tree.xpath("//form[.//button[@value='accept']]//input")
+        }
+        assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 303
+        return fields[name_amount(RENT)].replace("\xa0", "").replace(" ", ""), desk.money.get_line(RENT).left // KR
+
+    director = desk.actors[desk.director]
+    url = f"{desk.home}/rapporter/2"
+    desk.enter("tidigare", rent="9 000", day=str(TODAY))
+    desk.on("2018-02-01")
+    send_report(desk.session, director, desk.found, by_line(rent=9_000), accept=True)
+    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO)
+    desk.enter("aterbetalning", staff="", rent="6 000", day="2018-02-01")
+
+    final = send_report(desk.session, director, desk.found, by_line(rent=3_000))
+    assert accept_as_proposed() == ("0", 0)
+
+    desk.session.refresh(final)
+    reports.begin_correction(desk.session, actor=director, initiative=desk.found, number=2, version=final.version_id)
+    desk.session.flush()
+    where = {"actor": director, "initiative": desk.found, "number": 2}
+    answers = {name: 9_000 * KR if value == 3_000 * KR else value for name, value in final.answers.items()}
+    reports.save_report(desk.session, version=final.version_id, answers=answers | {"reason": "Allt."}, **where)
+    reports.send_report(desk.session, version=final.version_id, **where)
+    assert accept_as_proposed() == ("6000", 0)

@@ -19,6 +19,7 @@ from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.figures.models import FigureBatch
 from app.funding.reports import queries
+from app.funding.reports.queries.acceptance import load_reported_costs
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import today
@@ -188,7 +189,7 @@ def test_final_report_covers_whole_period(db_session, office, initiative, clock,
         send_report(db_session, office, initiative, accept=True)
     used = {("Personal", 2017): 10_000_000, ("Personal", 2018): 7_000_000}
     send_report(db_session, office, initiative, used)
-    assert queries.map_used_by_final_report(db_session, initiative) is None
+    assert not load_reported_costs(db_session, initiative).is_final
     assert queries.list_overdue_reports(db_session, initiative, date(2018, 9, 3)) == []
     send_report(db_session, office, create_initiative(db_session, office, "Kunskap", direction="structural"))
     clerk, final = browser_for(Role.DIRECTOR), f"/insatser/{initiative.id}/rapporter/3"
@@ -198,7 +199,7 @@ def test_final_report_covers_whole_period(db_session, office, initiative, clock,
     assert "64 deltagare i sina aktiviteter" in clerk.get("/rapporter/laget?ar=2017").words
     submit_form(clerk, final, action=final)
     db_session.expire_all()
-    assert queries.map_used_by_final_report(db_session, initiative) == used
+    assert load_reported_costs(db_session, initiative).reported == used
 
 
 def test_office_can_waive_report_and_undo_it(first_report_url, browser_for):

@@ -164,6 +164,12 @@ FIRST = [
     Visit(OFFICE, initiative("/pengar/omfordela")),
     Visit(APPLICANT, initiative("/rapporter/2/skriv"), values=REPORT),
     Visit(OFFICE, initiative("/rapporter/3"), press="Ändra sista dag"),
+    Visit(
+        OFFICE,
+        "SELECT '/insatser/' || initiative_id || '/rapporter/' || number FROM progress_report "
+        "WHERE final AND state = 'accepted' ORDER BY initiative_id",
+        values={"refused-*": "1", "refusal-*": "{}"},
+    ),
     Visit(OFFICE, initiative("/rapporter/1")),
     Visit(OFFICE, meeting("drafting", "/dagordning")),
     Visit(OFFICE, ITEM, values={"background": "En deltagare, {}, är sjukskriven och har klagat på insatsen."}),
