@@ -5,7 +5,6 @@ from collections.abc import Sequence
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session, selectinload
 
-from app.association.register import services as register
 from app.decisions.matters.models import SignedRuling
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.models import Meeting
@@ -37,11 +36,6 @@ def is_unanswered(session: Session, paragraph_id: int) -> bool:
     if paragraph.ruling or (answer and (answer.upholds or DECIDES_NOTHING in answer.statement)):
         return False
     return compute_decision(facts, paragraph).has_own_words
-
-
-def is_unanswered_on_funding(session: Session, case_id: int, paragraph_id: int | None) -> bool:
-    """Tell whether such a § is in the case of an application or a grant."""
-    return bool(paragraph_id and register.find_funding_case(session, case_id) and is_unanswered(session, paragraph_id))
 
 
 def has_applied_ruling(session: Session, record_id: int) -> bool:

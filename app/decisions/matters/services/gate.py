@@ -13,6 +13,7 @@ from app.association.register.domain.authority import (
     Origin,
 )
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
+from app.association.register.services import find_funding_case
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import between, unruled
@@ -138,7 +139,9 @@ class _Situation:
             return True
         if decision.ruling is not None:
             return not self._list_applied()
-        return unruled.is_unanswered_on_funding(self.matter.session, decision.case_id, decision.paragraph_id)
+        if decision.paragraph_id is None or find_funding_case(self.matter.session, decision.case_id) is None:
+            return False
+        return unruled.is_unanswered(self.matter.session, decision.paragraph_id)
 
     @property
     def is_doubted(self) -> bool:

@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain.funding_cases import list_named_cases
-from app.association.register.models import Case
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
@@ -31,7 +30,7 @@ CASE_FIELD = "paragrafens-arende"
 
 def map_case_choices(session: Session, actor: Actor, current_id: int | None) -> dict[int, str]:
     """Return labels by case id. A secretary from outside the office gets no marked case but the §'s own."""
-    secret_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, Case))
+    secret_ids = set() if is_office(actor, None) else set(secrecy.map_grounds(session, "case_file"))
     return {
         case.id: case.number if case.id in secret_ids else f"{case.number} {case.heading}"
         for case in register_queries.list_case_choices(session)

@@ -26,6 +26,7 @@ from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
 from tests.integration.funding.initiatives.test_audit import import_grant
+from tests.support.people import actor_of
 
 GRANTING = "bevilja Medlefors folkhögskola 360 000 kr"
 
@@ -98,6 +99,22 @@ def test_a_paragraph_that_loses_its_case_loses_its_ruling(db_session, world):
     cases.set_case(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, case_id=None)
 
     assert (paragraph.case_id, paragraph.ruling, paragraph.texts) == (None, None, ("tacka för besöket",))
+
+
+def test_a_secretary_from_outside_the_office_is_offered_no_marked_case(db_session, world):
+    application = create_registered(db_session, world)
+    application.case.confidentiality_provision = "26 kap. 1 § OSL"
+    application.case.confidentiality_authority = "Förbundet"
+    application.case.confidentiality_marked_on = clock.today()
+    db_session.flush()
+    outsider = actor_of(db_session, world.chair)
+
+    assert application.case_id in cases.map_case_choices(db_session, cycle.office(world), None)
+    assert application.case_id not in cases.map_case_choices(db_session, outsider, None)
+    assert (
+        cases.map_case_choices(db_session, outsider, application.case_id)[application.case_id]
+        == application.case.number
+    )
 
 
 def test_a_paragraph_with_a_proposed_ruling_keeps_its_case(db_session, world, sitting):
