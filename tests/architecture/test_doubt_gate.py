@@ -10,7 +10,9 @@ GATE = {"require_no_doubt", "list_doubt_errors"}
 ACTS = {
     "sends a letter": r"\bDecisionLetter\(",
     "offers an agreement": r"(?<!next_state\(agreement\.state, )AgreementEvent\.OFFER, ",
-    "registers an agreement as signed": r"(?<!next_state\(agreement\.state, )AgreementEvent\.SIGN, |\bagreement_signed\(",
+    "registers an agreement as signed": (
+        r"(?<!next_state\(agreement\.state, )AgreementEvent\.SIGN, |\bagreement_signed\("
+    ),
     "checks a request": r"RequestEvent\.CHECK, ",
     "approves a request": r"RequestEvent\.APPROVE, |add_payment\(.*PaymentKind\.REQUESTED",
     "lists a payment": r"\.(listed|list_id) = |\bPaymentList\(",
