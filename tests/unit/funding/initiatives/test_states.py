@@ -25,7 +25,12 @@ from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
 
 _S, _E = InitiativeState, InitiativeEvent
-ALLOWED = {(_S.AGREED, _E.START): _S.RUNNING, (_S.RUNNING, _E.END): _S.ENDED, (_S.AGREED, _E.CANCEL): _S.CANCELLED}
+ALLOWED = {
+    (_S.AGREED, _E.START): _S.RUNNING,
+    (_S.RUNNING, _E.END): _S.ENDED,
+    (_S.ENDED, _E.REOPEN): _S.RUNNING,
+    (_S.AGREED, _E.CANCEL): _S.CANCELLED,
+}
 DAY = date(2017, 4, 3)
 
 
