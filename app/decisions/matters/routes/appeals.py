@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from flask import Blueprint, flash, redirect, render_template, url_for
 from markupsafe import Markup
@@ -113,7 +113,7 @@ def remove(appeal_id: int) -> ViewResponse:
     with db.transaction() as session:
         services.remove_appeal(session, actor=require_actor(), appeal_id=appeal.id)
     flash("Överklagandet är borttaget.", "success")
-    return redirect(back_url, 303)
+    return cast("ViewResponse", redirect(back_url, 303))
 
 
 def _build_decision_url(session: Session, appeal: Appeal) -> str:
