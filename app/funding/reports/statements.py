@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives.models import Initiative
-from app.funding.reports.domain.acceptance import Line, Refusal, validate_statement
+from app.funding.reports.domain.acceptance import Line, Refusal, validate_nothing_after, validate_statement
 from app.funding.reports.models import DisallowedCost, ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.acceptance import Review, describe_claim, find_governing
@@ -25,6 +25,8 @@ def save_statement(
     A line that it leaves out stays as it is. An answer of 0 is stored where something was refused earlier.
     """
     validate_statement(review.questions, statement)
+    if schedule.initiative.agreed_ends_on and schedule.sent.get(len(schedule.periods)) is review.version:
+        validate_nothing_after(schedule.initiative.ends_on, review.questions, statement)
     version = review.version
     _keep_claimed_costs(actor, schedule, review)
     years = {cost.line[1] for cost in review.claimed}

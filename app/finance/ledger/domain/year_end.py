@@ -173,6 +173,7 @@ class Accrual:
     disallowed: int = 0
     assumed: int = 0  # of that, what comes from old claims that give no reason
     undecided: int = 0
+    has_returns: bool = False  # some of the year's grant has gone back to the frame
 
     @property
     def accrued(self) -> int | None:
@@ -197,7 +198,8 @@ class Accrual:
         elif self.paid is None:
             yield "Tidigare utbetalningar är inte registrerade."
         elif self.overspent:
-            yield f"{format_whole_kronor(self.overspent)} är förbrukat utöver det beviljade och ersätts inte."
+            limit = "det som återstår efter återföring till ramen" if self.has_returns else "det beviljade"
+            yield f"{format_whole_kronor(self.overspent)} är förbrukat utöver {limit} och ersätts inte."
 
     def _list_deductions(self) -> Iterator[str]:
         if self.disallowed > self.assumed:
@@ -264,6 +266,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
                 disallowed=cost.disallowed if cost else 0,
                 assumed=cost.assumed if cost else 0,
                 undecided=sum_undecided(ledger, year, activity),
+                has_returns=bool(returns),
             )
 
 

@@ -240,6 +240,9 @@ SENTENCES = {
     "payment.future": "Datumet ligger i framtiden. Ange dagen då beloppet betalades.",
     "payment.before_approval": "Dagen ligger före attesten {day}. Ange en senare dag.",
     "payment.before_agreement": ("Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."),
+    "payment.repaid_line": (
+        "En återbetalning räknas först av mot återkravet. Skriv beloppet på {line}, där {owed} ska betalas tillbaka."
+    ),
     "payment.before_paid": (
         "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha återbetalats då. Kontrollera dagen."
     ),

@@ -42,6 +42,7 @@ class LineAccount:
     released: int = 0  # given back to the year's frame
     approved: int = 0  # and not yet paid
     paid: int = 0  # less what has been repaid
+    repaid: int = 0
     used: int | None = None  # the accepted cost, once the final report is accepted
     reported: int = 0  # by the accepted report that applies, where that limits what is paid
     disallowed: int = 0  # of what is reported
@@ -85,7 +86,7 @@ class LineAccount:
         """The amount paid but not used, or no longer granted."""
         excess = max(-self._balance - self.approved, 0)
         if self.used is None:  # an unused advance waits for the final report
-            return min(excess, max(self.paid - self.in_force, self.disallowed))
+            return min(excess, max(self.paid - self.in_force, self.disallowed - self.repaid))
         return excess
 
     @property
@@ -102,6 +103,11 @@ class LineAccount:
     def overspent(self) -> int:
         """The amount that the final report shows as used beyond what was granted."""
         return max((self.used or 0) - self.granted, 0)
+
+    @property
+    def used_of_released(self) -> int:
+        """The amount that the final report shows as used, and that has already gone back to the frame."""
+        return max(min(self.used or 0, self.granted) - max(self.in_force, 0), 0)
 
 
 class GrantedPart(NamedTuple):
@@ -230,6 +236,15 @@ class Account:
             replace(line, paid=line.paid + sum(ore for key, _, ore in parts if key == line.key)) for line in self.lines
         ]
         return replace(self, lines=lines, parts=[*self.parts, *parts])
+
+    def with_repaid(self, amounts: Mapping[Key, int]) -> Self:
+        """Return a copy of the account as if these amounts had been repaid."""
+        lines = [
+            replace(line, paid=line.paid - ore, repaid=line.repaid + ore)
+            for line in self.lines
+            for ore in [amounts.get(line.key, 0)]
+        ]
+        return replace(self, lines=lines)
 
     def with_usage(self, used: Mapping[Key, int]) -> Self:
         """Return a copy of the account that treats the reported usage as final."""

@@ -2,10 +2,12 @@
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from app.funding.payments.domain.account import Account, Key
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
 
 
 class OpenClaim(NamedTuple):
@@ -48,8 +50,7 @@ class Debt:
         covered = Counter[Key]()
         for claim in self.claims:
             covered += _take(claim.ore, owed - covered, claim.years)
-        lines = [replace(line, paid=line.paid - covered[line.key]) for line in self.account.lines]
-        return replace(self.account, lines=lines)
+        return self.account.with_repaid(covered)
 
     def allocate_waiver(self, ore: int) -> Counter[Key]:
         """Split a waiver over the lines that no claim covers, oldest year first."""
@@ -62,6 +63,17 @@ def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] =
     for key in sorted(available, key=lambda key: key.year not in first_years):
         shares[key] = min(ore - shares.total(), available[key])
     return +shares
+
+
+def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
+    """Refuse a repayment that would pay off a claim and leave its debt standing on another line."""
+    if debt.account.claimed_costs:  # an old claim's line is assumed, and follows the repayment
+        return
+    after = debt.account.with_repaid(amounts)
+    still_claimed = max(debt.claimed - sum(amounts.values()), 0)
+    if after.owed - still_claimed > max(debt.account.owed - debt.claimed, 0):
+        line = debt.account.get_line(next(line.key for line in after.lines if line.owed))
+        raise DomainError("payment.repaid_line", field=line.key.field, line=line.key, owed=format_kronor(line.owed))
 
 
 def split_repayment(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:

@@ -77,13 +77,14 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
     has_claimed_costs = False
-    for part, paid_on, claims_disallow in session.execute(
-        select(PaymentPart, Payment.paid_on, claimed_costs.select_whether_any(initiative))
+    for part, paid_on, kind, claims_disallow in session.execute(
+        select(PaymentPart, Payment.paid_on, Payment.kind, claimed_costs.select_whether_any(initiative))
         .join(Payment)
         .where(Payment.initiative_id == initiative.id, Payment.struck_on.is_(None))
         .order_by(PaymentPart.id)
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
+        sums[part.key]["repaid"] -= part.ore if kind is PaymentKind.REPAID else 0
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
         has_claimed_costs = claims_disallow
     for waiver in list_waivers(session, initiative) if parts else ():
@@ -98,7 +99,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     lines = [
         _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs)
         for key in sorted(sums, key=lambda key: key.year)
-        if any(sums[key].values())
+        if any(ore for name, ore in sums[key].items() if name != "repaid")
     ]
     lines = [replace(line, ceiling=_find_ceiling(initiative, line)) for line in lines]
     raised = +_sum_decided_lines(session, signed_ids[1:])

@@ -1,5 +1,7 @@
 """The one reading of what owners owe, for every page and task (rule BACK)."""
 
+from collections.abc import Sequence
+
 from sqlalchemy import Select, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
@@ -13,6 +15,7 @@ from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
 from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
+from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database import db
 
@@ -39,10 +42,38 @@ def sum_unclaimed(session: Session, initiative: Initiative) -> int:
 
 def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative, running or long ended, with the öre that are neither claimed nor waived."""
-    candidates = [*queries.list_lowered_initiatives(session), *db.execute(session, _select_possibly_owing()).scalars()]
+    candidates = [*queries.list_lowered_initiatives(session), *_list_possibly_owing(session)]
     return [
         (initiative, ore) for initiative in dict.fromkeys(candidates) if (ore := sum_unclaimed(session, initiative))
     ]
+
+
+def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
+    """List each initiative whose old claim waits for the office's answer, with the number of the report."""
+    return [
+        (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
+        for initiative in _list_possibly_owing(session)
+        if queries.get_account(session, initiative).undecided
+    ]
+
+
+def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
+    """Return whether more is claimed than is owed, since a cost that was refused at the time no longer is."""
+    schedule = get_schedule(session, initiative)
+    if not any(version.disallowed_costs for row in schedule.rows.values() for version in row.versions):
+        return False
+    claims = queries.list_outstanding_claims(session, initiative)
+    is_lowered = any(acceptance.is_refusal_lowered(schedule, since=claim.made_on) for claim in claims)
+    return is_lowered and sum(claim.outstanding for claim in claims) > queries.get_account(session, initiative).owed
+
+
+def list_with_outdated_claim(session: Session) -> list[Initiative]:
+    """List those of :func:`has_outdated_claim` that the settlement does not yet bring up."""
+    return [initiative for initiative in _list_possibly_owing(session) if has_outdated_claim(session, initiative)]
+
+
+def _list_possibly_owing(session: Session) -> Sequence[Initiative]:
+    return db.memoize(session, "possibly owing", lambda: db.execute(session, _select_possibly_owing()).scalars().all())
 
 
 @db.prepared

@@ -99,6 +99,12 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
         if initiative not in unsettled:
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
+    for initiative, number in debts.list_undecided(session):
+        href = url_for("reports.report", initiative_id=initiative.id, number=number)
+        yield initiative.id, Task(f"Ange om återkrävda kostnader ingår i rapporten för {initiative.name}", href)
+    for initiative in debts.list_with_outdated_claim(session):
+        href = url_for("money.show", initiative_id=initiative.id)
+        yield initiative.id, Task(f"Se över återkravet för {initiative.name}: bedömningen är ändrad", href)
     for claim in queries.list_outstanding_claims(session):
         text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)
@@ -199,6 +205,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
         "money": account,
         "conditions": withhold_conditions(session, actor, initiative, conditions),
         "debt": debts.get_debt(session, initiative),
+        "has_outdated_claim": debts.has_outdated_claim(session, initiative),
         "waiting": sum(
             payment_request.ore
             for payment_request in payment_requests

@@ -18,7 +18,7 @@ from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers, validate_vat
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
-from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment
+from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
 from app.funding.payments.domain.vat import format_with_vat, validate_returned_vat
 from app.funding.payments.models import (
     ClaimYear,
@@ -219,6 +219,7 @@ def record_repayment(
     validate_returned_vat(vat_ore, sum(amounts.values()), queries.list_payments(session, initiative))
     repayments = []
     claims = debts.list_open_claims(session, initiative)
+    validate_repaid_lines(Debt(account, claims), amounts)
     shares = split_repayment(amounts, claims)
     for (claim_id, share), vat in zip(shares.items(), split_repaid_vat(vat_ore, list(shares), claims), strict=True):
         parts = rules.allocate_repayment(queries.get_account(session, initiative), share)

@@ -81,6 +81,7 @@ class Period:
     final: bool
     state: ReportState | None = None
     extended_to: date | None = None
+    is_superseded: bool = False  # a final report after which the initiative went on
 
     @property
     def deadline(self) -> date:
@@ -97,6 +98,8 @@ class Period:
         """The Swedish title, numbered for a progress report: "Lägesrapport 2"."""
         if self.state is ReportState.BEFORE:
             return "Tidigare rapporter"
+        if self.is_superseded:
+            return "Tidigare slutrapport"
         return self.name if self.final else f"{self.name} {self.number}"
 
     @property
@@ -218,6 +221,9 @@ SENTENCES = {
     "report.extension_day": "Välj en dag från {earliest} till {latest}.",
     "report.cost_unanswered": (
         "{line}: en kostnad har inte godtagits tidigare. Skriv hur mycket som inte godtas i den här rapporten, eller 0."
+    ),
+    "report.cost_after_end": (
+        "{line} ligger efter insatsens sista dag, {day}. Ange att hela beloppet inte godtas, eller återsänd rapporten."
     ),
     "report.cost_amount": "{line}: skriv ett belopp från 0 kr till de {most} som är redovisade.",
     "report.cost_reason": "{line}: skriv varför kostnaden inte godtas.",

@@ -119,6 +119,17 @@ def validate_statement(questions: Sequence[CostQuestion], statement: Mapping[Lin
             raise DomainError("report.personal_number", field=name_reason(question.line), number=number)
 
 
+def validate_nothing_after(
+    last_day: date, questions: Sequence[CostQuestion], statement: Mapping[Line, Refusal]
+) -> None:
+    """Refuse to accept a cost in a year after an early end, as a report that was sent before the end may state."""
+    for question in questions:
+        refusal = statement.get(question.line) or question.stated or Refusal(0)
+        if question.line[1] > last_day.year and question.reported > refusal.ore:
+            field = name_amount(question.line)
+            raise DomainError("report.cost_after_end", field=field, line=question.label, day=last_day)
+
+
 def name_amount(line: Line) -> str:
     return f"refused-{line[1]}-{_hash_text(line)}"
 

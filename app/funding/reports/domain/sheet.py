@@ -100,6 +100,7 @@ class Sheet:
     since: date | None = None  # when the figures begin, if earlier reports were made elsewhere
     sent: Sequence[FigureCount] = ()  # its own version before a correction
     answers: Mapping[str, Any] = field(default_factory=dict)
+    last_year: int = date.max.year  # of an initiative that was ended early
 
     @property
     def year(self) -> int:
@@ -146,7 +147,17 @@ class Sheet:
 
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
-        """The budget lines to report on, by field name, including emptied ones once used."""
+        """The budget lines to report on, by field name. After an early end, no later year is asked about anew."""
+        sent = map_used_by_line(self.sent)
+        return {
+            name: line
+            for name, line in self._covered_lines.items()
+            if line.year <= self.last_year or sent.get((line.text, line.year))
+        }
+
+    @cached_property
+    def _covered_lines(self) -> dict[str, GrantedLine]:
+        """The budget lines that the report gives an amount, including emptied ones once used."""
         granted = {key: 0 for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items()) if ore}
         granted |= {(line.text, line.year): line.ore for line in self.granted}
         return {
@@ -281,12 +292,13 @@ class Sheet:
             for name, (measure, gender, breakdown) in figure_by_field.items()
             if name in self.questions and (value := self.count(name))
         ]
-        money_by_field = {name: (Measure.USED, line.year, line.text) for name, line in self.lines.items()}
+        money_by_field = {name: (Measure.USED, line.year, line.text) for name, line in self._covered_lines.items()}
         money_by_field["forecast"] = (Measure.FORECAST, self.forecast_year, "")
         return participant_counts + [
-            FigureCount(measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text)
+            FigureCount(measure, date(year, 1, 1), date(year, 12, 31), ore, breakdown=text)
             for name, (measure, year, text) in money_by_field.items()
-            if name in self.questions
+            if name in self.questions or measure is Measure.USED
+            for ore in [self.count(name) if name in self.questions else 0]
         ]
 
     def result(self, key: str) -> GoalResult:

@@ -118,6 +118,7 @@ def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], day
         replace(period, state=row.state, extended_to=row.extended_to) if (row := rows.get(period.number)) else period
         for period in periods
     ]
+    periods[:-1] = [replace(period, is_superseded=period.final) for period in periods[:-1]]
     return Schedule(initiative, periods, rows)
 
 

@@ -3,6 +3,8 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from datetime import date
+from itertools import zip_longest
 
 from sqlalchemy.orm import Session
 
@@ -19,6 +21,7 @@ from app.funding.reports.domain.acceptance import (
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule, get_schedule
+from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
 
@@ -27,6 +30,8 @@ claimed_costs: Hook[[Session, Initiative], Sequence[ClaimedCost]] = Hook()
 
 settled_versions: Hook[[Session, ReportVersion], bool] = Hook()
 """Answered by ``payments``: whether the money is settled against this version of the final report."""
+
+_CLAIM_REASON = "Enligt återkravet den"
 
 
 def _iter_accepted(schedule: Schedule) -> Iterator[tuple[int, ReportVersion]]:
@@ -37,6 +42,19 @@ def _iter_accepted(schedule: Schedule) -> Iterator[tuple[int, ReportVersion]]:
 def find_governing(schedule: Schedule) -> tuple[int, ReportVersion] | None:
     """Return the number and version of the latest accepted report. It states all that is used so far."""
     return next(reversed(list(_iter_accepted(schedule))), None)
+
+
+def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
+    """Return whether less is refused now, on some line, than at some time on a day."""
+    versions = [version for _, version in _iter_accepted(schedule)]
+    for version, successor in zip_longest(versions, versions[1:]):
+        if successor and successor.accepted_at and clock.local_date(successor.accepted_at) < since:
+            continue
+        for row in version.disallowed_costs:
+            refused_now = versions[-1].refusals.get((row.text, row.year), Refusal(0)).ore
+            if row.made_on <= since <= (row.replaced_on or date.max) and row.ore > refused_now:
+                return True
+    return False
 
 
 def load_reported_costs(session: Session, initiative: Initiative, *, always: bool = False) -> ReportedCosts:
@@ -101,7 +119,7 @@ def _list_questions(
     claimed: Sequence[ClaimedCost],
 ) -> list[CostQuestion]:
     judged = [other for _, other in _iter_accepted(schedule) if other is not version and other.refusals]
-    batch_ids = {other.batch_id for other in (version, governing, *judged) if other}
+    batch_ids = {other.batch_id for other in (version, *judged)}
     reported = {
         batch_id: map_used_by_line(counts)
         for batch_id, counts in figures.map_counts_by_batch(session, batch_ids).items()
@@ -109,14 +127,16 @@ def _list_questions(
     earlier: defaultdict[Line, list[EarlierStatement]] = defaultdict(list)
     for other in judged:
         for line, refusal in other.refusals.items():
-            earlier[line].append(EarlierStatement(other.batch.source, reported[other.batch_id].get(line, 0), refusal))
+            if refusal.reason.startswith(_CLAIM_REASON):
+                earlier[line].append(_recall_claim(refusal))
+            else:
+                amount = reported[other.batch_id].get(line, 0)
+                earlier[line].append(EarlierStatement(other.batch.source, amount, refusal))
     stated = version.refusals
     disallowed = Counter({line: refusal.ore for line, refusal in (governing.refusals if governing else {}).items()})
     for cost in claimed:
         disallowed[cost.line] += cost.ore
-        basis = reported[governing.batch_id].get(cost.line, 0) if governing and not cost.is_in_doubt else None
-        refusal = Refusal(disallowed[cost.line], describe_claim(cost))
-        earlier[cost.line].append(EarlierStatement("Återkrav, raden är antagen", basis, refusal))
+        earlier[cost.line].append(_recall_claim(Refusal(disallowed[cost.line], describe_claim(cost))))
         stated.pop(cost.line, None)
     amounts = reported[version.batch_id]
     lines = dict.fromkeys([*(line for line, ore in amounts.items() if ore), *earlier])
@@ -126,5 +146,10 @@ def _list_questions(
     ]
 
 
+def _recall_claim(refusal: Refusal) -> EarlierStatement:
+    """An old claim names no line, so there is no reported amount to propose an answer from."""
+    return EarlierStatement("Återkrav, raden är antagen", None, refusal)
+
+
 def describe_claim(cost: ClaimedCost) -> str:
-    return f"Enligt återkravet den {format_day(cost.made_on)}."
+    return f"{_CLAIM_REASON} {format_day(cost.made_on)}."

@@ -38,6 +38,8 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=schedule.rows[number].answers if number in schedule.rows else {},
     )
+    if sheet.period.final and schedule.initiative.agreed_ends_on:
+        sheet = replace(sheet, last_year=schedule.initiative.ends_on.year)
     if number in schedule.rows:
         return sheet
     if not sent:

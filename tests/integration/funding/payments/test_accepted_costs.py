@@ -7,8 +7,9 @@ from sqlalchemy import select
 
 from app.finance.ledger.queries import list_accruals
 from app.funding.payments import queries
-from app.funding.payments.domain.account import check_payable
+from app.funding.payments.domain.account import Account, LineAccount, check_payable
 from app.funding.payments.models import ClaimYear
+from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal, name_amount, name_reason
@@ -190,16 +191,19 @@ def test_the_office_states_costs_on_the_page_and_a_right_claim_is_not_called_wro
     assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="16 000", giro=GIRO)
 
 
-def test_an_earlier_refusal_is_proposed_for_an_amount_that_is_judged_and_is_not_offered_again(desk):
-    def accept_as_proposed():
+def test_the_office_is_asked_about_an_old_claim_and_its_cost_is_not_offered_again(desk):
+    def answer(amount):
         desk.session.commit()
         page = desk.clerk.get(url)
         fields = {
             control.name: control.value or ""
             for control in page.tree.xpath("//form[.//button[@value='accept']]//input")
         }
-        assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 303
-        return fields[name_amount(RENT)].replace("\xa0", "").replace(" ", ""), desk.money.get_line(RENT).left // KR
+        assert fields[name_amount(RENT)] == ""
+        assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 422
+        fields |= {"do": "accept", name_amount(RENT): amount, name_reason(RENT): TRIP}
+        assert desk.clerk.post(url, data=fields).status_code == 303
+        return desk.money.get_line(RENT).used // KR, desk.money.get_line(RENT).left // KR
 
     director = desk.actors[desk.director]
     url = f"{desk.home}/rapporter/2"
@@ -210,7 +214,7 @@ def test_an_earlier_refusal_is_proposed_for_an_amount_that_is_judged_and_is_not_
     desk.enter("aterbetalning", staff="", rent="6 000", day="2018-02-01")
 
     final = send_report(desk.session, director, desk.found, by_line(rent=3_000))
-    assert accept_as_proposed() == ("0", 0)
+    assert answer("0") == (3_000, 0)
 
     desk.session.refresh(final)
     reports.begin_correction(desk.session, actor=director, initiative=desk.found, number=2, version=final.version_id)
@@ -219,4 +223,73 @@ def test_an_earlier_refusal_is_proposed_for_an_amount_that_is_judged_and_is_not_
     answers = {name: 9_000 * KR if value == 3_000 * KR else value for name, value in final.answers.items()}
     reports.save_report(desk.session, version=final.version_id, answers=answers | {"reason": "Allt."}, **where)
     reports.send_report(desk.session, version=final.version_id, **where)
-    assert accept_as_proposed() == ("6000", 0)
+    assert answer("6000") == (3_000, 0)
+
+
+@pytest.mark.parametrize(("repaid", "owed"), [(0, 1_000), (400, 600), (1_000, 0), (5_000, 0)])
+def test_a_refused_cost_is_owed_once_beside_an_unused_advance(repaid, owed):
+    line = LineAccount(STAFF, 18_000, paid=18_000, disallowed=1_000, accepted_for_year=7_000)
+
+    assert Account([line], {}).with_repaid({STAFF: repaid}).owed == owed
+
+
+def test_a_repayment_of_a_claim_goes_on_the_line_that_owes(cashier):
+    cashier.pay(staff=40_000, rent=10_000)
+    cashier.accept_final_report(40_000, 10_000, {STAFF: Refusal(1_000 * KR, TRIP)})
+    claim_as_before(cashier, 1_000, 0)
+
+    with cashier.refused("payment.repaid_line"):
+        cashier.adjust(adjusting.record_repayment, amounts=by_line(rent=1_000), day=TODAY, to_frame=True)
+    cashier.adjust(adjusting.record_repayment, amounts=by_line(1_000), day=TODAY, to_frame=True)
+
+    assert cashier.account.get_line(STAFF).repaid == 1_000 * KR
+    assert queries.list_outstanding_claims(cashier.session) == []
+
+
+def test_a_claim_whose_refusal_is_taken_back_gets_a_warning_and_a_task(desk):
+    def restate(kronor):
+        where = {"initiative": desk.found, "number": 1, "version": report.version_id}
+        reports.restate_costs(desk.session, actor=director, statement={STAFF: Refusal(kronor * KR, TRIP)}, **where)
+        desk.session.commit()
+
+    director = desk.actors[desk.director]
+    task = "Se över återkravet för Vägen vidare"
+    desk.enter("tidigare", staff="40 000", day=str(TODAY))
+    desk.on("2018-02-01")
+    report = send_report(desk.session, director, desk.found, by_line(40_000), accept=True)
+    desk.session.flush()
+    restate(12_000)
+    assert "Om det inte är avsikten" not in desk.enter("aterkrav", amount="12 000", giro=GIRO)
+    assert task not in desk.clerk.get("/oversikt").words
+
+    restate(0)
+
+    assert "ändrade bedömningen av kostnaderna ska 0 kr" in desk.clerk.get(f"{desk.home}/pengar").words
+    assert task in desk.clerk.get("/oversikt").words
+
+
+def test_an_old_claim_that_waits_for_its_answer_is_a_task(desk):
+    desk.enter("tidigare", staff="40 000", day=str(TODAY))
+    desk.on("2018-02-01")
+    send_report(desk.session, desk.actors[desk.director], desk.found, by_line(40_000), accept=True)
+    desk.enter("aterkrav", amount="6 000", disallowed="6 000", giro=GIRO)
+    assert debts.list_undecided(desk.session) == []
+    desk.session.scalars(select(ClaimYear)).one().is_in_doubt = True
+    desk.session.commit()
+
+    assert "Ange om återkrävda kostnader ingår i rapporten för Vägen vidare" in desk.clerk.get("/oversikt").words
+
+
+def test_a_cost_that_is_accepted_after_its_money_was_released_is_named_as_such(desk):
+    desk.enter("tidigare", staff="40 000", day=str(TODAY))
+    desk.enter("aterfor", staff="40 000")
+    desk.on("2018-02-01")
+    for _ in range(2):
+        send_report(desk.session, desk.actors[desk.director], desk.found, by_line(45_000), accept=True)
+    desk.session.commit()
+
+    assert (
+        "5 000 kr av den godtagna kostnaden är redan återfört"
+        in desk.clerk.get(f"{desk.home}/pengar/slutreglera").words
+    )
+    assert "utöver det som återstår efter återföring" in list_accruals(desk.session, 2017)[0].remark
