@@ -166,6 +166,12 @@ SCRIPTS = {
     (authority.Statement,): [*HELD, ("sign_as_text_and_state", {"percent": 60})],
     (authority.Delegation,): [*PLACED, ("decide_by_delegate", {"percent": 20}), *AGREED, "request", "approve"],
     (authority.UrgentDecision,): [("decide_by_delegate", {"kind": "urgent"}), "offer_agreement"],
+    (authority.Delegation, authority.DelegateCorrection): [
+        *PLACED,
+        ("decide_by_delegate", {"percent": 80}),
+        ("decide_by_delegate", {"percent": 20}),
+        *AGREED,
+    ],
     (authority.PerCapsulam,): [*PLACED, ("ask_per_capsulam", {"percent": 80}), "answer_per_capsulam", *AGREED],
     (authority.OutsideDecision,): [
         *("propose_budget", "withdraw_budget", "register_outside", "undo_outside", "register_outside")

@@ -26,14 +26,29 @@ from tests.factories.people import PASSWORD, actor_for
 from tests.integration.decisions.matters.actions.preparing import list_budget
 from tests.integration.decisions.matters.actions.registry import BEFORE_OPENING, PERCENTS, action, cases, is_pending
 from tests.integration.decisions.matters.checks import BUDGET_YEAR
-from tests.integration.decisions.matters.model import QUORUM, BrokenInvariant, Settlement, find_in_effect, map_holders
+from tests.integration.decisions.matters.model import (
+    QUORUM,
+    REJECTED,
+    BrokenInvariant,
+    Settlement,
+    find_in_effect,
+    map_holders,
+)
 from tests.support.second_factor import build_signing_credentials
 
 
+def _corrects_own_terms(office, case, grant, decider):
+    """Tell whether one person changes the amounts of her own grant, which is still the decision in effect."""
+    earlier, earlier_grant = find_in_effect(office.paragraphs, case) or (None, None)
+    is_own = isinstance(earlier, Settlement) and earlier.decider == decider != "Styrelsen"
+    return is_own and grant != earlier_grant and REJECTED not in (grant, earlier_grant)
+
+
 def settle(office, case, grant, decision, decider):
-    """Note a decision between meetings, which must not pre-empt a meeting or replace a decision."""
+    """Note a decision between meetings, which must not pre-empt a meeting or replace another's decision."""
     own = [p for p in office.paragraphs if p.case is case and p.meeting.decides]
-    if not is_pending(office, case) or not all(paragraph.is_signed for paragraph in own):
+    is_open = is_pending(office, case) or _corrects_own_terms(office, case, grant, decider)
+    if not is_open or not all(paragraph.is_signed for paragraph in own):
         raise BrokenInvariant([("I12", f"{decision.label} settled what a meeting has, or has decided")])
     record_id = office.session.scalar(select(RecordFile.record_id).filter_by(file_version_id=decision.file_version_id))
     case.settlement = Settlement(grant, record_id, decision.label, clock.today(), decider, own)
