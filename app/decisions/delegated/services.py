@@ -170,9 +170,11 @@ def register_decision(
 
 
 def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> MatterRuling | None:
-    """Return the ruling of a decision for as long as it is in effect."""
+    """Return the ruling of a decision for as long as it is in effect and not annulled."""
     in_effect = between.find_delegate_ruling(find_matter(session, decision.case_id))
-    return in_effect.ruling if in_effect and in_effect.decision_id == decision.id else None
+    return (
+        in_effect.ruling if in_effect and in_effect.decision_id == decision.id and not in_effect.is_annulled else None
+    )
 
 
 def find_correction(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:

@@ -157,15 +157,18 @@ def classify_appeal(course: AppealCourse) -> DoubtKind | None:
 _WAITING = "Beslutsmeddelande, överenskommelse och utbetalningar väntar tills"
 _DOUBT_SENTENCES = {
     DoubtKind.ANNULLED: f"Domstolen har upphävt {{decision}}. {_WAITING} styrelsen har avgjort ärendet på nytt.",
-    DoubtKind.STAYED: f"Domstolen har beslutat om inhibition av {{decision}}. {_WAITING} inhibitionen har upphört.",
+    DoubtKind.STAYED: (
+        "Domstolen har beslutat att {decision} inte får verkställas tills vidare (inhibition). "
+        f"{_WAITING} förbudet har upphört."
+    ),
     DoubtKind.CORRECTION: f"En rättelse av {{decision}} är inte färdig. {_WAITING} den är undertecknad eller avbruten.",
-    DoubtKind.FINDING: f"Kontrollen av beslut har en anmärkning på {{decision}}. {_WAITING} kansliet har avslutat den.",
+    DoubtKind.FINDING: f"Kontrollen av beslut har en anmärkning i ärendet. {_WAITING} kansliet har avslutat den.",
     DoubtKind.APPEALED: "{decision} är överklagat. Det får ändå verkställas, om inte särskilda skäl talar mot det.",
 }
-PUBLIC_SENTENCES = {
-    DoubtKind.ANNULLED: "Domstolen har upphävt beslutet.",
-    DoubtKind.STAYED: "Beslutet är överklagat, och domstolen har beslutat att det inte får verkställas tills vidare.",
-    DoubtKind.APPEALED: "Beslutet är överklagat.",
+_PUBLIC_SENTENCES = {
+    DoubtKind.ANNULLED: "Domstolen har upphävt {decision}.",
+    DoubtKind.STAYED: "{decision} är överklagat, och domstolen har beslutat att det inte får verkställas tills vidare.",
+    DoubtKind.APPEALED: "{decision} är överklagat.",
 }
 _DOUBT_LINK_LABELS = {DoubtKind.CORRECTION: "Öppna rättelsen", DoubtKind.FINDING: "Öppna anmärkningen"}
 
@@ -184,9 +187,20 @@ class Doubt:
         return self.kind is not DoubtKind.APPEALED
 
     @property
+    def is_annulment(self) -> bool:
+        return self.kind is DoubtKind.ANNULLED
+
+    @property
     def sentence(self) -> str:
-        decision = f"beslutet ({self.reference})" if self.reference else "beslutet"
-        return capfirst(_DOUBT_SENTENCES[self.kind].format(decision=decision))
+        return self._fill_in(_DOUBT_SENTENCES[self.kind])
+
+    @property
+    def public_sentence(self) -> str:
+        """What the public is told. Only an appeal's doubt has one."""
+        return self._fill_in(_PUBLIC_SENTENCES[self.kind])
+
+    def _fill_in(self, sentence: str) -> str:
+        return capfirst(sentence.format(decision=f"beslutet ({self.reference})" if self.reference else "beslutet"))
 
     @property
     def link_label(self) -> str:

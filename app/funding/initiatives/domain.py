@@ -28,6 +28,7 @@ class InitiativeEvent(StrEnum):
     END = "end"
     REOPEN = "reopen"
     CANCEL = "cancel"
+    RESTORE = "restore"  # a court has annulled the revocation, and the board has granted anew
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,8 +118,8 @@ INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFac
             (_guard_not_settled, _guard_not_revoked),
         ),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
+        Transition(InitiativeState.CANCELLED, InitiativeEvent.RESTORE, InitiativeState.AGREED),
     ],
-    final={InitiativeState.CANCELLED: "The owner applies again."},
 )
 
 FINISHED_STATES = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})

@@ -168,6 +168,15 @@ def apply_revised_decision(session: Session, actor: Actor | None, initiative: In
     _apply_event(session, actor, initiative.id, event, "avslutade insatsen: medlen är återkallade")
 
 
+def resume_after_revocation(session: Session, actor: Actor | None, initiative: Initiative) -> None:
+    """Undo the end that a revocation gave. One that was ended early, or whose time is out, stays ended."""
+    log_text = "återupptog insatsen: medlen är beviljade på nytt"
+    if initiative.state is InitiativeState.CANCELLED:
+        _apply_event(session, actor, initiative.id, InitiativeEvent.RESTORE, log_text)
+    elif can_be_reopened(session, initiative) and not initiative.agreed_ends_on and clock.today() <= initiative.ends_on:
+        _apply_event(session, actor, initiative.id, InitiativeEvent.REOPEN, log_text)
+
+
 def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Initiative:
     """Create an initiative for an imported grant; ended if its final report was due."""
     agreement = agreement_exchange.create_imported_grant(session, actor=actor, grant=grant, case_id=case_id)

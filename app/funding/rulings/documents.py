@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import strip_abbreviation
+from app.decisions.matters.queries.appeals import is_record_annulled
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header
@@ -129,7 +130,19 @@ def _format_opening(session: Session, decision: models.ApplicationDecision, para
     letter = queries.find_replaced_letter(session, decision)
     if letter and letter.sent_at:
         replaced += f" och beslutsmeddelandet den {format_day(clock.local_date(letter.sent_at))}"
-    return f"{opening} Det här ersätter {replaced}. Grund för ändringen: {decision.cause}."
+    sentences = [opening, f"Det här ersätter {replaced}."]
+    if _replaces_annulled(session, decision):
+        sentences.append("Domstolen har upphävt det tidigare beslutet.")
+    # The letter goes on to cite the decision itself.
+    if decision.cause != f"{paragraph.paragraph_label} den {format_day(paragraph.meeting_on)}":
+        sentences.append(f"Grund för ändringen: {decision.cause}.")
+    return " ".join(sentences)
+
+
+def _replaces_annulled(session: Session, decision: models.ApplicationDecision) -> bool:
+    rows = queries.list_rulings(session, decision.application_id)
+    record_ids = {row.id: row.former_record_id for row in rows if row.former_record_id and row.id < decision.id}
+    return bool(record_ids) and is_record_annulled(session, record_ids[max(record_ids)])
 
 
 def _get_next_steps(session: Session, decision: models.ApplicationDecision, *, is_change: bool) -> tuple[str, ...]:

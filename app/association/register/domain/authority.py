@@ -34,6 +34,10 @@ SENTENCES = {
         "Bara den som fattade beslutet kan rätta det. Välj samma beslutsfattare, eller sätt upp ärendet "
         "på dagordningen för ett nytt beslut."
     ),
+    "authority.annulled": (
+        "Domstolen har upphävt beslutet, så det går inte att rätta. "
+        "Sätt upp ärendet på dagordningen för ett nytt beslut."
+    ),
     "authority.before_corrected": "Beslutet som rättas fattades den {day}. Rättelsen kan inte vara äldre än så.",
     "authority.nothing_corrected": "Fälten säger detsamma som beslutet som gäller. Ändra det som blev fel.",
     "authority.not_ready": (
@@ -90,6 +94,7 @@ class DelegateRuling:
     decided_by_id: int
     decided_on: date
     ruling: MatterRuling
+    is_annulled: bool = False
 
 
 class Situation(Protocol):
@@ -326,6 +331,8 @@ class DelegateCorrection(Authority):
         earlier = situation.delegate_ruling
         if earlier is None:
             raise DomainError("authority.not_pending")
+        if earlier.is_annulled:
+            raise DomainError("authority.annulled")
         if situation.is_before_meeting:
             raise DomainError("matter.meeting_begun")
         if earlier.decided_by_id != self.decided_by_id:

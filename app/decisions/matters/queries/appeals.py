@@ -1,16 +1,18 @@
 """The recorded appeals, the decisions that can be appealed, and what doubt there is about a decision in effect."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.register.domain.authority import Origin
 from app.association.register.models import RecordFile
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.domain import PUBLIC_SENTENCES, AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
+from app.decisions.matters.domain import AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -92,13 +94,40 @@ def list_case_appeals(session: Session, case_id: int) -> Sequence[Appeal]:
     return _list_appeals(session, Appeal.case_id == case_id)
 
 
+_IS_APPLIED_RULING = (
+    (SignedRuling.case_id == Appeal.case_id) & SignedRuling.content.is_not(None) & SignedRuling.applied_at.is_not(None)
+)
+_IS_AGAINST_RULING = exists().where(_IS_APPLIED_RULING, SignedRuling.record_id == Appeal.record_id)
+# After a decision between meetings, a delegate's ruling only corrects it.
 _IS_DECIDED_ANEW = exists().where(
-    SignedRuling.case_id == Appeal.case_id,
+    _IS_APPLIED_RULING,
     SignedRuling.record_id > Appeal.record_id,
-    SignedRuling.content.is_not(None),
-    SignedRuling.applied_at.is_not(None),
+    Appeal.paragraph_id.is_not(None) | SignedRuling.origin.not_in([Origin.DELEGATED, Origin.URGENT]),
 )
 _STANDS_ANNULLED = (Appeal.outcome == AppealOutcome.ANNULLED) & ~_IS_DECIDED_ANEW
+
+
+def has_appeals(case_id: SQLColumnExpression[int | None]) -> ColumnElement[bool]:
+    return exists().where(Appeal.case_id == case_id)
+
+
+def is_record_annulled(session: Session, record_id: int) -> bool:
+    """Tell whether a court has annulled this very decision, whatever has been decided since."""
+    return bool(_list_appeals(session, Appeal.record_id == record_id, Appeal.outcome == AppealOutcome.ANNULLED))
+
+
+def list_court_doubts(session: Session, case_id: int, record_id: int) -> list[Doubt]:
+    """List the appeals that bear on the ruling in effect, which rests on ``record_id``, the gravest first.
+
+    One against a ruling that it has replaced counts for as long as it is open, or its annulment stands.
+    """
+    still_counts = (Appeal.outcome != AppealOutcome.ANNULLED) | _STANDS_ANNULLED
+    is_inherited = (Appeal.case_id == case_id) & _IS_AGAINST_RULING & still_counts
+    return _describe_appeals(_list_appeals(session, (Appeal.record_id == record_id) | is_inherited))
+
+
+def is_ruling_annulled(session: Session, case_id: int, record_id: int) -> bool:
+    return any(doubt.is_annulment for doubt in list_court_doubts(session, case_id, record_id))
 
 
 def has_annulled_decision(session: Session, case_id: int) -> bool:
@@ -138,20 +167,24 @@ def list_decision_doubts(session: Session, case_id: int, record_id: int | None, 
     if record_id is None:
         applied = (row for row in reversed(list_applied(session, case_id)) if row.content)
         record_id = next((row.record_id for row in applied), None)
-    doubts = [*_find_open_findings(session, case_id, reference)]
+    doubts = [*_find_open_findings(session, case_id)]
     if record_id is not None:
         doubts += _find_waiting_corrections(session, record_id, reference)
-        doubts += filter(None, map(describe_appeal, _list_appeals(session, Appeal.record_id == record_id)))
+        doubts += list_court_doubts(session, case_id, record_id)
+    return _sort_by_gravity(doubts)
+
+
+def _sort_by_gravity(doubts: Iterable[Doubt]) -> list[Doubt]:
     return sorted(doubts, key=lambda doubt: list(DoubtKind).index(doubt.kind))
 
 
-def _find_open_findings(session: Session, case_id: int, reference: str) -> Iterator[Doubt]:
+def _find_open_findings(session: Session, case_id: int) -> Iterator[Doubt]:
     """Any § of the case can put its decision in doubt. A finding about an uppdrag does not."""
     statement = select(DecisionFinding.key).where(
         findings.IS_OPEN, DecisionFinding.case_id == case_id, DecisionFinding.kind != FindingKind.ASSIGNMENT
     )
     if key := session.scalar(statement.order_by(DecisionFinding.id).limit(1)):
-        yield Doubt(DoubtKind.FINDING, reference, "findings.review", {"key": key})
+        yield Doubt(DoubtKind.FINDING, "", "findings.review", {"key": key})
 
 
 def _find_waiting_corrections(session: Session, record_id: int, reference: str) -> Iterator[Doubt]:
@@ -171,8 +204,11 @@ def describe_appeal(appeal: Appeal) -> Doubt | None:
     return Doubt(kind, appeal.reference, "appeals.show", {"appeal_id": appeal.id}) if kind else None
 
 
-def describe_for_public(session: Session, meeting_id: int, label: str) -> str:
-    """Say that a § is appealed, stayed or annulled, which the end of the time to appeal would hide; else ""."""
-    appeals = (appeal for appeal in list_meeting_appeals(session, meeting_id) if appeal.label == label)
-    kinds = {classify_appeal(appeal.course) for appeal in appeals}
-    return next((sentence for kind, sentence in PUBLIC_SENTENCES.items() if kind in kinds), "")
+def _describe_appeals(appeals: Iterable[Appeal]) -> list[Doubt]:
+    return _sort_by_gravity(filter(None, map(describe_appeal, appeals)))
+
+
+def describe_for_public(session: Session, meeting_id: int, label: str) -> Doubt | None:
+    """Return the gravest doubt that appeals cast on a §, which the end of the time to appeal would hide."""
+    doubts = _describe_appeals(appeal for appeal in list_meeting_appeals(session, meeting_id) if appeal.label == label)
+    return replace(doubts[0], reference="") if doubts else None

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.services import find_funding_case, list_recusal_hints
+from app.decisions.matters.queries.appeals import is_ruling_annulled
 from app.decisions.matters.queries.between import map_ruling_decisions
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
@@ -50,7 +51,8 @@ def find_delegate_ruling(matter: Matter | None) -> DelegateRuling | None:
         return None
     for record_id, row in map_ruling_decisions(matter.session, matter.case_id).items():
         if ruling := matter.find_ruling_in_effect(record_id):
-            return DelegateRuling(row.id, row.label, row.decided_by_id, row.decided_on, ruling)
+            is_annulled = is_ruling_annulled(matter.session, matter.case_id, record_id)
+            return DelegateRuling(row.id, row.label, row.decided_by_id, row.decided_on, ruling, is_annulled)
     return None
 
 
@@ -117,7 +119,7 @@ def word_decision(
         return clauses
     if matter := find_undecided_matter(session, case_id):
         raise DomainError("matter.unanswered", field="ruling_verdict", matter=matter.title)
-    if may_correct and (earlier := find_delegate_ruling(find_matter(session, case_id))):
+    if may_correct and (earlier := find_delegate_ruling(find_matter(session, case_id))) and not earlier.is_annulled:
         raise DomainError("matter.unanswered_slip", field="ruling_verdict", label=earlier.label)
     if title := name_settled_matter(session, case_id):
         raise DomainError("matter.unanswered_settled", field="ruling_unchanged", matter=title)

@@ -51,6 +51,8 @@ class PublicGrant:
     declined_on: date | None = None
     body_name: str = ""
     cause: str = ""  # of the revision, when the decision has replaced another
+    court_status: str = ""  # "appealed", "stayed" or "annulled"
+    court_sentence: str = ""
 
     @property
     def purpose_words(self) -> tuple[str, ...]:
@@ -76,6 +78,7 @@ class GrantTotals:
     initiatives: int  # that got new money
     returned_ore: int
     has_hidden_amounts: bool
+    annulled_ore: int = 0  # a part of ``granted_ore``
 
 
 def sum_grants(grants: Sequence[PublicGrant]) -> GrantTotals:
@@ -88,6 +91,7 @@ def sum_grants(grants: Sequence[PublicGrant]) -> GrantTotals:
         initiatives=len(set(names)) if any(grant.topic for grant in granting) else len(names),
         returned_ore=-sum(ore for ore in amounts if ore < 0),
         has_hidden_amounts=len(amounts) < len(grants),
+        annulled_ore=sum(grant.granted_ore or 0 for grant in granting if grant.court_status == "annulled"),
     )
 
 
@@ -115,6 +119,7 @@ CSV_HEAD = (
     "Funding Org:Name",
     "Beneficiary Location:Name",
     "Grant Programme:Title",
+    "Court Status",
 )
 
 
@@ -146,6 +151,7 @@ def build_csv_row(grant: PublicGrant, funder: Funder) -> tuple[Cell, ...]:
         funder.name,
         ", ".join(grant.municipalities),
         grant.kind_word,
+        grant.court_status,
     )
 
 
@@ -170,6 +176,7 @@ def _build_grant_json(grant: PublicGrant, funder: Funder) -> dict[str, Any]:
         "fundingOrganization": [{"id": format_organisation_id(funder.organisation_number), "name": funder.name}],
         "beneficiaryLocation": [{"name": name} for name in grant.municipalities],
         "grantProgramme": [{"title": grant.kind_word}],
+        **({"courtStatus": grant.court_status} if grant.court_status else {}),
     }
 
 

@@ -8,6 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
+from app.decisions.matters.domain import Doubt
+from app.decisions.matters.queries.appeals import has_appeals, list_court_doubts
 from app.decisions.public_minutes.queries import map_masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
@@ -53,6 +55,7 @@ def list_public_grants(
     statement = (
         select(Application, Case.number, secrecy.is_secret(Application.id).label("is_secret"), Submission.content)
         .add_columns(cause.label("cause"), RecordedDecision.body_name)
+        .add_columns(has_appeals(Application.case_id).label("has_appeals"))
         .join(Case, Case.id == Application.case_id)
         .join(Submission, Submission.application_id == Application.id)
         .join(RecordedDecision, RecordedDecision.record_id == Application.decision_record_id)
@@ -73,9 +76,15 @@ def list_public_grants(
             masked_texts=masked_texts,
             body_name=row.body_name,
             cause=row.cause or "",
+            in_court=_find_court_doubt(session, row.Application) if row.has_appeals else None,
         )
-        for row in session.execute(statement)
+        for row in session.execute(statement).all()
     ]
+
+
+def _find_court_doubt(session: Session, application: Application) -> Doubt | None:
+    doubts = list_court_doubts(session, db.require(application.case_id), db.require(application.decision_record_id))
+    return next(iter(doubts), None)
 
 
 def get_unnamed_application_ids(session: Session) -> set[int]:
@@ -150,6 +159,7 @@ def _build_public_grant(
     masked_texts: Mapping[Application, str],
     body_name: str,
     cause: str,
+    in_court: Doubt | None,
 ) -> PublicGrant:
     is_open = is_open and _is_name_public(application, masked_texts)
     answers = content.get("sections", {}) if is_open else {}
@@ -173,6 +183,8 @@ def _build_public_grant(
         declined_on=application.declined_on,
         body_name=body_name,
         cause=cause,
+        court_status=in_court.kind.value if in_court else "",
+        court_sentence=in_court.public_sentence if in_court else "",
         topic=application.topic,
         applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",
         decided_on=day,

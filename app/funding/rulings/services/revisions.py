@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.decisions.matters.queries.appeals import is_record_annulled
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import AgreementState
@@ -115,6 +116,8 @@ def revise_decision(
         cuts.subtract(_get_amounts(decision))
         payment_revising.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
         initiative_services.apply_revised_decision(session, actor, initiative, cause)
+        if previous.kind not in GRANTING and ruling.kind in GRANTING and application.extends_id is None:
+            initiative_services.resume_after_revocation(session, actor, initiative)
     if initiative:
         payment_revising.adjust_money_after_revision(session, actor, initiative, owed_before=owed_before, cause=cause)
     session.flush()
@@ -178,7 +181,7 @@ def _check_signed(session: Session, application: Application, current: Applicati
         raise DomainError("revision.signed_postponed")
     is_granted = ruling.kind in GRANTING
     if is_granted and current.kind not in GRANTING and application.extends_id is None:
-        raise DomainError("revision.revoked")
+        _check_revocation_is_annulled(session, application)
     if is_granted and not application.form.change:
         _check_period_is_kept(application, ruling)
     if is_granted:
@@ -191,6 +194,15 @@ def _check_signed(session: Session, application: Application, current: Applicati
     increases.subtract(_get_agreed_amounts(session, application))
     for text, year in +increases:
         raise DomainError("revision.above_agreement", text=text, year=year)
+
+
+def _check_revocation_is_annulled(session: Session, application: Application) -> None:
+    """A revoked grant comes back only after a court has annulled the revocation, and before the settlement."""
+    initiative = _find_initiative(session, application)
+    is_settled = initiative is not None and any(initiative_services.settled(session, initiative))
+    record_id = application.decision_record_id
+    if is_settled or record_id is None or not is_record_annulled(session, record_id):
+        raise DomainError("revision.revoked")
 
 
 def _check_period_is_kept(application: Application, ruling: Ruling) -> None:

@@ -7,9 +7,13 @@ from sqlalchemy import select
 
 from app.association.register.services import open_case
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.domain import AppealCourse, AppealOutcome, DoubtKind
+from app.decisions.matters.queries.appeals import list_awaiting_remedy, list_decisions_between_meetings
+from app.decisions.matters.services import appeals
 from app.decisions.matters.services.audit import list_findings
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives.services import import_initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
@@ -57,6 +61,7 @@ def test_letter_and_ledger_follow_a_correction(db_session, world, office, slippe
     assert read_grants(db_session).total(Measure.GRANTED) == 9_000 * KR
     letter = letters.send_letter(db_session, actor=cycle.office(world), application_id=application.id).file_version.data
     assert letter["beslut"] == db_session.scalars(select(DelegatedDecision).filter_by(number=2)).one().clauses
+    assert "Grund för ändringen" not in letter["inledning"]
     assert list_findings(db_session) == []
     assert "rättar och ersätter Delegationsbeslut 1/2017" in read(office, second.location)
     assert "ersatt av Delegationsbeslut 2/2017" in read(office, first_url)
@@ -72,6 +77,28 @@ def test_a_correction_is_the_deciders_own_and_changes_something(db_session, worl
     assert says(office.post(DELEGATION, data=by_chair), "authority.other_delegate")
     assert office.post(DELEGATION, data=form | {"ruling_verdict": "reject"}).status_code == 422
     assert (count_rows(db_session, DelegatedDecision), application.granted_ore) == (1, 90_000 * KR)
+
+
+def test_the_court_follows_a_correction_and_an_annulled_decision_is_not_corrected(db_session, world, office, slipped):
+    application, first_url = slipped
+    actor, today = cycle.office(world), clock.today()
+    (decision,) = list_decisions_between_meetings(db_session, application.case_id)
+    appeal = appeals.record_appeal(
+        db_session, actor=actor, decision=decision, course=AppealCourse(today, stayed_on=today)
+    )
+    db_session.commit()
+
+    second_url = office.post(DELEGATION, data=open_correction(office, first_url) | grant(2_250)).location
+
+    assert [doubt.kind for doubt in list_doubts(db_session, [application.id])] == [DoubtKind.STAYED]
+    form = open_correction(office, second_url) | grant(1_000)
+    annulled = AppealCourse(today, outcome=AppealOutcome.ANNULLED, final_on=today)
+    appeals.update_appeal(db_session, actor=actor, appeal_id=appeal.id, course=annulled)
+    db_session.commit()
+    assert says(office.post(DELEGATION, data=form), "authority.annulled")
+    assert "Rätta beslutet" not in read(office, second_url)
+    assert [doubt.kind for doubt in list_doubts(db_session, [application.id])] == [DoubtKind.ANNULLED]
+    assert (list_awaiting_remedy(db_session), application.granted_ore) == ([appeal], 9_000 * KR)
 
 
 def test_words_about_a_delegates_ruling_lead_to_its_fields(db_session, world, office, slipped):

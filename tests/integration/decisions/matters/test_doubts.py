@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from io import BytesIO
 
 import pytest
@@ -14,8 +15,12 @@ from app.decisions.matters.queries import appeals as appeal_queries
 from app.decisions.matters.routes.appeals import list_tasks
 from app.decisions.matters.services import appeals, audit
 from app.funding.applications.queries.doubts import list_doubts
+from app.funding.initiatives.domain import InitiativeState
+from app.funding.initiatives.queries import find_initiative_for_application
+from app.funding.payments import queries as payment_queries
 from app.funding.payments.domain import RequestState
 from app.funding.payments.services import requesting
+from app.funding.rulings.services import letters
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.models import Paragraph
@@ -151,6 +156,7 @@ def test_an_open_finding_holds_until_it_is_closed(case, invariant):
     case.session.commit()
 
     assert case.office.do("send_letter") == IN_DOUBT
+    assert "har en anmärkning i ärendet." in case.browser.get(case.after).words
     assert "/sammantraden/beslut/kontroll/a1" in case.list_links(case.after)
     audit.close_findings(case.session, actor=case.office.actor, key="a1", shown="a1", note="Kontrollerat.")
     play(case.office, ["send_letter"])
@@ -224,6 +230,8 @@ def test_the_public_page_tells_of_the_court_until_the_appeal_is_finally_rejected
     assert list_notices() == ["Beslutet är överklagat."]
     case.record(outcome="annulled")
     assert list_notices() == ["Domstolen har upphävt beslutet."]
+    words = case.office.visitor.get(f"/beslut/{case.meeting.day.slug}/{case.paragraph.number}").words
+    assert ("Kan överklagas" in words, "Så överklagar du" in words) == (False, False)
     case.record(outcome="rejected", final_on=today())
     assert list_notices() == []
 
@@ -240,3 +248,58 @@ def test_a_stay_holds_a_decision_between_meetings(db_session, clock, new_client)
     links = office.get_writer(0).get(f"/diarium/{decision.case_id}", follow_redirects=True).tree.xpath("//a/@href")
     assert f"/sammantraden/beslut/arende/{decision.case_id}/overklagande" in links
     assert office.do("send_letter") == IN_DOUBT
+
+
+def decide_anew(case, percent):
+    play(case.office, ["reconsider", "send", "hold", ("enter_ruling", {"percent": percent}), "confirm", "lock", "sign"])
+
+
+def test_a_stay_and_an_appeal_outlast_the_decision_that_is_replaced(case):
+    case.appeal()
+    case.record(stayed_on=today())
+    decide_anew(case, 80)
+
+    assert (case.kinds, case.office.do("send_letter")) == ([DoubtKind.STAYED], IN_DOUBT)
+    case.record(stay_lifted_on=today())
+    assert case.kinds == [DoubtKind.APPEALED]
+    case.record(outcome="rejected", final_on=today())
+    assert case.kinds == []
+
+
+@pytest.mark.parametrize("state", [InitiativeState.AGREED, InitiativeState.RUNNING])
+def test_the_board_can_grant_again_after_an_annulled_revocation(case, state):
+    office, session = case.office, case.session
+    play(office, [*AGREED, "request", "approve", "list_payments", "pay"])
+    initiative = find_initiative_for_application(session, case.application.id)
+    initiative.state = state
+    granted_ore, before = case.application.granted_ore, payment_queries.get_account(session, initiative)
+    session.commit()
+    decide_anew(case, 0)
+    play(office, ["send_letter"])
+    assert payment_queries.list_outstanding_claims(session, initiative)
+    case.meeting = office.get_meeting(office.meetings[-1])
+    case.appeal(session.scalars(select(Paragraph).filter_by(record_id=case.application.decision_record_id)).one())
+    case.record(outcome="annulled", final_on=today())
+
+    decide_anew(case, 100)
+
+    assert (case.kinds, case.task_links, case.application.granted_ore, initiative.state) == ([], [], granted_ore, state)
+    account = payment_queries.get_account(session, initiative)
+    assert (account.left, account.owed) == (before.left, 0)
+    assert not payment_queries.list_outstanding_claims(session, initiative)
+    assert audit.list_findings(session) == []
+    opening = letters.send_letter(session, actor=office.actor, application_id=case.application.id).file_version.data
+    assert opening["inledning"].endswith(". Domstolen har upphävt det tidigare beslutet.")
+
+
+def test_the_public_list_tells_of_an_annulment(case):
+    visitor = case.office.visitor
+    (before,) = json.loads(visitor.get("/beviljade-insatser.json").data)["grants"]
+    case.appeal()
+    case.record(outcome="annulled", final_on=today())
+
+    words = visitor.get("/beviljade-insatser").words
+    assert "beslut som domstolen har upphävt" in words
+    assert "Domstolen har upphävt beslutet (" in words
+    assert json.loads(visitor.get("/beviljade-insatser.json").data)["grants"] == [before | {"courtStatus": "annulled"}]
+    assert visitor.get("/beviljade-insatser.csv").data.decode("utf-8-sig").rstrip().endswith(";annulled")
