@@ -124,7 +124,7 @@ def test_a_listed_payment_is_not_to_be_paid_during_a_stay_but_can_be_recorded(ca
     case.record(stayed_on=today())
 
     sheet = load_workbook(BytesIO(case.browser.get("/utbetalningar/listor/1/lista.xlsx").data), data_only=True).active
-    assert "Summa att betala: 0 kr" in [" ".join(str(row[0]).split()) for row in sheet.values]
+    assert ("Summa att betala, kr", 0) in [row[:2] for row in sheet.values]
     with pytest.raises(DomainError, match=r"payment\.only_in_doubt"):
         requesting.mark_list_paid(
             case.session, actor=case.office.actor, listed=request.payment.listed, day=klubba_clock.today()

@@ -30,6 +30,7 @@ ALLOWED = {
     (_S.RUNNING, _E.END): _S.ENDED,
     (_S.ENDED, _E.REOPEN): _S.RUNNING,
     (_S.AGREED, _E.CANCEL): _S.CANCELLED,
+    (_S.CANCELLED, _E.RESTORE): _S.AGREED,
 }
 DAY = date(2017, 4, 3)
 
