@@ -102,7 +102,7 @@ def save(maj: Visitor) -> None:
 def save_and_confirm_decision(maj: Visitor) -> None:
     """Save typed att-satser, and answer that they follow the vote."""
     save(maj)
-    maj.press("Bekräfta beslutet", "Protokoll")
+    maj.press(re.compile("^(Att-satserna följer propositionen|Beslutet utser den som vann)$"), "Protokoll")
     maj.expect_text(re.compile("^Maj Lindell har bekräftat"))
 
 

@@ -17,6 +17,7 @@ from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.meetings.agenda.queries.sent import settled_between_meetings
 from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed
+from app.meetings.minutes.services import attested, attested_immediately
 
 
 def init_app(app: Flask) -> None:
@@ -40,6 +41,8 @@ def init_app(app: Flask) -> None:
     ruling_corrected.subscribe(signed.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)
     hooks.tasks.subscribe(findings.list_tasks)
+    attested.subscribe(audit.store_caseless_findings)
+    attested_immediately.subscribe(audit.store_caseless_findings)
     upgraded.subscribe(audit.check_after_upgrade)
     worker.long_jobs.subscribe(audit.run_check_if_due)
     menu.add_item(

@@ -11,9 +11,16 @@ IMPORTED_GRANT_ADVICE = (
 )
 _DECIDING_VERB = re.compile(
     r"\b(bevilja|bifalla|avslå|återkalla|återkräva|upphäva|förlänga|avbryta|avsluta|utöka|minska|höja|sänka|anslå"
-    r"|avsätta|medfinansiera|finansiera|omfördela|dra in|ställa in|godkänna ansökan)\b",
+    r"|avsätta|medfinansiera|finansiera|omfördela|dra in|ställa in|godkänna ansökan"
+    r"|stoppa|pausa|frysa|hålla inne|betala|utbetala|tilldela)\b",
     re.IGNORECASE,
 )
+_VERDICT = re.compile(r"(bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)
+_TAKING_NOTE = re.compile(
+    r"(med godkännande )?lägga .+ till handlingarna|(anteckna|notera|ta del av|tacka för) (?!.*\batt\b).+",
+    re.IGNORECASE,
+)
+_JOINT = re.compile(r"[,;.]\s|\s(?:och|samt|men)\s")
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,3 +68,14 @@ def _has_phrase(words: str, phrase: str) -> bool:
 def may_decide_on_money(clauses: Iterable[str]) -> bool:
     """Tell whether att-satser use a verb that grants, refuses or changes. It is only a reason to read them."""
     return any(_DECIDING_VERB.search(clause) for clause in clauses)
+
+
+def states_verdict(clause: str) -> bool:
+    """Tell whether an att-sats begins by granting or refusing, as those of a ruling do."""
+    return bool(_VERDICT.match(clause))
+
+
+def only_takes_note(clauses: Iterable[str], name: str) -> bool:
+    """Tell whether every part of the att-satser notes or files something. ``name`` is never split into parts."""
+    parts = (part for clause in clauses for part in _JOINT.split(clause.replace(name, "insatsen")))
+    return all(_TAKING_NOTE.fullmatch(part.strip(" .")) for part in parts)

@@ -48,7 +48,7 @@ class MatterRuling:
         """Return the ruling with the conditions of another, except those that it has already."""
         own = str(self.terms.get(CONDITIONS) or "").splitlines()
         pairs = zip(str(added.terms[CONDITIONS]).splitlines(), added.clauses, strict=True)
-        new = {clause: condition for condition, clause in pairs if clause not in self.clauses}
+        new = {clause: condition for condition, clause in pairs if clause not in self.clauses and condition not in own}
         terms = {**self.terms, CONDITIONS: "\n".join([*own, *new.values()])}
         return replace(self, terms=terms, clauses=(*self.clauses, *new))
 

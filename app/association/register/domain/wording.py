@@ -7,7 +7,8 @@ from itertools import groupby
 from app.kernel.text.cleaning import BULLET
 from app.kernel.text.swedish import join_words
 
-CONDITION_LEAD = "beslutet gäller på villkor att "
+CONDITION_LEAD = "ställa som villkor att "
+_CONDITION_LEAD_IN_RELEASE_4 = "beslutet gäller på villkor att "
 _CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
 PARTIAL_REJECTIONS = ("och i övrigt avslå den", "i övrigt avslå ansökan")
 """How a partial grant rejects the rest: of a new application, and of a change. The reasons follow."""
@@ -66,8 +67,18 @@ def format_advice(board: str, clauses: Sequence[str]) -> tuple[str, ...]:
 
 def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str, ...]]:
     """List generated att-satser as they are worded now and were in earlier releases, the newest first."""
-    wordings = (tuple(generated), word_as_release_3(generated, reasons), word_as_release_2(generated, reasons))
+    wordings = (
+        tuple(generated),
+        word_as_release_4(generated),
+        word_as_release_3(generated, reasons),
+        word_as_release_2(generated, reasons),
+    )
     return list(dict.fromkeys(wordings))
+
+
+def word_as_release_4(generated: Sequence[str]) -> tuple[str, ...]:
+    """Return generated att-satser as 1.0.0 worded them. A condition began with other words."""
+    return tuple(re.sub(f"^{CONDITION_LEAD}", _CONDITION_LEAD_IN_RELEASE_4, clause) for clause in generated)
 
 
 def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
@@ -75,7 +86,7 @@ def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str,
 
     A partial grant had neither its reasons nor its only year, and a rejection kept the bullets of its reasons.
     """
-    return tuple(_word_clause_as_release_3(clause, reasons) for clause in generated)
+    return tuple(_word_clause_as_release_3(clause, reasons) for clause in word_as_release_4(generated))
 
 
 def _word_clause_as_release_3(clause: str, reasons: str) -> str:
@@ -92,8 +103,8 @@ def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str,
 
 
 def _word_clause_as_release_2(clause: str, reasons: str) -> str:
-    if clause.startswith(CONDITION_LEAD):
-        return _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(CONDITION_LEAD)
+    if clause.startswith(_CONDITION_LEAD_IN_RELEASE_4):
+        return _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(_CONDITION_LEAD_IN_RELEASE_4)
     ending = _format_verbatim_reasons(reasons)
     if clause.endswith(ending) and not _SEVERAL.search(reasons.strip()):
         return f"{clause.removesuffix(ending)}med motiveringen att {format_as_subclause(reasons)}"

@@ -18,7 +18,7 @@ from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import Doubt, list_doubts
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
-from app.decisions.matters.services.unruled import list_unruled
+from app.decisions.matters.services.unruled import list_caseless_of_meeting, list_unruled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -28,6 +28,7 @@ from app.kernel.jobs import worker
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import format_label
 
 
@@ -109,19 +110,36 @@ def store_findings(session: Session, findings: Collection[Finding]) -> None:
     for finding in findings:
         if finding.key in closed:
             continue
-        row = stored.pop(finding.key, None) or DecisionFinding(
-            key=finding.key,
-            kind=finding.kind,
-            invariant=finding.invariant,
-            case_id=finding.case_id,
-            paragraph_id=finding.paragraph_id,
-            found_at=clock.now(),
-        )
-        row.case_number, row.title = finding.case_number, finding.title
-        row.reference, row.sentence = finding.reference, finding.sentence
-        session.add(row)
+        _store_finding(session, finding, stored.pop(finding.key, None))
     for settled in stored.values():
         session.delete(settled)
+
+
+def _store_finding(session: Session, finding: Finding, stored: DecisionFinding | None = None) -> None:
+    row = stored or DecisionFinding(
+        key=finding.key,
+        kind=finding.kind,
+        invariant=finding.invariant,
+        case_id=finding.case_id,
+        paragraph_id=finding.paragraph_id,
+        found_at=clock.now(),
+    )
+    row.case_number = finding.case_number
+    row.title = finding.title
+    row.reference = finding.reference
+    row.sentence = finding.sentence
+    session.add(row)
+
+
+def store_caseless_findings(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Store the findings on §§ without a case at the last signature, so that nothing is paid before the next check."""
+    doubts = {_compute_key(doubt): doubt for doubt in list_caseless_of_meeting(session, attested.meeting_id)}
+    if not doubts:
+        return
+    known_keys = {row.key for row in queries.list_open(session, locked=True)} | queries.list_closed_keys(session)
+    for key, doubt in doubts.items():
+        if key not in known_keys:
+            _store_finding(session, _build_finding(session, key, doubt))
 
 
 def run_check() -> None:

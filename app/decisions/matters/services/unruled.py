@@ -8,7 +8,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.funding_cases import FundingCase, list_named_cases, may_decide_on_money
+from app.association.register.domain.funding_cases import FundingCase, list_named_cases, only_takes_note
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding
@@ -33,6 +33,12 @@ def list_unruled(session: Session) -> list[Doubt]:
     return [*linked, *_check_caseless(session, cases, board_id)]
 
 
+def list_caseless_of_meeting(session: Session, meeting_id: int) -> list[Doubt]:
+    """List what :func:`list_unruled` says of one meeting's §§ without a case."""
+    cases = register.list_funding_cases(session)
+    return list(_check_caseless(session, cases, organisation.get_board(session).id, meeting_id)) if cases else []
+
+
 def _build_doubt(case: FundingCase, paragraph_id: int, sentence: str) -> Doubt:
     """Both checks give the same key, so a finding stays the same when its § gets the case."""
     return Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, case.case_id, paragraph_id, "unruled")
@@ -46,7 +52,7 @@ def _check_case(session: Session, case: FundingCase, board_id: int) -> Iterator[
         is_deciding_body = matter.is_decided_by(signed.body_id) if matter else signed.body_id == board_id
         if not is_deciding_body or (matter and _is_dealt_with(matter, signed)):
             continue
-        if unruled.is_unanswered(session, signed.paragraph_id):
+        if unruled.list_unanswered_words(session, signed.paragraph_id):
             sentence = (
                 f"Paragrafen hör till ärendet om {case.title}, men beslutet finns bara som text och har inte fått "
                 "verkan. Kontrollera om den avgör eller ändrar något."
@@ -68,13 +74,15 @@ def _is_dealt_with(matter: Matter, signed: DecisionRecorded) -> bool:
     )
 
 
-def _check_caseless(session: Session, cases: Sequence[FundingCase], board_id: int) -> Iterator[Doubt]:
-    for paragraph, meeting in unruled.list_caseless(session, board_id):
-        if not may_decide_on_money(paragraph.texts):
+def _check_caseless(
+    session: Session, cases: Sequence[FundingCase], board_id: int, meeting_id: int | None = None
+) -> Iterator[Doubt]:
+    for paragraph, meeting in unruled.list_caseless(session, board_id, meeting_id):
+        if not paragraph.texts:
             continue
         open_cases = [case for case in cases if case.was_open_on(meeting.held_on)]
         for case in list_named_cases(open_cases, [paragraph.heading, *paragraph.texts]):
-            if unruled.is_unanswered(session, paragraph.id):
+            if not only_takes_note(unruled.list_unanswered_words(session, paragraph.id), case.name):
                 sentence = (
                     f"Paragrafen nämner {case.title}, men hör inte till något ärende och har inte fått verkan. "
                     "Kontrollera om den avgör eller ändrar något."

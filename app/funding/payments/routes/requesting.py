@@ -150,6 +150,7 @@ def write(initiative_id: int) -> ViewResponse:
         if saved:
             return redirect_to(".show", initiative_id=initiative.id, number=saved.number)
         form.version.data = open_request.version_id if open_request else 0
+    conditions = list_conditions_in_effect(session, initiative.application_ids)
     return form.render(
         "funding/payments/write.html",
         initiative=initiative,
@@ -157,6 +158,7 @@ def write(initiative_id: int) -> ViewResponse:
         due=due,
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
+        conditions=withhold_conditions(session, actor, initiative, conditions),
         holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )
 

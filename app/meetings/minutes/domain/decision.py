@@ -7,6 +7,7 @@ import hashlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
+from app.association.register.domain.funding_cases import states_verdict
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling, Verdict
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import split_att_clauses
@@ -73,6 +74,19 @@ class Decision:
     def has_own_words(self) -> bool:
         """Whether any text that won may say more than the ruling does."""
         return self.has_free_text or bool(self.worded_motions)
+
+    @property
+    def own_words(self) -> list[str]:
+        """The texts that :attr:`has_own_words` is about."""
+        texts = [clause.text for clause in self.clauses if clause.source in {ClauseSource.FREE, ClauseSource.MOTION}]
+        return [*texts, *(motion.text for motion in self.worded_motions)]
+
+    @property
+    def second_verdicts(self) -> list[Clause]:
+        """The typed att-satser that grant or refuse, beside a ruling that does."""
+        if self.ruling is None or self.ruling.verdict.postpones:
+            return []
+        return [clause for clause in self.typed if clause.source is ClauseSource.FREE and states_verdict(clause.text)]
 
     @property
     def needs_quorum(self) -> bool:

@@ -7,6 +7,7 @@ from app.association.register.domain.amounts import describe_other_amounts
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling
 from app.kernel.text.sensitive import ERASED_TEXT
 from app.kernel.text.swedish import capfirst, join_words
+from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import motions, options, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
@@ -28,6 +29,8 @@ CONFIRM_FIELD = "bekrafta"
 PROPOSAL_FELL = "förslaget föll. Ange vad som beslutades i stället."
 KEEPS_DECISION = "Ändrar inte beslutet"
 DECIDES_NOTHING = "Paragrafen varken avgör eller ändrar beslutet om"  # stored, and read by the audit
+OPEN_PARTS = (StandingPart.NONE, StandingPart.OTHER_QUESTIONS)  # where any matter may come up
+_CHANGES_NOTHING = "Texten ändrar inte beslutet"
 _ENTER_IN_FIELDS = "Ange det i så fall i beslutets fält."
 _MARK_CONDITION = "kryssa för ”Tillägget är ett villkor” i yrkandet"
 
@@ -38,6 +41,7 @@ class ConfirmationQuery:
 
     question: str
     statement: str  # what confirming it says; the signers read this
+    button: str  # the statement in short
     upholds: bool = False
 
 
@@ -55,7 +59,7 @@ def find_confirmation_query(
     question = f"En att-sats innehåller ”{ERASED_TEXT}”. Framgår det ändå vad som beslutades? Skriv annars om den."
     statement = "Beslutet framgår trots att text i en att-sats är gallrad"
     if query is None:
-        return ConfirmationQuery(question, statement)
+        return ConfirmationQuery(question, statement, "Beslutet framgår ändå")
     both = query.statement if query.upholds else f"{statement}. {query.statement}"  # what upholds is printed
     return replace(query, question=f"{question} {query.question}", statement=both)
 
@@ -68,6 +72,7 @@ def _find_query_on_words(
             f"Förslaget föll. Ändrades det tidigare beslutet om {matter} på något annat sätt? Anteckna det i så fall "
             "som ett ändringsyrkande som vann, med ändringen i yrkandets fält. Enbart text får ingen verkan.",
             f"Det tidigare beslutet om {matter} står fast",
+            "Det tidigare beslutet står fast",
             upholds=True,
         )
     if matter and decision.worded_motions and decision.ruling:
@@ -78,18 +83,21 @@ def _find_query_on_words(
             f"{_point_out_amounts(decision)}Säger {subject}, {words},{also} något annat än beslutet "
             f"om belopp, villkor eller utgång för {matter}? {_advise_on_words(paragraph, decision)}",
             f"{capfirst(subject)}{also} ändrar inte belopp, villkor eller utgång i beslutet",
+            _CHANGES_NOTHING,
         )
     if matter and decision.has_free_text and decision.ruling:
         return ConfirmationQuery(
             f"{_point_out_amounts(decision)}Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller "
             f"utgång för {matter}? {_advise_on_words(paragraph, decision)}",
             "De fritt skrivna att-satserna ändrar inte belopp, villkor eller utgång",
+            _CHANGES_NOTHING,
         )
     if matter and decision.has_own_words:
         return ConfirmationQuery(
             f"Avgör eller ändrar paragrafen beslutet om {matter}? {advice or _ENTER_IN_FIELDS} "
             "Enbart text får ingen verkan.",
             f"{DECIDES_NOTHING} {matter}",
+            "Paragrafen avgör inte ärendet",
         )
     return _find_query_on_votes(paragraph, decision)
 
@@ -97,12 +105,15 @@ def _find_query_on_words(
 def _find_query_on_votes(paragraph: ParagraphFacts, decision: Decision) -> ConfirmationQuery | None:
     if any(ballot.candidates for ballot in paragraph.deliberation.ballots):
         return ConfirmationQuery(
-            "Utser beslutet den som vann omröstningen?", "Beslutet utser den som vann omröstningen"
+            "Utser beslutet den som vann omröstningen?",
+            "Beslutet utser den som vann omröstningen",
+            "Beslutet utser den som vann",
         )
     if decision.standing.answers and _has_own_text(paragraph, decision):
         return ConfirmationQuery(
             "Att-satserna är skrivna eller ändrade för hand. Följer de propositionen och omröstningen?",
             "Att-satserna följer propositionen och omröstningen",
+            "Att-satserna följer propositionen",
         )
     return None
 
@@ -114,9 +125,7 @@ def has_fallen_without_ruling(decision: Decision) -> bool:
 
 def _point_out_amounts(decision: Decision) -> str:
     """Return a leading sentence with both figures, if the words name another amount than the ruling."""
-    texts = [clause.text for clause in decision.clauses if clause.source in {ClauseSource.FREE, ClauseSource.MOTION}]
-    texts += [motion.text for motion in decision.worded_motions]
-    sentence = describe_other_amounts(texts, decision.ruling) if decision.ruling else ""
+    sentence = describe_other_amounts(decision.own_words, decision.ruling) if decision.ruling else ""
     return sentence and f"{sentence} "
 
 

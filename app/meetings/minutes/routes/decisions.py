@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import Paragraph
 
 AS_PROPOSED, CONFIRM, RESTORE, ANNEX = "as_proposed", "confirm", "restore", "annex"
+DROP_VERDICTS = "drop_verdicts"
 
 
 def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None) -> dict[str, Any]:
@@ -58,6 +59,7 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
         if motion and paragraph.draft.ruling
         else "",
         "query": query,
+        "second_verdicts": [clause.text for clause in decision.second_verdicts] if query else [],
         "digest": decision.digest,
         "answer": None if query else paragraph.draft.confirmation,
         "may_restore": bool(fields and proposed) and not decision.standing.rejected,
@@ -90,12 +92,14 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 
 
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
-    """Confirm, update the annex or approve as proposed, if pressed; flash and False if refused."""
+    """Do what the pressed button of the decision says; flash and False if refused."""
     action = request.form.get("do")
     common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph.id}
     try:
         if action == CONFIRM:
             rulings.confirm_text(session, digest=request.form.get("digest", ""), **common_kwargs)
+        elif action == DROP_VERDICTS:
+            rulings.drop_second_verdicts(session, digest=request.form.get("digest", ""), **common_kwargs)
         elif action == ANNEX:
             rulings.update_annex(session, **common_kwargs)
         elif action == AS_PROPOSED:
@@ -113,6 +117,6 @@ def autosave_parts(facts_before: MinutesFacts, row: Paragraph) -> dict[str, Any]
     view = build_decision_view(facts, paragraph, find_ruling_fields(facts, paragraph))
     parts = {
         name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(view))
-        for name in ("summary", "decision", "query")
+        for name in ("summary", "decision", "query", "confirm")
     }
     return {"parts": parts, "hidden": {"digest": view["digest"]}}

@@ -8,15 +8,16 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
 from app.association.register import services as register
-from app.association.register.domain.funding_cases import list_named_cases
+from app.association.register.domain.funding_cases import list_named_cases, may_decide_on_money, only_takes_note
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision_checks import CONFIRM_FIELD, OPEN_PARTS
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Problem
 from app.meetings.minutes.services.access import record_audit
@@ -61,17 +62,29 @@ def set_case(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: 
 
 
 def warn_of_named_cases(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Warn of a § in words alone that names an application or a grant, and is not in the case of one."""
-    if paragraph.standing is not StandingPart.NONE or paragraph.immediate_version or paragraph.ruling:
+    """Warn of a § in words alone that names an application or a grant, or seems to decide on its own."""
+    if paragraph.standing not in OPEN_PARTS or paragraph.immediate_version or paragraph.ruling:
         return
-    if not compute_decision(facts, paragraph).has_own_words:
+    own_words = compute_decision(facts, paragraph).own_words
+    if not own_words:
         return
     cases = register.list_funding_cases(session)
-    if any(case.case_id == paragraph.case_id for case in cases):
+    if own_case := next((case for case in cases if case.case_id == paragraph.case_id), None):
+        answer = paragraph.draft.confirmation
+        if answer and not answer.upholds and may_decide_on_money(own_words):
+            sentence = (
+                f"texten ser ut att besluta om {own_case.title}, men det är bekräftat att paragrafen inte avgör "
+                "ärendet. Texten får ingen verkan."
+            )
+            yield replace(paragraph.warning("words_without_effect", sentence), field=CONFIRM_FIELD)
         return
     for case in list_named_cases(cases, [paragraph.heading, *paragraph.clauses]):
+        if only_takes_note(own_words, case.name):
+            continue
         sentence = (
             f"paragrafen nämner {case.title}, men hör inte till det ärendet och får ingen verkan på det. "
             f"Koppla paragrafen till ärende {case.number} om den beslutar något där."
         )
+        if paragraph.case_id is None and facts.body_id == organisation.get_board(session).id:
+            sentence += " Utan ärende stoppar den brev och utbetalningar där tills kansliet har kontrollerat den."
         yield replace(paragraph.warning("names_other_case", sentence), field=CASE_FIELD)

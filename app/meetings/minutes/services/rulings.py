@@ -166,6 +166,23 @@ def confirm_text(
         record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
 
 
+def drop_second_verdicts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str) -> None:
+    """Remove the typed att-satser that grant or refuse beside the ruling, as they were read.
+
+    Raises:
+        DomainError: ``decision.changed``.
+    """
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    decision = compute_decision(facts, paragraph)
+    if digest != decision.digest:
+        raise DomainError("decision.changed")
+    if dropped := {clause.key: clause.text for clause in decision.second_verdicts}:
+        remaining = tuple(clause for clause in paragraph.draft.clauses if clause.key not in dropped)
+        store_decision(session, row, replace(paragraph.draft, clauses=remaining))
+        replaced = [("Att-sats", text) for text in dropped.values()]
+        record_audit(session, actor, row, "ruled", "tog bort en egen att-sats bredvid beslutet", replaced=replaced)
+
+
 def update_annex(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
     """Let the §'s annexes show the budget or the document as its ruling adopts it.
 

@@ -10,9 +10,11 @@ import pytest
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
 from app.decisions.matters.queries import list_unconfirmed
+from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit, stating, unruled
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.services import completions
 from app.funding.preparation import queries as preparation
 from app.funding.preparation.services import rounds
@@ -180,9 +182,43 @@ def test_a_paragraph_that_was_signed_with_its_case_and_its_answer_keeps_both(db_
     assert application.state is ApplicationState.REGISTERED
 
 
-def test_a_paragraph_that_only_mentions_an_application_is_no_finding(db_session, world):
+@pytest.mark.parametrize("clause", ["stoppa alla utbetalningar till {}", "notera läget och låta {} vänta"])
+def test_the_last_signature_holds_what_a_paragraph_without_a_case_names(db_session, world, clause):
     application = create_registered(db_session, world)
-    meeting, _ = add_at_the_table(db_session, world, "Besök", f"bjuda in {application.name} till nästa sammanträde")
+    meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", clause.format(application.name))
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    (stored,) = list_open(db_session)
+    assert (stored.case_id, stored.paragraph_id) == (application.case_id, paragraph.id)
+    assert [doubt.holds for doubt in list_doubts(db_session, [application.id])] == [True]
+    assert [finding.key for finding in audit.list_findings(db_session)] == [stored.key]
+
+
+def test_a_typed_grant_is_warned_of_without_a_ruling_and_can_be_removed_beside_one(db_session, world, office):
+    application = create_registered(db_session, world)
+    meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", GRANTING, application.case_id)
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
+
+    def find_label(action):
+        return office.get(sitting.opened).tree.findtext(f".//button[@value='{action}']")
+
+    assert (find_label("confirm"), find_label("drop_verdicts")) == ("Paragrafen avgör inte ärendet", None)
+    sitting.save(do="confirm")
+    assert list_problems(db_session, meeting, paragraph) == [("freeze.words_without_effect", Severity.WARNING)]
+
+    sitting.save(**grant(90_000))
+    assert find_label("drop_verdicts") == "Ta bort den texten"
+    sitting.save(do="drop_verdicts")
+    db_session.refresh(paragraph)
+    assert paragraph.ruling
+    assert GRANTING not in paragraph.texts
+    assert list_problems(db_session, meeting, paragraph) == []
+
+
+def test_a_paragraph_that_only_takes_note_of_an_application_is_no_finding(db_session, world):
+    application = create_registered(db_session, world)
+    meeting, _ = add_at_the_table(db_session, world, "Besök", f"lägga brevet om {application.name} till handlingarna")
 
     assert register.find_funding_case(db_session, application.case_id).is_waiting
     assert sign_unasked(db_session, world, meeting) == []

@@ -410,7 +410,7 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(o
     meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     clauses = [
         "bevilja 600 000 kr under förutsättning att kommunen bidrar med lokal",
-        "beslutet gäller på villkor att rapport lämnas varje kvartal",
+        "ställa som villkor att rapport lämnas varje kvartal",
     ]
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     grant = board.build_ruling(db_session, application, conditions=["En utvärdering görs."])

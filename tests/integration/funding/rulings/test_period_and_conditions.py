@@ -134,6 +134,8 @@ def test_reviewers_confirm_the_conditions_in_effect_and_explain_early_money(db_s
     initiative = sign(db_session, world, application)
     client = new_client()
     clerk = sign_in(client, world.administrator)
+    db_session.commit()
+    assert CONDITION in client.get(f"/insatser/{initiative.id}/rekvirera").words
     kind, giro = payments.load_payee(db_session, initiative).giros[0].split()
     content = RequestContent({Key("Medfinansiering", 2018): 1000 * KR}, "Lön", kind, giro, "Bo")
     row = requesting.save_request(

@@ -152,7 +152,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             WHOLE,
             [
                 "bevilja A medfinansiering med högst 1\xa0kr för insatsen B under 2017",
-                "beslutet gäller på villkor att insatsen redovisar",
+                "ställa som villkor att insatsen redovisar",
             ],
         ),
         (
@@ -271,9 +271,10 @@ def test_a_change_of_content_without_money_is_asked_for_as_a_change():
 
 
 def test_conditions_are_still_recognised_as_release_2_worded_them():
-    clauses = ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar")
+    clauses = ("bevilja medel", "ställa som villkor att insatsen redovisar")
 
     assert word_as_release_2(clauses) == ("bevilja medel", "som villkor ange att insatsen redovisar")
+    assert ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar") in list_wordings(clauses)
 
 
 @pytest.mark.parametrize(
