@@ -98,6 +98,14 @@ def start_new_term(director: Person, chair: Person) -> None:
     director.start("Förbundet", "Personer", "Bjud in alla").press("Bjud in de markerade", people=chair.name)
 
 
+def renew_term(director: Person) -> None:
+    """Everybody goes on, under the same chair."""
+    director.start("Förbundet", "Styrelsen", "Ny mandatperiod")
+    (chair,) = director.page.tree.xpath("//select[option[@selected]='Alvik, Bengt']/@name")
+    director.press("Granska ändringarna", {chair.replace("person", "role"): "Ordförande"})
+    director.press("Spara mandatperioden")
+
+
 def confirm_seats(director: Person, count: int) -> None:
     director.start("Förbundet").press(f"Bekräfta {count} platser")
 

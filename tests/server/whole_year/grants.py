@@ -58,14 +58,28 @@ def pay(director: Person, approver: Person, *, project_code: str) -> bytes:
     return payment_list
 
 
-def report(owner: Person, director: Person, *, used: int, women: int, men: int, **fields: Any) -> None:
-    """Send in and accept the report that is due. All its participants began in the period and went on to work."""
+def report(owner: Person, director: Person, **fields: Any) -> None:
+    send_report(owner, **fields)
+    director.start("Granska .*rapport").press("Godkänn rapporten")
+
+
+def send_report(owner: Person, *, used: int, women: int, men: int, **fields: Any) -> None:
+    """Send in the report that is due. All its participants began in the period and went on to work."""
     owner.start("Skicka in .*rapport")
     for row in ("new", "ended", "why-work"):
         fields |= {f"{row}-women": women, f"{row}-men": men}
     fields |= {"from-af": women + men, owner.find_field("Använt: Medfinansiering"): used}
     owner.press("Granska och skicka in", fields, happened="Allt går enligt plan.").press("Skicka in rapporten")
-    director.start("Granska .*rapport").press("Godkänn rapporten")
+
+
+def accept_report_except(director: Person, kronor: int, reason: str) -> None:
+    director.start("Granska .*rapport")
+    fields = {director.find_field("Godtas inte: Medfin"): kronor, director.find_field("Skäl: Medfin"): reason}
+    director.press("Godkänn med avdrag|Godkänn rapporten", fields, within="Godtas inte")
+
+
+def end_early(director: Person, name: str, last_day: str) -> None:
+    director.start("Ansökningar", "Insatser", name).press("Avsluta insatsen").press("Avsluta ändå", last_day=last_day)
 
 
 def claim(director: Person, name: str, kronor: int) -> None:

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from tests.server.whole_year.association import REGISTRARS
-from tests.server.whole_year.person import Person
+from tests.server.whole_year.person import File, Person
 
 
 class Meeting:
@@ -25,6 +25,13 @@ class Meeting:
     def add_item(self, heading: str, proposal: str) -> None:
         self.open_page("Ändra dagordningen").press("Lägg till$", headings=heading).follow(f"Öppna {heading}")
         self.director.press("Spara$", {"clauses-0": proposal})
+
+    def attach(self, heading: str, file: File) -> None:
+        self.open_page("Ändra dagordningen", f"Öppna {heading}").press("Spara ärendet", file=file)
+
+    def remove_annex(self, heading: str) -> None:
+        """Remove the item's first annex, and withdraw it from those who have been summoned."""
+        self.open_page("Ändra dagordningen", f"Öppna {heading}", "Ta bort bilaga").press("Ta bort bilagan")
 
     def take_up(self, heading: str) -> None:
         """Put a waiting matter on the agenda."""
@@ -72,6 +79,21 @@ class Meeting:
 
     def open_paragraph(self, heading: str, *links: str) -> Person:
         return self.open_page("Protokoll$", rf"Öppna § \d+ .*{heading}", *links)
+
+    def grant_at_the_table(self, name: str, kronor: int) -> None:
+        """Add a § for an application that is not on the agenda, and grant it."""
+        heading = f"Ansökan om {name}"
+        self.open_page("Protokoll$").press("Lägg till paragrafen", heading=heading)
+        self.open_paragraph(heading, "Koppla till ett ärende").press("Spara ärendet", case_id=f".*{name}")
+        amount = {self.open_paragraph(heading).find_field("Belopp 2027"): kronor}
+        self.director.press("Bekräfta beslutet", amount, ruling_verdict="Bevilja")
+
+    def record_appeal(self, heading: str, day: str) -> None:
+        self.open_page("Efter mötet", "Registrera överklagande")
+        self.director.press("Registrera överklagandet", decision=f".*{heading}", appealed_on=day, court_case="812-27")
+
+    def follow_appeal(self, **fields: str) -> None:
+        self.open_page("Efter mötet").follow("Överklagande av §").press("Spara$", fields)
 
     def note_recusal(self, heading: str, member: Person) -> None:
         self.open_paragraph(heading, "Jäv$")
