@@ -54,6 +54,7 @@ sure: sure-static  ## Run the static checks, then all tests on both databases wi
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
+	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/funding/payments/machine -k every_page
 
 sure-static: lint types  ## Run the static checks only
 

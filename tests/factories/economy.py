@@ -28,22 +28,26 @@ STAFF, RENT = Key("Personal", 2017), Key("Lokal", 2017)
 
 
 @snapshot
-def create_financed_initiative(session: Session, world: World) -> tuple[Initiative, User]:
+def create_financed_initiative(session: Session, world: World, last_year: int = 2017) -> tuple[Initiative, User]:
     """Return Vägen vidare and its owner: 80 000 kr for staff and 20 000 kr for rent in 2017.
 
     Half is planned for 3 April and half for 1 September; reports are due 15 August and 1 March.
+    Each further year has the same.
     """
+    years = range(2017, last_year + 1)
+    periods = list(map(str, years))
+    report_days = [day for year in years for day in (date(year, 8, 15), date(year + 1, 3, 1))]
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
     user = create_login(session, person)
     create_seat(session, person, Role.APPLICANT)
     session.execute(text("UPDATE seat SET valid_to = NULL"))
     costs = [
-        {"category": "staff", "text": key.text, "amounts": {"2017": kronor * KR}}
+        {"category": "staff", "text": key.text, "amounts": dict.fromkeys(periods, kronor * KR)}
         for key, kronor in ((STAFF, 80_000), (RENT, 20_000))
     ]
     answers = full_answers(
-        initiative={"ends_on": "2017-12-31"},
-        budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},
+        initiative={"ends_on": f"{last_year}-12-31"},
+        budget={"periods": periods, "costs": costs, "applied": dict.fromkeys(periods, 100_000 * KR)},
     )
     application = board.create_ready_application(session, world, applicant=person, answers=answers)
     board.create_decided_application(session, world, application=application)
@@ -52,9 +56,11 @@ def create_financed_initiative(session: Session, world: World) -> tuple[Initiati
         agreement = services.begin_agreement(session, **service_args)
         terms = replace(
             read_terms(agreement),
-            budget=read_budget({"periods": ["2017"], "costs": costs}),
-            reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
-            payments=tuple(PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))),
+            budget=read_budget({"periods": periods, "costs": costs}),
+            reports=tuple(PlannedReport(day, final=day == report_days[-1]) for day in report_days),
+            payments=tuple(
+                PlannedPayment(day, 50_000 * KR) for year in years for day in (date(year, 4, 3), date(year, 9, 1))
+            ),
             owner_signatory="Gunvor Hedlund",
             our_signatory="Maj Ek",
         )

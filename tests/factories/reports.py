@@ -80,6 +80,8 @@ def send_report(
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
     if used is not None:
         answers |= {name: used.get((line.text, line.year), 0) for name, line in sheet.lines.items()}
+        used_in_year = sum(ore for (_, year), ore in used.items() if year == sheet.forecast_year)
+        answers["forecast"] = max(answers["forecast"], used_in_year)
     service_args: dict[str, Any] = {"actor": actor, "initiative": initiative, "number": schedule.owed.number}
     draft = schedule.rows.get(schedule.owed.number)
     report = services.save_report(session, version=draft.version_id if draft else 0, answers=answers, **service_args)

@@ -1,0 +1,1 @@
+"""A seeded state machine for one grant's money."""

@@ -1,0 +1,122 @@
+"""Whatever happens to a grant across New Year, every page shows what the model says is owed."""
+
+from __future__ import annotations
+
+import os
+import re
+import secrets
+from random import Random
+
+import pytest
+
+from app.funding.payments.domain.account import Key, LineAccount
+from tests.integration.funding.payments.machine.model import LINES, YEARS
+from tests.integration.funding.payments.machine.office import WEIGHTS, Office
+from tests.support.page_lint import text_of
+
+pytestmark = pytest.mark.sqlite_only
+
+RUNS = os.environ.get("MACHINE_RUNS")
+FIRST_SEED = int(os.environ.get("MACHINE_SEED") or (secrets.randbelow(10**6) if RUNS else 1))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(RUNS or 3))
+STEPS = int(os.environ.get("MACHINE_STEPS") or 25)
+AMOUNT = r"(?<![\d-])(\d{1,3}(?:\s\d{3})*)"
+
+
+def read_kronor(text):
+    return int(re.sub(r"\D", "", text) or 0)
+
+
+def find_kronor(page, pattern):
+    assert page.status_code == 200, page.request.path
+    return [read_kronor(amount) for amount in re.findall(pattern, page.words)]
+
+
+def read_year_end(page):
+    """Return the accrued cost less the unused money, and the receivable."""
+    table = page.tree.xpath("//table[contains(., 'Fordran enligt')]")
+    if not table:
+        return 0, 0
+    head, row, *_ = ([text_of(cell).replace("\u00ad", "") for cell in row] for row in table[0].iter("tr"))
+    cells = dict(zip(head, row, strict=True))
+    accrued = read_kronor(cells["Upplupen kostnad"]) - read_kronor(cells["Utbetalt men inte förbrukat"])
+    return accrued, read_kronor(cells["Fordran enligt återkrav"])
+
+
+def check_pages(office, director, owner):
+    model, home = office.model, f"/insatser/{office.initiative.id}"
+    paths = (home, f"{home}/pengar", "/utbetalningar", "/aret/2017/revision")
+    pages = {path: director.get(path) for path in paths}
+    unclaimed = {path: sum(find_kronor(page, AMOUNT + r"\skr är varken återkrävt")) for path, page in pages.items()}
+    assert unclaimed == dict.fromkeys(paths, model.unclaimed)
+
+    tasks = director.get("/oversikt")
+    if model.is_final and not model.is_settled:
+        assert "Slutreglera Vägen vidare" in tasks.words
+    else:
+        assert sum(find_kronor(tasks, rf"Återkräv {AMOUNT}\skr")) == model.unclaimed
+    assert not (model.owed and "allt är redovisat och betalt" in tasks.words)
+
+    for page in (pages[f"{home}/pengar"], owner.get(f"{home}/pengar")):
+        assert find_kronor(page, AMOUNT + r"\skr har betalats ut\.") == [sum(map(model.sum_paid, YEARS))]
+        assert sum(find_kronor(page, AMOUNT + r"\skr ska betalas tillbaka senast")) == model.claimed
+
+    if not model.is_settled:
+        inputs = owner.get(f"{home}/rekvirera").tree
+        offered = {line: "".join(inputs.xpath("//input[@name=$name]/@value", name=Key(*line).field)) for line in LINES}
+        assert {line: text for line, text in offered.items() if read_kronor(text) > model.compute_left(line)} == {}
+
+    for year in YEARS:
+        if year <= office.today.year:
+            accrued, receivable = model.compute_year_end(year)
+            assert (year, *read_year_end(director.get(f"/aret/{year}/upplupet"))) == (year, accrued or 0, receivable)
+
+
+def play(office, new_client, sign_in, script):
+    director, owner = new_client(), new_client()
+    weights = [weight * office.random.choice((0.4, 1, 1, 3)) for weight in WEIGHTS.values()]
+    for _ in range(STEPS * 20):
+        (name,) = office.random.choices(list(WEIGHTS), weights)
+        script.append(name)
+        outcome = getattr(office, name)()
+        if outcome is None:
+            script.pop()
+            continue
+        script[-1] = f"{office.today} {name} {outcome}"
+        office.session.commit()
+        sign_in(director, office.world.director)
+        sign_in(owner, office.owner_login)
+        check_pages(office, director, owner)
+        if len(script) == STEPS:
+            return
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, seed, record_property):
+    office, script = Office(db_session, clock, Random(seed)), []
+
+    try:
+        play(office, new_client, sign_in, script)
+    except Exception as error:
+        error.add_note("\n".join(script))
+        raise
+    finally:
+        record_property("steps", [step.split()[:2][-1] for step in script])
+
+    assert len(script) == STEPS
+
+
+def test_a_debt_that_klubba_forgets_is_noticed(db_session, clock, new_client, sign_in, monkeypatch):
+    office = Office(db_session, clock, Random(1))
+    monkeypatch.setattr(LineAccount, "owed", 0)
+    while office.pay():
+        pass
+    while office.report():
+        pass
+    db_session.commit()
+    director, owner = new_client(), new_client()
+    sign_in(director, office.world.director)
+    sign_in(owner, office.owner_login)
+
+    with pytest.raises(AssertionError, match="/utbetalningar"):
+        check_pages(office, director, owner)
