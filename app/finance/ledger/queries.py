@@ -22,6 +22,7 @@ from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
 from app.funding.payments.queries import sum_beyond_lines
+from app.funding.payments.queries.debts import map_groundless_waivers
 from app.kernel.core import clock
 from app.kernel.database import db
 
@@ -179,7 +180,17 @@ def read_cost_entries(session: Session, year: int, *, all_years: bool = False) -
             initiative = session.get_one(Initiative, db.require(entry.activity).initiative_id)
             if not initiative.is_own:
                 entries[place] = replace(entry, beyond_lines=sum_beyond_lines(session, initiative, year))
-    return entries
+    return [*entries, *_reverse_groundless_waivers(session, entries, year)]
+
+
+def _reverse_groundless_waivers(session: Session, entries: Sequence[Entry], year: int) -> Iterator[Entry]:
+    """Yield what takes a waiver out of the cost, as far as it has been repaid or granted since."""
+    waivers = (entry for entry in entries if entry.stage is Stage.WAIVED and entry.year == year)
+    for activity, entry in {entry.activity: entry for entry in waivers if entry.counts_on(None)}.items():
+        initiative = session.get_one(Initiative, db.require(activity).initiative_id)
+        for key, ore in map_groundless_waivers(session, initiative).items():
+            if key.year == year:
+                yield replace(entry, ore=-ore)
 
 
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:

@@ -33,6 +33,10 @@ class EndForm(Form):
 
     last_day = DateField("Insatsens sista dag")
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.last_day.flags.optional = False  # it is shown only where it is needed
+
     @property
     def service_kwargs(self) -> dict[str, Any]:
         return {"last_day": self.last_day.data}

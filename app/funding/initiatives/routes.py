@@ -389,6 +389,7 @@ def _end(grant: Initiative) -> ViewResponse:
     values = {
         "initiative": grant,
         "is_early": services.is_before_last_day(grant),
+        "warnings": services.list_ending_warnings(db.session(), grant),
         "unclaimed": sum(services.unclaimed(db.session(), grant)),
     }
     template = "funding/initiatives/end.html"

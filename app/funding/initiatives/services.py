@@ -53,6 +53,9 @@ settled: Hook[[Session, Initiative], bool] = Hook()
 unclaimed: Hook[[Session, Initiative], int] = Hook()
 """Answers with the öre that a grant's owner owes, and that are neither claimed nor waived."""
 
+ending_warnings: Hook[[Session, Initiative], list[str]] = Hook()
+"""Answers with what the office should know before it ends a grant early."""
+
 _CASE_HEADING = "Eget projekt: {}"
 
 _record_audit = audit_log.Recorder("initiative")
@@ -376,6 +379,17 @@ def end_initiative(session: Session, *, actor: Actor, initiative_id: int, last_d
     initiative.ends_on = last_day
     last_day_changed(session, actor, initiative)
     return initiative
+
+
+def list_ending_warnings(session: Session, initiative: Initiative) -> list[str]:
+    warnings = [warning for answer in ending_warnings(session, initiative) for warning in answer]
+    schedule = report_queries.get_schedule(session, initiative)
+    if reported_to := max((schedule.rows[number].ends_on for number in schedule.accepted), default=None):
+        warnings.append(
+            f"Godkända rapporter gäller tiden till och med {reported_to}. Anger du en tidigare sista dag "
+            "behöver du kontrollera att slutrapporten inte har kostnader för tiden efter den."
+        )
+    return warnings
 
 
 def is_before_last_day(initiative: Initiative) -> bool:

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.register.services import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed
-from app.funding.initiatives.services import initiative_panels, last_day_changed, settled, unclaimed
+from app.funding.initiatives.services import ending_warnings, initiative_panels, last_day_changed, settled, unclaimed
 from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
@@ -13,6 +13,7 @@ from app.funding.payments.queries import debts
 from app.funding.payments.routes import accounts, paying, requesting
 from app.funding.payments.services import accepting, adjusting
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
+from app.funding.reports.services import costs_accepted, taken
 from app.funding.reports.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -28,6 +29,9 @@ def init_app(app: Flask) -> None:
     claimed_costs.subscribe(queries.list_claimed_costs)
     settled_versions.subscribe(queries.is_settled_against)
     costs_stated.subscribe(accepting.on_costs_stated)
+    costs_accepted.subscribe(accepting.require_ground_for_waivers)
+    taken.subscribe(debts.sum_taken)
+    ending_warnings.subscribe(accounts.list_ending_warnings)
     last_day_changed.subscribe(adjusting.on_last_day_changed)
     settled.subscribe(debts.is_settled)
     unclaimed.subscribe(debts.sum_unclaimed)

@@ -29,12 +29,19 @@ from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, editing
 from app.kernel.text.sensitive import truncated_personal_numbers
 from app.kernel.text.stored_text import pack_texts, spell_out_links
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
+
+taken: Hook[[Session, Initiative], int] = Hook()
+"""Answers with the öre of a grant that are paid or approved, and not repaid."""
+
+costs_accepted: Hook[[Session, Initiative], None] = Hook()
+"""Tells that other accepted costs apply from now on. A subscriber may refuse them."""
 
 _record_audit = audit_log.Recorder("report")
 _transition = audit_log.Transitioner(REPORT_MACHINE)
@@ -193,6 +200,7 @@ def accept_report(
     elif statement:
         raise DomainError("report.costs_closed")
     _mark_accepted(session, actor, row)
+    costs_accepted(session, initiative)
     has_begun = max(initiative.starts_on, initiative.grant.signed_on) <= clock.today()
     if has_begun and initiative.state is InitiativeState.AGREED:
         initiatives.start_initiative(session, actor=actor, initiative_id=initiative.id)
@@ -218,6 +226,7 @@ def restate_costs(
     if review is None:
         raise DomainError("report.costs_closed")
     if statements.save_statement(session, actor, schedule, review, statement):
+        costs_accepted(session, initiative)
         session.refresh(row)
         flag_modified(row, "state")  # outdates the pages that show the earlier statement
         _record_audit(session, actor, row, "restated", "ändrade vilka kostnader som godtas")
@@ -255,10 +264,35 @@ def waive_report(session: Session, *, actor: Actor, initiative: Initiative, numb
     schedule = queries.get_schedule(session, initiative)
     if any(period.unsent for period in schedule.periods[: number - 1]):
         raise DomainError("report.in_order")
+    if is_needed_for_settlement(session, schedule, number):
+        raise DomainError("report.final_needed")
     _validate_reason(reason)
     row = _get_or_create_row(session, schedule, number)
     _transition(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
     row.remark = reason
+
+
+def is_needed_for_settlement(session: Session, schedule: queries.Schedule, number: int) -> bool:
+    """Return whether this is the final report of a grant that has money to account for."""
+    return schedule.period(number).final and not schedule.initiative.is_own and any(taken(session, schedule.initiative))
+
+
+def fit_final_deadline(session: Session, initiative: Initiative) -> date | None:
+    """Leave time for the final report after an early end, or take that back with it. Return the deadline, if owed."""
+    schedule = queries.get_schedule(session, initiative)
+    final = next((period for period in schedule.periods if period.final and period.owed), None)
+    if final is None:
+        return None
+    if not initiative.agreed_ends_on:
+        for row in schedule.rows.values():
+            if row.final and row.state is ReportState.DRAFT and row.number != final.number:
+                row.extended_to = None
+        return final.deadline
+    deadline = max(final.deadline, clock.today() + domain.LEAST_TIME_AFTER_END)
+    if deadline > final.deadline:
+        _get_or_create_row(session, schedule, final.number).extended_to = deadline
+        session.flush()
+    return deadline
 
 
 def extend_deadline(

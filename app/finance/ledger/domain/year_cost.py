@@ -1,7 +1,7 @@
 """What an initiative costs the association in a year: the accepted cost, within the grant. In öre."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date
 
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
@@ -55,8 +55,7 @@ def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost
     accepted = compute_accepted(used, stated + _sum_claimed_costs(ledger, year, activity, in_doubt=False))
     within_lines = accepted - sum(report.beyond_lines for report in reports)
     covered, assumed = _apply_unexplained_claims(ledger, year, activity, within_lines)
-    cost = YearCost(used, accepted - covered, used - accepted + assumed, assumed)
-    return replace(cost, waived=ledger.waived(year, activity, cost.ore))
+    return YearCost(used, accepted - covered, used - accepted + assumed, assumed, ledger.waived(year, activity))
 
 
 def _apply_unexplained_claims(ledger: Ledger, year: int, activity: Activity, accepted: int) -> tuple[int, int]:

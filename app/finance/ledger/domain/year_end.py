@@ -247,7 +247,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
             cost = (
                 compute_year_cost(ledger, year, activity)
                 if has_grant
-                else YearCost(used or 0, used or 0, 0, waived=ledger.waived(year, activity, 0))
+                else YearCost(used or 0, used or 0, 0, waived=ledger.waived(year, activity))
             )
             yield Accrual(
                 activity,

@@ -194,13 +194,9 @@ class Ledger:
         withdrawn = sum(ore for claim_id, ore in repaid_later.items() if claim_id not in claimed)
         return withdrawn + sum(max(ore, 0) for ore in claimed.values())
 
-    def waived(self, year: int, activity: Activity, cost: int) -> int:
-        """Return the waived öre that add to a year's ``cost``: at most what the owner keeps beyond it."""
-        ore = sum(entry.ore for entry in self.list_at(Stage.WAIVED, activity, year))
-        if not ore:
-            return 0
-        with_owner = self.total(Measure.PAID_FOR_YEAR, year, activity) - self.receivable(year, activity)
-        return min(ore, max(with_owner - cost, 0))
+    def waived(self, year: int, activity: Activity) -> int:
+        """Return the waived öre, which add to a year's cost."""
+        return sum(entry.ore for entry in self.list_at(Stage.WAIVED, activity, year))
 
     def approved_unpaid(self, year: int, activity: Activity, paid_by: date = date.max) -> int:
         """Return the öre of a year's approved requests that had not been paid by a day."""

@@ -276,6 +276,10 @@ SENTENCES = {
         "{amount} är varken återkrävt eller efterskänkt. Återkräv hela beloppet, eller efterskänk resten först."
     ),
     "payment.waiver_amount": "Skriv ett belopp över noll och högst {most}, som inte är återkrävt.",
+    "payment.waiver_groundless": (
+        "{line}: {amount} är efterskänkt men skulle inte längre vara utbetalt för mycket. "
+        "Makulera eftergiften på insatsens sida Ekonomi först."
+    ),
     "payment.waiver_reason": "Skriv varför medlen inte krävs tillbaka.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
     "payment.claim_disallowed": "Det som inte godtas ska vara från 0 kr till det belopp som ska återbetalas.",

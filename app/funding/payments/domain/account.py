@@ -199,11 +199,6 @@ class Account:
         return sum(line.spare for line in self.lines)
 
     @property
-    def net_left(self) -> int:
-        """The requestable öre after setting off what is owed (rule BACK)."""
-        return max(self.left - self.owed, 0)
-
-    @property
     def paid_by_year(self) -> dict[int, int]:
         """The öre paid for each year that has any, net of repayments."""
         sums = sum_by_key((line.key.year, line.paid) for line in self.lines)
@@ -385,11 +380,10 @@ def allocate_repayment(account: Account, amounts: Mapping[Key, int]) -> list[Gra
     ]
 
 
-def compute_set_off(account: Account) -> list[GrantedPart]:
-    """Return the parts that set off owed against requestable money (rule BACK)."""
-    ore, owing_lines = (min(account.owed, account.left), [line for line in account.lines if line.owed])
-    shares = _allocate_in_order(ore, enumerate(line.owed for line in owing_lines))
-    reversed_parts = allocate_repayment(account, {owing_lines[index].key: share for index, share in shares})
+def compute_set_off(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
+    """Return the parts that set off these owed amounts against requestable money (rule BACK)."""
+    ore = sum(amounts.values())
+    reversed_parts = allocate_repayment(account, amounts)
     return [
         *reversed_parts,
         *allocate_to_grants(account.with_parts_paid(reversed_parts), spread_over_lines(account, ore)),

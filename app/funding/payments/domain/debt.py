@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.account import Account, GrantedPart, Key, compute_set_off
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
@@ -52,8 +52,21 @@ class Debt:
             covered += _take(claim.ore, owed - covered, claim.years)
         return self.account.with_repaid(covered)
 
-    def allocate_waiver(self, ore: int) -> Counter[Key]:
-        """Split a waiver over the lines that no claim covers, oldest year first."""
+    @property
+    def set_off(self) -> int:
+        """The öre that a settlement sets off. What a claim asks for is not taken twice."""
+        return min(self.unclaimed, self.account.left)
+
+    @property
+    def net_left(self) -> int:
+        """The requestable öre after the set-off."""
+        return self.account.left - self.set_off
+
+    def list_set_off_parts(self) -> list[GrantedPart]:
+        return compute_set_off(self.account, self.allocate_unclaimed(self.set_off))
+
+    def allocate_unclaimed(self, ore: int) -> Counter[Key]:
+        """Split an amount over the lines that no claim covers, oldest year first."""
         return _take(ore, {line.key: line.owed for line in self.after_claims.lines})
 
 

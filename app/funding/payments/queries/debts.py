@@ -1,7 +1,5 @@
 """The one reading of what owners owe, for every page and task (rule BACK)."""
 
-from collections.abc import Sequence
-
 from sqlalchemy import Select, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
@@ -10,10 +8,11 @@ from app.funding.figures.models import Figure
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries
-from app.funding.payments.domain.account import compute_set_off
+from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
+from app.funding.reports.domain.acceptance import compute_accepted
 from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
@@ -29,10 +28,14 @@ def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim
 
 def get_debt(session: Session, initiative: Initiative) -> Debt:
     """Return an initiative's debt. While the settlement waits, it is what the set-off will leave."""
-    account = queries.get_account(session, initiative)
-    if account.owed and account.left and initiative in queries.map_unsettled_initiatives(session):
-        account = account.with_parts_paid(compute_set_off(account))
-    return Debt(account, list_open_claims(session, initiative))
+    debt = get_debt_before_set_off(session, initiative)
+    if debt.set_off and initiative in queries.map_unsettled_initiatives(session):
+        return Debt(debt.account.with_parts_paid(debt.list_set_off_parts()), debt.claims)
+    return debt
+
+
+def get_debt_before_set_off(session: Session, initiative: Initiative) -> Debt:
+    return Debt(queries.get_account(session, initiative), list_open_claims(session, initiative))
 
 
 def sum_unclaimed(session: Session, initiative: Initiative) -> int:
@@ -42,7 +45,7 @@ def sum_unclaimed(session: Session, initiative: Initiative) -> int:
 
 def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative, running or long ended, with the öre that are neither claimed nor waived."""
-    candidates = [*queries.list_lowered_initiatives(session), *_list_possibly_owing(session)]
+    candidates = [*queries.list_lowered_initiatives(session), *_map_possibly_owing(session)]
     return [
         (initiative, ore) for initiative in dict.fromkeys(candidates) if (ore := sum_unclaimed(session, initiative))
     ]
@@ -52,7 +55,7 @@ def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative whose old claim waits for the office's answer, with the number of the report."""
     return [
         (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
-        for initiative in _list_possibly_owing(session)
+        for initiative in _map_possibly_owing(session)
         if queries.get_account(session, initiative).undecided
     ]
 
@@ -69,11 +72,42 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
     """List those of :func:`has_outdated_claim` that the settlement does not yet bring up."""
-    return [initiative for initiative in _list_possibly_owing(session) if has_outdated_claim(session, initiative)]
+    return [initiative for initiative in _map_possibly_owing(session) if has_outdated_claim(session, initiative)]
 
 
-def _list_possibly_owing(session: Session) -> Sequence[Initiative]:
-    return db.memoize(session, "possibly owing", lambda: db.execute(session, _select_possibly_owing()).scalars().all())
+def list_unreported(session: Session) -> list[tuple[Initiative, int, int]]:
+    """List each grant whose final report is waived although money is paid, with that report's number and the öre."""
+    return [
+        (initiative, number, ore)
+        for initiative, number in _map_possibly_owing(session).items()
+        if number and (ore := sum_taken(session, initiative))
+    ]
+
+
+def sum_taken(session: Session, initiative: Initiative) -> int:
+    """Return the öre that are paid or approved, and not repaid."""
+    return sum(line.taken for line in queries.get_account(session, initiative).lines)
+
+
+def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key, int]:
+    """Map lines to the waived öre that are no longer paid beyond what is accepted and granted."""
+    lines = [line for line in queries.get_account(session, initiative).lines if line.waived]
+    if not lines:
+        return {}
+    reported = acceptance.load_reported_costs(session, initiative, always=True).reported
+    groundless = {}
+    for line in lines:
+        covered = min(line.in_force, compute_accepted(reported.get(line.key, 0), line.disallowed))
+        if (ore := line.waived - max(line.paid - covered, 0)) > 0:
+            groundless[line.key] = ore
+    return groundless
+
+
+def _map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
+    """Map each such grant to the number of its final report, if that is waived."""
+    return db.memoize(
+        session, "possibly owing", lambda: {row[0]: row[1] for row in db.execute(session, _select_possibly_owing())}
+    )
 
 
 @db.prepared
@@ -81,13 +115,23 @@ def _select_possibly_owing() -> db.Statement:
     """Select the grants whose accounts are worth computing, so that twenty years of settled ones cost nothing."""
     signed = initiatives.select_signed_applications()
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
+    is_waived_final = ProgressReport.final & (ProgressReport.state == ReportState.WAIVED)
     ids = union_all(
         select(signed.c.initiative_id).where(signed.c.application_id.in_(revised)),
         select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),
         _select_running_with_disallowed_costs(),
         _select_paid_beyond_final_report(),
+        select(Payment.initiative_id).where(
+            Payment.initiative_id.in_(select(ProgressReport.initiative_id).where(is_waived_final))
+        ),
     )
-    return select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id)
+    waived_number = (
+        select(func.max(ProgressReport.number))
+        .where(is_waived_final, ProgressReport.initiative_id == Initiative.id)
+        .where(ProgressReport.ends_on >= Initiative.ends_on)
+        .scalar_subquery()
+    )
+    return select(Initiative, waived_number).where(Initiative.id.in_(ids)).order_by(Initiative.id)
 
 
 def _select_running_with_disallowed_costs() -> Select[int]:

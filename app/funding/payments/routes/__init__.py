@@ -105,6 +105,9 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     for initiative in debts.list_with_outdated_claim(session):
         href = url_for("money.show", initiative_id=initiative.id)
         yield initiative.id, Task(f"Se över återkravet för {initiative.name}: bedömningen är ändrad", href)
+    for initiative, number, ore in debts.list_unreported(session):
+        text = f"Begär slutrapporten igen för {initiative.name}: {format_kronor(ore)} är inte slutredovisat"
+        yield initiative.id, Task(text, url_for("reports.report", initiative_id=initiative.id, number=number))
     for claim in queries.list_outstanding_claims(session):
         text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)

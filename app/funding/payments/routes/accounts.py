@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, abort, flash, render_template, request
+from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
@@ -256,7 +257,8 @@ def settle(initiative_id: int) -> ViewResponse:
         flash(format_error(error), "info")
         return redirect_to("reports.report", initiative_id=initiative.id, number=error.details["number"])
     claims = queries.list_outstanding_claims(db.session(), initiative)
-    form, offset = forms.StepForm(), min(account.owed, account.left)
+    form = forms.StepForm()
+    offset = debts.get_debt_before_set_off(db.session(), initiative).set_off
     debt = debts.get_debt(db.session(), initiative)
     waives = "utan-krav" in request.args
     if debt.unclaimed:
@@ -273,6 +275,16 @@ def settle(initiative_id: int) -> ViewResponse:
     return _render_claim_form(
         form, initiative, money=debt.account, debt=debt, settles=True, claims=claims, offset=offset
     )
+
+
+def list_ending_warnings(session: Session, initiative: Initiative) -> list[str]:
+    """Name the money that an early end cannot stop by itself."""
+    return [
+        f"Rekvisition {payment.request.number} på {format_kronor(payment.ore)} står på utbetalningslista "
+        f"{payment.listed.number}. Kontakta den som betalar listan, om betalningen ska stoppas."
+        for payment in queries.list_payments(session, initiative)
+        if payment.request and payment.listed and not (payment.paid_on or payment.struck_on)
+    ]
 
 
 def _is_secret(initiative: Initiative) -> bool:

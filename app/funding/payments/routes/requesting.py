@@ -128,7 +128,8 @@ def write(initiative_id: int) -> ViewResponse:
     account = queries.get_account(session, initiative)
     expected_account = account.with_usage(queries.map_reported_usage(session, initiative))
     due = queries.compute_due_now(session, initiative, expected_account)
-    due = Due() if account.unknown else due._replace(ore=min(due.ore, account.net_left))
+    debt = debts.get_debt_before_set_off(session, initiative) if account.owed else Debt(account, [])
+    due = Due() if account.unknown else due._replace(ore=min(due.ore, debt.net_left))
     form = _build_request_form(
         open_request,
         account,
@@ -158,6 +159,7 @@ def write(initiative_id: int) -> ViewResponse:
         due=due,
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
+        debt=debt,
         conditions=withhold_conditions(session, actor, initiative, conditions),
         holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )

@@ -6,7 +6,10 @@ from sqlalchemy.orm import Session
 
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import claimed_costs, queries, services
+from app.funding.payments.queries import debts
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import join_words
 
 
@@ -15,3 +18,10 @@ def on_costs_stated(session: Session, actor: Actor, initiative: Initiative, year
     claimed_costs.mark_taken_over(session, initiative, years)
     log_text = f"tog ställning till de redovisade kostnaderna för {join_words(map(str, sorted(years)))}"
     services.record_account_change(session, actor, initiative, "costs_stated", log_text)
+
+
+def require_ground_for_waivers(session: Session, initiative: Initiative) -> None:
+    """Refuse costs that leave a waiver without its debt, since it would swallow the next one."""
+    queries.lock_initiative(session, initiative)
+    for key, ore in debts.map_groundless_waivers(session, initiative).items():
+        raise DomainError("payment.waiver_groundless", line=key, amount=format_kronor(ore))

@@ -30,7 +30,7 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.payments.queries import debts
-from app.funding.reports import queries as reports
+from app.funding.reports import services as report_services
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -320,9 +320,11 @@ def _add_waivers(session: Session, adjustment: Adjustment, debt: Debt, ore: int)
             made_on=clock.today(),
             made_by=adjustment.actor.name,
         )
-        for key, share in debt.allocate_waiver(ore).items()
+        for key, share in debt.allocate_unclaimed(ore).items()
     )
     _log_adjustment(session, replace(adjustment, note=""), "waived", f"efterskänkte {format_kronor(ore)}")
+    email = render_email("funding/payments/email/debt_waived.txt", initiative=adjustment.initiative, ore=ore)
+    notifications.queue_to_owner(session, adjustment.initiative, email)
 
 
 def _account_for_debt(session: Session, adjustment: Adjustment, claim: Claim | None, *, waives: bool) -> None:
@@ -353,16 +355,19 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     services.raise_first(queries.check_costs_decided(session, adjustment.initiative, account))
     if any(line.approved for line in account.lines):
         raise DomainError("payment.under_way")
+    debt = debts.get_debt_before_set_off(session, adjustment.initiative)
     _account_for_debt(session, adjustment, claim, waives=waives)
     session.add(Settlement(report_version_id=report_version_id, made_on=clock.today()))
-    if parts := rules.compute_set_off(account):
+    if debt.set_off:
+        parts = debt.list_set_off_parts()
         columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
         services.add_payment(session, adjustment.actor, adjustment.initiative, PaymentKind.REBOOKED, parts, **columns)
-        offset = f"{format_kronor(min(account.owed, account.left))} som fanns kvar att rekvirera"
+        offset = f"{format_kronor(debt.set_off)} som fanns kvar att rekvirera"
         services.record_account_change(
             session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}"
         )
-        set_off_text = f"{offset} har räknats av från det som inte har använts."
+        ground = "använts eller inte godtas" if account.disallowed else "använts"
+        set_off_text = f"{offset} har räknats av från det som inte har {ground}."
         adjustment, account = (
             replace(adjustment, note=f"{adjustment.note} {set_off_text}".strip()),
             account.with_parts_paid(parts),
@@ -389,8 +394,7 @@ def on_last_day_changed(session: Session, actor: Actor, initiative: Initiative) 
     """Outdate open money forms and e-mail the owner, when an early end is made or taken back."""
     log_text = f"räknade om vad som kan betalas ut, med {initiative.ends_on} som sista dag"
     services.record_account_change(session, actor, initiative, "last_day", log_text)
-    periods = reports.get_schedule(session, initiative).periods
-    due_on = next((period.deadline for period in periods if period.final and period.owed), None)
+    due_on = report_services.fit_final_deadline(session, initiative)
     email = render_email("funding/payments/email/last_day_changed.txt", initiative=initiative, report_due_on=due_on)
     notifications.queue_to_owner(session, initiative, email)
 

@@ -129,6 +129,7 @@ class Period:
 
 
 _DAY = timedelta(days=1)
+LEAST_TIME_AFTER_END = timedelta(days=30)  # for the final report, from the day that an early end is registered
 _LONGEST_EXTENSION = timedelta(days=365)
 # Reports in these months are about the year or the half-year that has ended.
 _COUNTED_FROM = {2: 1, 3: 1, 8: 7}
@@ -218,6 +219,10 @@ SENTENCES = {
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
     "report.later_begun": "Perioden ingår redan i nästa rapport.",
+    "report.final_needed": (
+        "Medel är utbetalda eller godkända för utbetalning, och de slutregleras mot slutrapporten. "
+        "Har den kommit på annat sätt väljer du ”Fyll i åt insatsägaren”."
+    ),
     "report.extension_day": "Välj en dag från {earliest} till {latest}.",
     "report.cost_unanswered": (
         "{line}: en kostnad har inte godtagits tidigare. Skriv hur mycket som inte godtas i den här rapporten, eller 0."

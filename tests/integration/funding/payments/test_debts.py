@@ -8,11 +8,16 @@ import pytest
 from sqlalchemy import select
 
 from app.finance.ledger.domain.year_end import list_accruals
+from app.finance.ledger.queries import read_cost_entries
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.models import Settlement
 from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
+from app.funding.reports import queries as reports
+from app.funding.reports import services as report_services
+from app.funding.reports.domain.acceptance import Refusal
+from app.kernel.core.errors import DomainError
 from app.kernel.database.db import Base
 from tests.factories.economy import KR
 from tests.integration.funding.payments.cashier import Cashier, by_line
@@ -123,3 +128,76 @@ def test_a_disallowed_cost_is_followed_until_it_is_waived(db_session, clock):
     cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)
 
     assert debts.list_unclaimed(db_session) == []
+
+
+@pytest.mark.parametrize(("claimed", "left"), [(10_000, 8_000), (7_000, 5_000)])
+def test_what_is_claimed_is_not_set_off_as_well(db_session, clock, claimed, left):
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=70_000, rent=10_000)
+    cashier.claim(claimed)
+    cashier.accept_final_report(60_000, 18_000)
+    assert debts.get_debt(db_session, cashier.initiative).net_left == left * KR
+
+    cashier.adjust(adjusting.settle_initiative, claim=None)
+
+    assert (cashier.account.owed, cashier.account.left) == (claimed * KR, left * KR)
+    assert list_outstanding(db_session) == [claimed]
+
+
+def test_a_waiver_is_a_cost_while_another_line_is_unpaid_and_until_it_is_repaid(db_session, clock):
+    def read_year_end():
+        (accrual,) = list_accruals(2017, read_cost_entries(db_session, 2017))
+        return accrual.cost // KR, accrual.accrued // KR
+
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=50_000)
+    cashier.accept_final_report(30_000, 15_000)
+    with cashier.effects() as effects:
+        cashier.adjust(adjusting.waive_debt, ore=5_000 * KR)
+    assert effects.mail == ["Ett belopp är efterskänkt"]
+    assert read_year_end() == (50_000, 0)
+
+    cashier.adjust(adjusting.record_repayment, amounts=by_line(18_000), day=date(2018, 2, 1), to_frame=True)
+
+    assert read_year_end()[0] == 47_000
+
+
+def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, clock):
+    def accept_all():
+        schedule = reports.get_schedule(db_session, cashier.initiative)
+        number = max(schedule.accepted)
+        report = {"initiative": cashier.initiative, "number": number, "version": schedule.rows[number].version_id}
+        statement = {("Personal", 2017): Refusal(0)}
+        report_services.restate_costs(db_session, actor=cashier.director, statement=statement, **report)
+
+    cashier = Cashier(db_session, clock)
+    cashier.pay(staff=50_000)
+    accept(cashier, 30_000)
+    accept(cashier, 50_000, refused=6_000)
+    cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)
+    with pytest.raises(DomainError, match="waiver_groundless"), db_session.begin_nested():
+        accept_all()
+
+    cashier.adjust(adjusting.void_entry, row=queries.list_waivers(db_session, cashier.initiative)[0])
+    accept_all()
+
+    assert cashier.account.disallowed == 0
+
+
+@pytest.mark.both_databases
+def test_paid_money_needs_its_final_report(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    report = {"actor": cashier.director, "initiative": cashier.initiative}
+    final = reports.get_schedule(db_session, cashier.initiative).periods[-1].number
+    for number in range(1, final + 1):
+        report_services.waive_report(db_session, number=number, reason="På papper", **report)
+    assert debts.list_unreported(db_session) == []
+    cashier.pay(staff=50_000)
+    assert debts.list_unreported(db_session) == [(cashier.initiative, final, 50_000 * KR)]
+
+    version = reports.get_schedule(db_session, cashier.initiative).rows[final].version_id
+    report_services.request_waived_report(db_session, number=final, version=version, **report)
+
+    assert debts.list_unreported(db_session) == []
+    with cashier.refused("report.final_needed"):
+        report_services.waive_report(db_session, number=final, reason="På papper", **report)

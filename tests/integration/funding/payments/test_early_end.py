@@ -96,3 +96,27 @@ def test_the_button_leads_to_the_application_and_asks_for_the_true_day(desk):
     assert "Återför det som blir över" in page
     assert "– 2017-04-03" in desk.clerk.get(f"/beviljade-insatser/{desk.found.id}").words
     assert "Avslutet är ångrat" in desk.clerk.post(desk.home, data={"do": "reopen"}, follow_redirects=True).words
+
+
+def test_an_end_long_ago_leaves_time_for_the_final_report(cashier, clock):
+    def list_deadlines():
+        return [period.deadline for period in reports.get_schedule(cashier.session, cashier.initiative).periods]
+
+    agreed_deadlines = list_deadlines()
+    clock.stop("2017-11-01T12:00")
+
+    step(cashier, initiatives.end_initiative, last_day=LAST_DAY)
+    assert list_deadlines() == [date(2017, 12, 1)]
+
+    step(cashier, initiatives.reopen_initiative)
+    assert list_deadlines() == agreed_deadlines
+
+
+def test_the_question_names_a_request_that_is_on_a_list(cashier):
+    cashier.approve(40_000)
+    assert initiatives.list_ending_warnings(cashier.session, cashier.initiative) == []
+
+    requesting.create_payment_list(cashier.session, actor=cashier.director)
+
+    (warning,) = initiatives.list_ending_warnings(cashier.session, cashier.initiative)
+    assert " ".join(warning.split()).startswith("Rekvisition 1 på 40 000 kr står på utbetalningslista 1.")

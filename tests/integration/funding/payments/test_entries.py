@@ -106,7 +106,7 @@ def test_listed_payment_exceeding_final_report_is_held(desk):
     assert desk.fill(desk.clerk, "/utbetalningar/listor/1", day=TODAY).status_code == 422
     assert "är inte betald" in desk.enter("slutreglera")
     desk.step(desk.clerk, "pay", day=TODAY)
-    assert "10 000 kr mer har betalats ut" in desk.enter("slutreglera?utan-krav=1")
+    assert "10 000 kr som har betalats ut för mycket är efterskänkt" in desk.enter("slutreglera?utan-krav=1")
     assert (desk.frame, queries.list_outstanding_claims(desk.session)) == (50_000, [])
 
 

@@ -17,6 +17,7 @@ from app.funding.payments.domain import (
 )
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
+from app.funding.payments.domain.debt import Debt
 from app.kernel.core.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)
@@ -151,8 +152,8 @@ def test_what_a_year_has_lost_is_not_offered_from_the_next(staff):
 
 
 def test_rule_back_what_is_owed_is_counted_off_what_is_left():
-    assert account(paid=800, used=750).net_left == 200 + 500 - 50
-    assert account(paid=800, used=0).net_left == 0
+    assert Debt(account(paid=800, used=750), []).net_left == 200 + 500 - 50
+    assert Debt(account(paid=800, used=0), []).net_left == 0
 
 
 @pytest.mark.parametrize(
