@@ -14,7 +14,7 @@ from app.funding.payments.routes import accounts, paying, requesting
 from app.funding.payments.services import accepting, adjusting
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
 from app.funding.reports.services import costs_accepted, taken
-from app.funding.reports.statements import costs_stated
+from app.funding.reports.services.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu

@@ -27,13 +27,14 @@ from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
-from app.funding.payments import claimed_costs, domain, models
+from app.funding.payments import domain, models
 from app.funding.payments.domain import PaymentKind, RequestParticipants, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.ending import compute_ceiling
 from app.funding.payments.domain.years import YearAccount, summarize_year
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
+from app.funding.payments.queries import claimed_costs
 from app.funding.reports import queries as reports
 from app.funding.reports.domain import sheet
 from app.funding.reports.domain.acceptance import ClaimedCost, ReportedCosts, compute_accepted
@@ -77,16 +78,18 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
     has_claimed_costs = False
-    for part, paid_on, kind, claims_disallow in session.execute(
-        select(PaymentPart, Payment.paid_on, Payment.kind, claimed_costs.select_whether_any(initiative))
+    claims_disallow = claimed_costs.select_whether_any(initiative).label("claims_disallow")
+    for row in session.execute(
+        select(PaymentPart, Payment.paid_on, Payment.kind, claims_disallow)
         .join(Payment)
         .where(Payment.initiative_id == initiative.id, Payment.struck_on.is_(None))
         .order_by(PaymentPart.id)
     ):
-        sums[part.key]["paid" if paid_on else "approved"] += part.ore
-        sums[part.key]["repaid"] -= part.ore if kind is PaymentKind.REPAID else 0
+        part = row.PaymentPart
+        sums[part.key]["paid" if row.paid_on else "approved"] += part.ore
+        sums[part.key]["repaid"] -= part.ore if row.kind is PaymentKind.REPAID else 0
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
-        has_claimed_costs = claims_disallow
+        has_claimed_costs = row.claims_disallow
     for waiver in list_waivers(session, initiative) if parts else ():
         sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))

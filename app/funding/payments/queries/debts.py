@@ -106,7 +106,7 @@ def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key
 def _map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
     """Map each such grant to the number of its final report, if that is waived."""
     return db.memoize(
-        session, "possibly owing", lambda: {row[0]: row[1] for row in db.execute(session, _select_possibly_owing())}
+        session, "possibly owing", lambda: dict(db.execute(session, _select_possibly_owing()).tuples().all())
     )
 
 

@@ -99,6 +99,11 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
         if initiative not in unsettled:
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
+    yield from _iter_debt_tasks(session)
+
+
+def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
+    """Yield (initiative id, task) for debts that cannot be computed yet, and for open claims."""
     for initiative, number in debts.list_undecided(session):
         href = url_for("reports.report", initiative_id=initiative.id, number=number)
         yield initiative.id, Task(f"Ange om återkrävda kostnader ingår i rapporten för {initiative.name}", href)

@@ -1,10 +1,12 @@
 """Store what the office does not accept of a report's costs."""
 
+from __future__ import annotations
+
 from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.funding.initiatives.models import Initiative
 from app.funding.reports.domain.acceptance import Line, Refusal, validate_nothing_after, validate_statement
 from app.funding.reports.models import DisallowedCost, ReportVersion
 from app.funding.reports.queries import Schedule
@@ -12,6 +14,9 @@ from app.funding.reports.queries.acceptance import Review, describe_claim, find_
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
 
 costs_stated: Hook[[Session, Actor, Initiative, Collection[int]], None] = Hook()
 """The office has said what it does not accept for these years."""

@@ -19,13 +19,14 @@ from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.reports import documents, domain, notifications, queries, statements
+from app.funding.reports import documents, domain, notifications, queries
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries.acceptance import load_review
 from app.funding.reports.queries.sheets import build_sheet
+from app.funding.reports.services import statements
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound

@@ -1,7 +1,7 @@
 """Costs that a claim disallows, as claims did in 1.0.0. They count until a statement on a report takes them over."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 
 from sqlalchemy import ColumnElement, Exists, exists, select
@@ -17,7 +17,6 @@ from app.funding.reports.domain.acceptance import (
     count_claimed_cost,
     place_claimed_cost,
 )
-from app.kernel.core import clock
 
 
 def _build_filter(initiative: Initiative) -> ColumnElement[bool]:
@@ -59,9 +58,7 @@ def add_claimed_costs(
     return costs, claimed
 
 
-def mark_taken_over(session: Session, initiative: Initiative, years: Collection[int]) -> None:
-    """Let the office's statement replace what the claims for these years disallow, or leave unsaid."""
+def list_not_taken_over(session: Session, initiative: Initiative) -> list[ClaimYear]:
+    """List the years of claims that disallow costs, or leave it unsaid, and that no statement has replaced."""
     disallows = ClaimYear.disallowed_ore.is_(None) | (ClaimYear.disallowed_ore > 0)
-    for part in session.scalars(select(ClaimYear).where(_build_filter(initiative), disallows)):
-        if part.year in years:
-            part.taken_over_on = clock.today()
+    return list(session.scalars(select(ClaimYear).where(_build_filter(initiative), disallows)))
