@@ -106,7 +106,9 @@ def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key
 def _map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
     """Map each such grant to the number of its final report, if that is waived."""
     return db.memoize(
-        session, "possibly owing", lambda: dict(db.execute(session, _select_possibly_owing()).tuples().all())
+        session,
+        "possibly owing",
+        lambda: {row.Initiative: row.waived_number for row in db.execute(session, _select_possibly_owing())},
     )
 
 
@@ -131,7 +133,9 @@ def _select_possibly_owing() -> db.Statement:
         .where(ProgressReport.ends_on >= Initiative.ends_on)
         .scalar_subquery()
     )
-    return select(Initiative, waived_number).where(Initiative.id.in_(ids)).order_by(Initiative.id)
+    return (
+        select(Initiative, waived_number.label("waived_number")).where(Initiative.id.in_(ids)).order_by(Initiative.id)
+    )
 
 
 def _select_running_with_disallowed_costs() -> Select[int]:
