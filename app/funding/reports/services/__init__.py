@@ -328,7 +328,8 @@ def mark_past_reports_imported(session: Session, initiative: Initiative) -> None
     """Mark an imported initiative's past reports as made elsewhere, so none is late."""
     past_period = domain.merge_past_periods(queries.get_schedule(session, initiative).periods, clock.today())
     if past_period:
-        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(past_period)))
+        columns = {name: value for name, value in asdict(past_period).items() if name != "is_superseded"}
+        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **columns))
 
 
 def delete_imported_reports(session: Session, initiative: Initiative) -> None:
