@@ -79,14 +79,17 @@ def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] =
 
 
 def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
-    """Refuse a repayment that would pay off a claim and leave its debt standing on another line."""
+    """Refuse a repayment that would pay off a claim and leave a debt of its years standing on another line."""
     if debt.account.claimed_costs:  # an old claim's line is assumed, and follows the repayment
         return
     after = debt.account.with_repaid(amounts)
+    repaid_years = {key.year for key, ore in amounts.items() if ore}
+    reached = split_repayment(amounts, debt.claims)
+    years = repaid_years.union(*(claim.years for claim in debt.claims if claim.claim_id in reached))
     still_claimed = max(debt.claimed - sum(amounts.values()), 0)
     if after.owed - still_claimed > max(debt.account.owed - debt.claimed, 0):
-        line = debt.account.get_line(next(line.key for line in after.lines if line.owed))
-        raise DomainError("payment.repaid_line", field=line.key.field, line=line.key, owed=format_kronor(line.owed))
+        for line in (debt.account.get_line(line.key) for line in after.lines if line.owed and line.key.year in years):
+            raise DomainError("payment.repaid_line", field=line.key.field, line=line.key, owed=format_kronor(line.owed))
 
 
 def split_repayment(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:
