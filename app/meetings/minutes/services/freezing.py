@@ -58,17 +58,20 @@ def list_freezing_problems(
 ) -> list[Problem]:
     """Return all problems to fix or consider before the minutes are frozen (rule K6).
 
-    The checks that ask other packages can be limited to ``only`` some §§.
+    The checks that ask other packages can be limited to ``only`` some §§. The search for the names of all
+    applications and grants is then left to the lock.
     """
     left_out = list_items_left_out(session, facts.meeting_id)
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     references = warn_of_references(session, facts, facts.paragraphs)
+    searched = facts.paragraphs if only is None else ()
     return [
         *freezing.freezing_problems(facts, left_out),
         *check_stand_ins(facts),
         *_check_seats(session, facts, facts.paragraphs),
         *effects,
+        *(problem for paragraph in searched for problem in warn_of_named_cases(session, facts, paragraph)),
         *immediate,
         *references,
     ]
@@ -81,6 +84,7 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
         *immediate_problems(facts, paragraph),
         *(problem for problem in _check_seats(session, facts, [paragraph]) if problem.position == paragraph.place),
         *_effect_problems(session, facts, [paragraph]),
+        *warn_of_named_cases(session, facts, paragraph),
         *references,
     ]
 
@@ -104,7 +108,6 @@ def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence
         *(problem for paragraph in paragraphs for problem in warn_of_frame(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_decisions_between(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_changed_proposal(session, facts, paragraph)),
-        *(problem for paragraph in paragraphs for problem in warn_of_named_cases(session, facts, paragraph)),
         *(problem for problem in hook_findings if problem.position in places),
     ]
 
