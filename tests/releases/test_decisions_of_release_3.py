@@ -266,6 +266,7 @@ def test_decisions_without_effect_are_registered_again_with_their_rulings(site):
     assert "registrerar du på nytt" in site.office.get(site.map_tasks()["Delegerad"]).words
     columns = ("heading", "decided_on", "decided_by_id", "case_id", "ground", "urgency")
     amounts = {f"ruling_{name}": value for name, value in (grant(0) | {"ore_2017_0": "90 000"}).items()}
+    amounts["ruling_ends_on"] = "2017-12-31"  # the form asks, since the later years get nothing
 
     for kind, *row in site.query(f"SELECT kind, {', '.join(columns)} FROM delegated_decision"):
         typed = dict(zip(columns, row, strict=True)) | {"kind": kind}
