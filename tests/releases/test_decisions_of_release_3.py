@@ -270,7 +270,8 @@ def test_decisions_without_effect_are_registered_again_with_their_rulings(site):
 
     for kind, *row in site.query(f"SELECT kind, {', '.join(columns)} FROM delegated_decision"):
         typed = dict(zip(columns, row, strict=True)) | {"kind": kind}
-        submit(site.office, path, ruled_case_id=typed["case_id"], ruling_verdict="adopt", **typed, **amounts)
+        shown = dict.fromkeys(("ruled_case_id", "warned_case_id"), typed["case_id"])
+        submit(site.office, path, **shown, ruling_verdict="adopt", **typed, **amounts)
 
     assert [dict(site.query(GRANTED))[name] for name in names] == [90_000, 90_000]
     assert site.map_findings().keys() == WRONG.keys() - set(names)
