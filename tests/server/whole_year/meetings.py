@@ -86,7 +86,7 @@ class Meeting:
         self.open_page("Protokoll$").press("Lägg till paragrafen", heading=heading)
         self.open_paragraph(heading, "Koppla till ett ärende").press("Spara ärendet", case_id=f".*{name}")
         amount = {self.open_paragraph(heading).find_field("Belopp 2027"): kronor}
-        self.director.press("Bekräfta beslutet", amount, ruling_verdict="Bevilja")
+        self.director.press("Spara$", amount, ruling_verdict="Bevilja")
 
     def record_appeal(self, heading: str, day: str) -> None:
         self.open_page("Efter mötet", "Registrera överklagande")
