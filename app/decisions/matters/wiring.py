@@ -1,6 +1,7 @@
 """Registers the matters package with the application."""
 
 from flask import Flask
+from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import authority
@@ -12,12 +13,18 @@ from app.decisions.matters.services import audit, lifecycle, signed
 from app.decisions.matters.services.recusals import list_hints
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
+from app.kernel.core.actor import Actor
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.meetings.agenda.queries.sent import settled_between_meetings
 from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed
+from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.services import attested, attested_immediately
+
+
+def _audit_signed_minutes(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
+    audit.store_caseless_findings(session, minutes.meeting_id)
 
 
 def init_app(app: Flask) -> None:
@@ -41,8 +48,8 @@ def init_app(app: Flask) -> None:
     ruling_corrected.subscribe(signed.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)
     hooks.tasks.subscribe(findings.list_tasks)
-    attested.subscribe(audit.store_caseless_findings)
-    attested_immediately.subscribe(audit.store_caseless_findings)
+    attested.subscribe(_audit_signed_minutes)
+    attested_immediately.subscribe(_audit_signed_minutes)
     upgraded.subscribe(audit.check_after_upgrade)
     worker.long_jobs.subscribe(audit.run_check_if_due)
     menu.add_item(

@@ -28,7 +28,6 @@ from app.kernel.jobs import worker
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import format_label
 
 
@@ -131,9 +130,9 @@ def _store_finding(session: Session, finding: Finding, stored: DecisionFinding |
     session.add(row)
 
 
-def store_caseless_findings(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
+def store_caseless_findings(session: Session, meeting_id: int) -> None:
     """Store the findings on §§ without a case at the last signature, so that nothing is paid before the next check."""
-    doubts = {_compute_key(doubt): doubt for doubt in list_caseless_of_meeting(session, attested.meeting_id)}
+    doubts = {_compute_key(doubt): doubt for doubt in list_caseless_of_meeting(session, meeting_id)}
     if not doubts:
         return
     known_keys = {row.key for row in queries.list_open(session, locked=True)} | queries.list_closed_keys(session)
