@@ -1,7 +1,7 @@
 """The rows of the page after a meeting, and which of them a press carries out. Pure."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 from typing import Any
@@ -97,6 +97,19 @@ class Row:
         return f"{self.key}-{self.question}"
 
 
+@dataclass(frozen=True, slots=True)
+class Wanted:
+    """The rows that a package is asked for; all, if none is named. It may give more, but others wait meanwhile."""
+
+    rows: Sequence[Row] = ()
+
+    def has_topic(self, *topics: Topic) -> bool:
+        return not self.rows or any(row.topic in topics for row in self.rows)
+
+    def has_key(self, *keys: str) -> bool:
+        return not self.rows or any(row.key in keys for row in self.rows)
+
+
 def sort_rows(rows: Iterable[Row]) -> list[Row]:
     order = list(Topic)
     return sorted(rows, key=lambda row: order.index(row.topic))
@@ -115,6 +128,12 @@ CHANGED = "Uppgifterna har ändrats sedan du öppnade sidan. Läs raden igen."
 NEEDS_EARLIER = "Beslutsmeddelandet måste skickas först."
 NEEDS_CHOICE = "Det behöver prövas först. Skälet står på raden."
 NOT_TICKED = "Raden var inte markerad."
+GONE = "Raden finns inte längre på sidan."
+REASONS = (ALREADY_DONE, CHANGED, NEEDS_EARLIER, NEEDS_CHOICE, NOT_TICKED, GONE)
+
+ORDINARY_ROWS = 12  # a press of no more is one transaction
+ROWS_PER_TURN = 8  # of a larger one
+ROWS_PER_REQUEST = 30
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +166,46 @@ def plan_press(rows: Sequence[Row], choices: Iterable[str]) -> Plan:
         if reason:
             plan.left.append((row, reason))
     return plan
+
+
+@dataclass(slots=True)
+class Press:
+    """How far a press has come. ``done`` and ``left`` include its earlier requests, which know only the topics."""
+
+    pending: list[Row]
+    done: list[Topic] = field(default_factory=list)
+    left: list[tuple[Topic, str]] = field(default_factory=list)
+    done_keys: set[str] = field(default_factory=set)  # in this request
+
+    def choose_turn(self, *, is_ordinary: bool) -> list[Row]:
+        """Return the rows of the next transaction. Notices have one of their own, since they change the letters."""
+        if is_ordinary:
+            return self.pending
+        notices = [row for row in self.pending if row.topic is Topic.NOTICE]
+        return notices or self.pending[:ROWS_PER_TURN]
+
+    def record(self, turn: Plan, renewed: Iterable[Row]) -> None:
+        """Note a committed turn. ``renewed`` are pending rows that the turn itself has changed."""
+        self.done += [row.topic for row in turn.to_run]
+        self.done_keys |= {row.key for row in turn.to_run}
+        self.left += [(row.topic, reason) for row, reason in turn.left]
+        settled_keys = self.done_keys | {row.key for row, _ in turn.left}
+        renewed_by_key = {row.key: row for row in renewed}
+        self.pending = [renewed_by_key.get(row.key, row) for row in self.pending if row.key not in settled_keys]
+
+
+def plan_turn(rows: Sequence[Row], seen: Sequence[Row]) -> Plan:
+    """Plan for the rows that the person has ``seen`` and ticked, by what ``rows`` say of them now."""
+    plan = plan_press(rows, [row.choice for row in seen])
+    keys = {row.key for row in rows}
+    left = [(row, reason) for row, reason in plan.left if reason != NOT_TICKED]
+    return Plan(plan.to_run, left + [(row, GONE) for row in seen if row.key not in keys])
+
+
+def count_deferrable(pending: Sequence[Row], answered_keys: Collection[str]) -> int:
+    """Return how many of the last rows may wait for another request. Typed answers never do: it may not come."""
+    answered = [position for position, row in enumerate(pending, 1) if row.key in answered_keys]
+    return max(0, len(pending) - max([ROWS_PER_REQUEST, *answered]))
 
 
 def build_task(text: str, href: str, day: date, topic: Topic, due: date | None = None, rule: str = "") -> Task:

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, flash, render_template, url_for
+from flask import Blueprint, current_app, flash, render_template, request, url_for
+from sqlalchemy.exc import OperationalError
 
 from app.association.accounts.services.send_check import check_before_send
-from app.decisions.after_meeting import domain, services
-from app.decisions.after_meeting.domain import Plan, Row, Stage
+from app.decisions.after_meeting import domain, forms, services
+from app.decisions.after_meeting.domain import Press, Row, Stage, Topic
 from app.decisions.after_meeting.forms import PressForm
 from app.decisions.notice_board import queries as notice_board
 from app.kernel.core.errors import NotFound
@@ -46,37 +47,110 @@ def index(day: date) -> ViewResponse:
 @pages.post("/utfor")
 @requires(domain.CARRY_OUT)
 def carry_out(day: date) -> ViewResponse:
-    """Do what is ticked, and say what was left."""
-    session, actor = db.session(), require_actor()
-    meeting = agenda_queries.get_meeting_on(session, day)
-    authorize(domain.CARRY_OUT, meeting)
-    if not _has_attested(meeting):
-        raise NotFound
-    form = PressForm.of(services.list_rows(session, meeting, actor), is_sent=True)
-    if form.validate_on_submit() and (
-        plan := form.run_for_result(
-            services.carry_out, actor=actor, meeting_id=meeting.id, choices=form.choices, answers=form.data
+    """Do what is ticked, and say what was left. Only the turns hold the database's write lock."""
+    with db.without_lock() as session:
+        meeting = agenda_queries.get_meeting_on(session, day)
+        authorize(domain.CARRY_OUT, meeting)
+        if not _has_attested(meeting):
+            raise NotFound
+        rows = services.list_rows(session, meeting, require_actor())
+        form = PressForm.of(rows, is_sent=True)
+        is_valid = form.validate_on_submit()
+    press = forms.read_press(domain.plan_press(rows, form.choices))
+    is_stalled = is_valid and not _take_turns(form, meeting.id, press)
+    unsent_lines = _list_unsent_lines(rows, press)
+    with db.without_lock() as session:
+        meeting = agenda_queries.get_meeting_on(session, day)
+        if form.summary_errors:
+            return _render_refusal(meeting, form, press, unsent_lines)
+        if {choice.partition(":")[0] for choice in form.choices} - {row.key for row in rows}:
+            flash("Något som du markerade finns inte längre på sidan. Det är redan gjort eller behövs inte.", "info")
+        if not press.pending:
+            _flash_outcome(press)
+            if not unsent_lines:
+                return redirect_to(_ENDPOINT, day=day)
+        return render_template(
+            "decisions/after_meeting/progress.html",
+            meeting=meeting,
+            press=press,
+            total=len(press.done) + len(press.pending),
+            done_topics=_join_topics(press.done),
+            pending_topics=_join_topics(row.topic for row in press.pending),
+            continuing_fields=forms.list_continuing_fields(press),
+            unsent_lines=unsent_lines,
+            is_stalled=is_stalled,
         )
-    ):
-        _flash_outcome(plan)
-        return redirect_to(_ENDPOINT, day=day)
+
+
+def _take_turns(form: PressForm, meeting_id: int, press: Press) -> bool:
+    """Carry out this request's share, up to a refusal; False if the database fails after a part is done.
+
+    A post that does not ask for progress is carried out to its end.
+    """
+    is_ordinary = len(press.pending) <= domain.ORDINARY_ROWS
+    deferrable = domain.count_deferrable(press.pending, forms.read_own_lines()) if "progress" in request.form else 0
+    turn = None
+    while len(press.pending) > deferrable:
+        if turn:
+            db.give_way(turn.waited_seconds)
+        try:
+            turn = form.run_for_result(
+                services.take_turn,
+                actor=require_actor(),
+                meeting_id=meeting_id,
+                press=press,
+                answers=form.data,
+                is_ordinary=is_ordinary,
+            )
+        except OperationalError:
+            if not press.done:
+                raise
+            current_app.logger.exception("Utskicket efter mötet avbröts av databasen.")
+            return False
+        if turn is None:
+            break
+        press.record(turn.plan, turn.renewed)
+    return True
+
+
+def _list_unsent_lines(rows: Sequence[Row], press: Press) -> list[tuple[str, str]]:
+    """List the own lines that this press neither has sent nor will send, each after its row's title."""
+    titles = {row.key: row.title for row in rows}
+    carried_keys = press.done_keys | {row.key for row in press.pending}
+    return [
+        (titles.get(key, "Beslutsmeddelande"), text)
+        for key, text in forms.read_own_lines().items()
+        if key not in carried_keys
+    ]
+
+
+def _render_refusal(
+    meeting: Meeting, form: PressForm, press: Press, unsent_lines: Sequence[tuple[str, str]]
+) -> ViewResponse:
+    press.left = [(topic, reason) for topic, reason in press.left if reason != domain.NOT_TICKED]
+    if press.done or press.left:
+        _flash_outcome(press)
+    form.general_errors += [f"{title} skickades inte med dina egna rader: ”{text}”" for title, text in unsent_lines]
     return render_page(meeting, press=form)
 
 
-def _flash_outcome(plan: Plan) -> None:
+def _flash_outcome(press: Press) -> None:
     """Name topics and not rows, since the messages travel in a cookie."""
-    if plan.to_run:
-        flash(f"Klart: {_join_topics(plan.to_run)}.", "success")
-    elif not plan.left:
+    if press.done and press.pending:
+        count = f"{len(press.done)} av {len(press.done) + len(press.pending)}"
+        flash(f"{count} rader är utförda ({_join_topics(press.done)}). De övriga är fortfarande markerade.", "warning")
+    elif press.done:
+        flash(f"Klart: {_join_topics(press.done)}.", "success")
+    elif not press.left:
         flash("Inget fanns att skicka eller registrera.", "info")
-    for reason in dict.fromkeys(reason for _, reason in plan.left):
-        topics = _join_topics([row for row, why in plan.left if why == reason])
+    for reason in dict.fromkeys(reason for _, reason in press.left):
+        topics = _join_topics(topic for topic, why in press.left if why == reason)
         category = "info" if reason in {domain.ALREADY_DONE, domain.NOT_TICKED} else "warning"
         flash(f"{capfirst(topics)} lämnades utan åtgärd. {reason}", category)
 
 
-def _join_topics(rows: Sequence[Row]) -> str:
-    return join_words(dict.fromkeys(str(row.topic) for row in rows))
+def _join_topics(topics: Iterable[Topic]) -> str:
+    return join_words(dict.fromkeys(map(str, topics)))
 
 
 def _has_attested(meeting: Meeting) -> bool:

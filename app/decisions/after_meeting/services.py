@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from math import inf
+from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
 from app.decisions.after_meeting import domain
-from app.decisions.after_meeting.domain import Plan, Row
+from app.decisions.after_meeting.domain import Plan, Press, Row, Topic, Wanted
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
@@ -20,36 +23,74 @@ from app.meetings.agenda import queries as agenda_queries
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-rows: Hook[[Session, Meeting, Actor], Iterable[Row]] = Hook()
+rows: Hook[[Session, Meeting, Actor, Wanted], Iterable[Row]] = Hook()
 """Asked about a meeting of which something is attested. A row is ready only if the actor may carry it out."""
 
 sections: Hook[[Session, Meeting, Actor, Mapping[str, Any]], str] = Hook()
 """Asked for HTML with forms of its own. The last argument has a form that was refused, by its name."""
 
+_TURN_SECONDS = 0.25  # after this a turn begins no further row
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> list[Row]:
+
+@dataclass(frozen=True, slots=True)
+class Turn:
+    """What one transaction of a press did and left. See ``Press.record`` and ``db.give_way``."""
+
+    plan: Plan
+    renewed: list[Row]
+    waited_seconds: float
+
+
+def list_rows(session: Session, meeting: Meeting, actor: Actor, only: Sequence[Row] = ()) -> list[Row]:
+    """List the meeting's rows; with ``only``, at least those of them that still exist."""
     subscribers = filter_shown(rows, get_hidden_features(session))
-    return domain.sort_rows(row for subscriber in subscribers for row in subscriber(session, meeting, actor))
+    wanted = Wanted(only)
+    return domain.sort_rows(row for subscriber in subscribers for row in subscriber(session, meeting, actor, wanted))
 
 
-def carry_out(
-    session: Session, *, actor: Actor, meeting_id: int, choices: Iterable[str], answers: Mapping[str, Any]
-) -> Plan:
-    """Carry out the ticked rows that are still ready and unchanged. If one is refused, none is done.
+def take_turn(
+    session: Session, *, actor: Actor, meeting_id: int, press: Press, answers: Mapping[str, Any], is_ordinary: bool
+) -> Turn:
+    """Carry out the next rows of a press, or all of an ordinary one. If one is refused, none of the turn is done.
 
-    The rows are built anew under the meeting's lock, so a second press finds them done.
+    The rows are built anew under the meeting's lock, so one that is done, changed or in doubt by now is left.
     """
-    session.flush()
+    asked_at = monotonic()
     agenda_queries.lock_meeting(session, meeting_id)
-    session.expire_all()
-    meeting = agenda_queries.get_meeting(session, meeting_id)
-    plan = domain.plan_press(list_rows(session, meeting, actor), choices)
-    for row in plan.to_run:
-        try:
-            db.require(row.run)(answers.get(row.field_name))
-        except DomainError as error:
-            if row.question and error.field == row.question:
-                error.field = row.field_name
-            raise
-        session.flush()
-    return plan
+    waited_seconds = monotonic() - asked_at
+    seen = press.choose_turn(is_ordinary=is_ordinary)
+    # The last day to appeal enters the letters with the notice. That is the press's own change, and stops none.
+    has_only_notices = all(row.topic is Topic.NOTICE for row in seen)
+    letters = [row for row in press.pending if has_only_notices and row.topic is Topic.LETTER]
+    current = _rebuild_rows(session, meeting_id, actor, [*seen, *letters])
+    plan = domain.plan_turn(current, seen)
+    done = _run_rows(session, plan.to_run, answers, seconds=inf if is_ordinary else _TURN_SECONDS)
+    unchanged = domain.plan_turn(current, letters).to_run
+    unchanged_keys = {row.key for row in unchanged}
+    renewed = _rebuild_rows(session, meeting_id, actor, unchanged) if unchanged else []
+    return Turn(Plan(done, plan.left), [row for row in renewed if row.key in unchanged_keys], waited_seconds)
+
+
+def _rebuild_rows(session: Session, meeting_id: int, actor: Actor, seen: Sequence[Row]) -> list[Row]:
+    with db.memoizing(session):
+        session.expire_all()
+        return list_rows(session, agenda_queries.get_meeting(session, meeting_id), actor, seen)
+
+
+def _run_rows(session: Session, ready: Sequence[Row], answers: Mapping[str, Any], *, seconds: float) -> list[Row]:
+    """Carry out the first row, and more until the time is up; return those that were."""
+    deadline = monotonic() + seconds
+    done = []
+    with db.batch(session):
+        for row in ready:
+            try:
+                db.require(row.run)(answers.get(row.field_name))
+            except DomainError as error:
+                if row.question and error.field == row.question:
+                    error.field = row.field_name
+                raise
+            session.flush()
+            done.append(row)
+            if monotonic() >= deadline:
+                break
+    return done

@@ -9,7 +9,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
-from app.decisions.after_meeting.domain import Action, Row, Topic, describe_mail
+from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, describe_mail
 from app.decisions.circulation import domain, queries, services
 from app.decisions.circulation.domain import Audience, Delivery, Recipient
 from app.decisions.circulation.services import SignedMinutes
@@ -31,7 +31,9 @@ _HOW = {
 }
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
+    if not wanted.has_topic(Topic.MINUTES):
+        return
     minutes = services.find_signed_minutes(session, meeting) if actor.may(domain.CIRCULATE_MINUTES, meeting) else None
     if minutes is None:
         return

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import MANAGE_ASSOCIATION, REGULAR_SEATS, BodyKind
 from app.association.organisation.domain.offices import Office, covers
-from app.decisions.after_meeting.domain import Action, Row, Topic
+from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted
 from app.decisions.elections import domain, queries, services
 from app.decisions.elections.domain import Election
 from app.decisions.elections.forms import EnterForm
@@ -53,7 +53,9 @@ def enter(day: date, key: str) -> ViewResponse:
     return form.render("decisions/elections/enter.html", meeting=meeting, election=election)
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
+    if not wanted.has_topic(Topic.OFFICES):
+        return
     if not actor.may(MANAGE_ASSOCIATION) or meeting.body.kind is not BodyKind.BOARD:
         return
     board = queries.load_elections(session)

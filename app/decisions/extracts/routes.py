@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import may_email
 from app.association.register.domain import CasePanel
-from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
+from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
 from app.decisions.circulation.services.sensitivity import format_front_place, list_extract_findings
 from app.decisions.extracts import domain, queries, services
 from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, DeliveryState
@@ -159,8 +159,10 @@ def index(day: date) -> ViewResponse:
     return redirect_to("after.index", day=day)
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
     """Yield a row for each recipient, except applicants, who get a decision letter."""
+    if not wanted.has_topic(Topic.EXTRACT):
+        return
     if not actor.may(domain.READ_DISPATCHES, meeting):
         return
     may_send = actor.may(domain.SEND_EXTRACTS, meeting)

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
 from app.association.register.domain import CasePanel, DecisionCited
-from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
+from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
@@ -414,8 +414,10 @@ _REMINDER_PERIOD = timedelta(days=60)
 """How long after the meeting the office is reminded; nothing compels anybody to publish."""
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> list[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> list[Row]:
     """Return the row on publication. The press never does it: somebody has to read what is masked."""
+    if not wanted.has_topic(Topic.PUBLICATION):
+        return []
     if meeting.state not in ATTESTED:
         return []
     newest = queries.find_latest_version_status(session, meeting.id)

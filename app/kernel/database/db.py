@@ -7,6 +7,7 @@ version the same order with a lock, and runs any other request again if it loses
 
 from __future__ import annotations
 
+import time
 import zlib
 from collections import namedtuple
 from collections.abc import Callable, Iterator
@@ -80,6 +81,7 @@ def execute(executor: Session | Connection, statement: Statement | BoundStatemen
 R = TypeVar("R")
 
 _BUSY_TIMEOUT_MS = time_limits.LOCK_SECONDS * 1000
+_PAUSE_SECONDS = 0.15
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",  # a commit survives a power cut
@@ -330,6 +332,60 @@ def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     if key not in cache:
         cache[key] = load()
     return cast("R", cache[key])
+
+
+@contextmanager
+def memoizing(session: Session) -> Iterator[None]:
+    """Let ``memoize`` remember in a writable session, for a block that only reads."""
+    session.flush()
+    session.info["remembered"] = {}
+    try:
+        yield
+    finally:
+        del session.info["remembered"]
+
+
+@contextmanager
+def batch(session: Session) -> Iterator[None]:
+    """Mark a series of like writes within one transaction, for ``memoize_in_batch``."""
+    session.info["batch"] = {}
+    try:
+        yield
+    finally:
+        del session.info["batch"]
+
+
+def memoize_in_batch(session: Session, key: str, load: Callable[[], R]) -> R:
+    """As ``memoize``, but also once for a whole ``batch``. Only for what no batch's writes can change."""
+    cache = session.info.get("batch")
+    if cache is None:
+        return memoize(session, key, load)
+    if key not in cache:
+        cache[key] = load()
+    return cast("R", cache[key])
+
+
+@contextmanager
+def without_lock() -> Iterator[Session]:
+    """Commit the request's session, and give the block a read-only one in its place, which holds up nobody."""
+    with transaction() as writing:
+        pass
+    with new_session(read_only=True) as reading:
+        g.db_session = reading
+        try:
+            yield reading
+        finally:
+            g.db_session = writing
+
+
+def give_way(waited_seconds: float) -> None:
+    """Pause between two transactions of a long task, so that those who wait for SQLite's lock get it.
+
+    SQLite has no queue: a waiter tries again every 0.1 s. A task that had to wait for its own last turn
+    pauses longer, or two such tasks would fill each other's pauses.
+    """
+    if engine().dialect.name == "sqlite":
+        time.sleep(_PAUSE_SECONDS + 2 * min(waited_seconds, 1))
 
 
 def session() -> Session:

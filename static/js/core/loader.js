@@ -38,6 +38,7 @@ const MODULES = [
   ["[data-date-picker]", "../forms/date-picker.js"],
   ["[data-passkey]", "../forms/passkey.js"],
   ["form[data-auto-submit]", "../forms/auto-submit.js"],
+  ["[data-submit-status]", "../forms/submit-status.js"],
   ["[data-untouched]", "../forms/proposal-note.js"],
   ["[data-forget]", "../autosave/delete-drafts.js"],
   ["[data-ballot]", "../meetings/ballot-count.js"],

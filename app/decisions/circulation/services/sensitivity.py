@@ -26,7 +26,8 @@ def list_sensitive_findings(
     session: Session, version: MinutesVersion, numbers: Collection[int] | None = None
 ) -> list[SensitiveFinding]:
     """List what may be too sensitive to e-mail on the first page and in these §§, or in all of them."""
-    by_number = db.memoize(session, f"findings of minutes {version.id}", lambda: _map_findings(session, version))
+    key = f"findings of minutes {version.id}"
+    by_number = db.memoize_in_batch(session, key, lambda: _map_findings(session, version))
     findings = [
         finding
         for number, paragraph_findings in by_number.items()

@@ -16,7 +16,7 @@ from wtforms.validators import InputRequired
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import get_charter
 from app.decisions.after_meeting import routes as after_meeting
-from app.decisions.after_meeting.domain import Question, Row, Topic, build_task
+from app.decisions.after_meeting.domain import Question, Row, Topic, Wanted, build_task
 from app.decisions.notice_board import domain, notifications, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
@@ -250,8 +250,10 @@ def _list_attested(session: Session, meeting: Meeting) -> list[AttestedMinutes]:
     return [minutes_services.build_attested_minutes(session, version) for version in versions]
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
     """Yield a row for each notice that is not yet on every board that people put it on."""
+    if not wanted.has_topic(Topic.NOTICE):
+        return
     for minutes in _list_attested(session, meeting) if actor.may(POST_NOTICES, meeting) else ():
         missing = queries.list_missing_boards(session, meeting.id, minutes.paragraph_id)
         if boards := [notice_board for notice_board in missing if not notice_board.digital]:

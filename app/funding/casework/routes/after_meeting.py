@@ -10,7 +10,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_charter
-from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, describe_mail
+from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, Wanted, describe_mail
 from app.documents.screening import queries as screening
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
@@ -42,12 +42,14 @@ if TYPE_CHECKING:
 _UNREACHABLE = "Ingen hos den sökande kan nås med e-post. Byt kontakt, eller skicka dokumentet på papper."
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
     """Yield the rows of each application whose decision in effect was made at the meeting."""
-    if not actor.may(HANDLE_APPLICATION):
+    if not actor.may(HANDLE_APPLICATION) or not wanted.has_topic(Topic.LETTER, Topic.AGREEMENT):
         return
     for decision in after_decision.list_decisions_of_meeting(session, meeting.id):
         application = decision.application
+        if not wanted.has_key(f"letter-{application.id}", f"agreement-{application.id}"):
+            continue
         if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
             continue  # a later meeting has decided
         letter = _build_letter_row(session, actor, decision)
