@@ -10,7 +10,7 @@ from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.queries import between
 from app.decisions.matters.routes import appeals, findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed
-from app.decisions.matters.services.recusals import list_hints
+from app.decisions.matters.services.recusals import map_hints
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
 from app.kernel.core.actor import Actor
@@ -38,7 +38,7 @@ def init_app(app: Flask) -> None:
     register.case_panels.subscribe(appeals.build_case_panel)
     hooks.tasks.subscribe(appeals.list_tasks)
     register.case_panels.subscribe(recusals.build_case_panel)
-    register.recusal_hints.subscribe(list_hints)
+    register.recusal_hints.subscribe(map_hints)
     audit_commands.add_command(cli.audit_decisions)
     register.decision_recorded.subscribe(signed.on_decision_recorded)
     register.treatment_changed.subscribe(lifecycle.sync_agenda_stage)

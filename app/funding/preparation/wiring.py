@@ -35,7 +35,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(by_link.pages)
     register.matter_of_case.subscribe(find_application_matter)
     register.matters_waiting.subscribe(agenda_services.list_waiting_matters)
-    register.recusal_hints.subscribe(round_services.list_board_recusal_hints)
+    register.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
     summons_leaving.subscribe(renew_briefs)

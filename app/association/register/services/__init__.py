@@ -96,8 +96,8 @@ def find_funding_case(session: Session, case_id: int) -> FundingCase | None:
 signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook()
 """Answers with the documents that have the signatures in, by the registered file (its id)."""
 
-recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook()
-"""Answers with who may be recused in a case (its id) and why (rules K12, K13)."""
+recusal_hints: Hook[[Session, Collection[int]], Mapping[int, Sequence[domain.RecusalHint]]] = Hook()
+"""Answers with who may be recused in some cases and why, by case id (rules K12, K13)."""
 
 published_minutes: Hook[[Session, Case], list[str]] = Hook()
 """Answers with the titles of the minutes on the web that tell of a case."""
@@ -132,20 +132,32 @@ def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, Fi
     return {file_id: copy for answer in answers for file_id, copy in answer.items()}
 
 
-def load_sidebar(session: Session, case_id: int | None, actor: Actor) -> domain.MatterSidebar:
-    """Collect the panels and recusal hints that other packages show beside a case."""
+def load_sidebar(
+    session: Session, case_id: int | None, actor: Actor, hints: tuple[domain.RecusalHint, ...] | None = None
+) -> domain.MatterSidebar:
+    """Collect the panels that other packages show beside a case, and its recusal hints unless the caller has them."""
     if case_id is None:
         return domain.MatterSidebar()
     panels = matter_panels(session, case_id, actor)
     return domain.MatterSidebar(
-        panels=tuple(panel for panel in panels if panel.links), hints=list_recusal_hints(session, case_id)
+        panels=tuple(panel for panel in panels if panel.links),
+        hints=list_recusal_hints(session, case_id) if hints is None else hints,
     )
 
 
 def list_recusal_hints(session: Session, case_id: int) -> tuple[domain.RecusalHint, ...]:
-    """Return one hint for each person. A recorded recusal comes before a suspected one."""
-    hints = [hint for answer in recusal_hints(session, case_id) for hint in answer]
-    return tuple({hint.person_id: hint for hint in sorted(hints, key=lambda hint: hint.is_recorded)}.values())
+    return map_recusal_hints(session, [case_id])[case_id]
+
+
+def map_recusal_hints(session: Session, case_ids: Collection[int]) -> dict[int, tuple[domain.RecusalHint, ...]]:
+    """Return one hint for each person, by case id. A recorded recusal comes before a suspected one."""
+    answers = list(recusal_hints(session, case_ids)) if case_ids else []
+    hints_by_case = {}
+    for case_id in case_ids:
+        hints = [hint for answer in answers for hint in answer.get(case_id, ())]
+        hints.sort(key=lambda hint: hint.is_recorded)
+        hints_by_case[case_id] = tuple({hint.person_id: hint for hint in hints}.values())
+    return hints_by_case
 
 
 _record_audit = audit_log.Recorder("registry")

@@ -69,9 +69,10 @@ def undo_release(session: Session, *, actor: Actor, case_id: int, release_id: in
             session.delete(release)
 
 
-def list_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
+def map_hints(session: Session, case_ids: Collection[int]) -> dict[int, list[RecusalHint]]:
     """Remind a later meeting of the recusals. It records its own, since a jäv can cease."""
-    return tuple(
-        RecusalHint(row.person_id, row.name, f"jäv antecknades den {format_day(row.recorded_on)}", is_recorded=True)
-        for row in list_recusals(session, [case_id])
-    )
+    hints: dict[int, list[RecusalHint]] = {}
+    for row in list_recusals(session, case_ids):
+        reason = f"jäv antecknades den {format_day(row.recorded_on)}"
+        hints.setdefault(row.case_id, []).append(RecusalHint(row.person_id, row.name, reason, is_recorded=True))
+    return hints

@@ -34,6 +34,13 @@ def find_application_for_case(session: Session, case_id: int) -> Application | N
     return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(query))
 
 
+def list_applications_for_cases(session: Session, case_ids: Collection[int]) -> Sequence[Application]:
+    """List the applications of some cases, ignoring imported grants."""
+    if len(case_ids) == 1:  # a page about one case has usually read it already
+        return list(filter(None, (find_application_for_case(session, case_id) for case_id in case_ids)))
+    return session.scalars(select(Application).where(Application.case_id.in_(case_ids), ~Application.moved_in)).all()
+
+
 def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
     open_completion = find_open_completion_request(session, application.id)
@@ -111,6 +118,17 @@ def _select_remaining_collaborators(*, application_id: int) -> db.Statement:
 def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int]:
     """Return the person ids of the applicant's current collaborators."""
     return frozenset(collaborator.person_id for collaborator in list_collaborators(session, application_id))
+
+
+def map_collaborator_ids(session: Session, application_ids: Collection[int]) -> dict[int, set[int]]:
+    """Return :func:`get_collaborator_ids` for several applications, by application id."""
+    person_ids: dict[int, set[int]] = {application_id: set() for application_id in application_ids}
+    query = select(Collaborator.application_id, Collaborator.person_id).where(
+        Collaborator.application_id.in_(application_ids), Collaborator.part != WriterPart.FORMER
+    )
+    for application_id, person_id in session.execute(query):
+        person_ids[application_id].add(person_id)
+    return person_ids
 
 
 def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:

@@ -25,7 +25,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, db, editing
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -335,24 +335,29 @@ def resume_preparation(session: Session, actor: Actor, application: Application,
         advance_application(session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text)
 
 
-def list_board_recusal_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
-    """List the board members who may be recused in an application (rule K12, rule K13)."""
-    application = queries.find_application_for_case(session, case_id)
-    if application is None:
-        return ()
-    parties = domain.extract_involved_parties(queries.get_answers(session, application.id))
-    writer_ids = queries.get_collaborator_ids(session, application.id)
+def map_board_recusal_hints(session: Session, case_ids: Collection[int]) -> dict[int, list[RecusalHint]]:
+    """List the board members who may be recused in applications, by case id (rule K12, rule K13)."""
+    applications = queries.list_applications_for_cases(session, case_ids)
+    if not applications:
+        return {}
+    application_ids = [application.id for application in applications]
+    answers = queries.map_answers_by_application(session, application_ids)
+    writer_ids = queries.map_collaborator_ids(session, application_ids)
     board = organisation.get_board(session)
     seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
     employers = rows.map_employers(session, [seat.person_id for seat in seats])
-    hints = []
-    for seat in seats:
-        members = (seat.member_organisation,) if seat.member_organisation else ()
-        seat_holder = SeatHolder(seat.name, seat.email, employers.get(seat.person_id, ""), members)
-        grounds = (*_list_writer_ground(seat.person_id, writer_ids), *domain.list_recusal_reasons(seat_holder, parties))
-        if grounds:
-            hints.append(RecusalHint(seat.person_id, seat.name, "; ".join(grounds)))
-    return tuple(hints)
+    hints: dict[int, list[RecusalHint]] = {}
+    for application in applications:
+        parties = domain.extract_involved_parties(answers[application.id])
+        for seat in seats:
+            members = (seat.member_organisation,) if seat.member_organisation else ()
+            seat_holder = SeatHolder(seat.name, seat.email, employers.get(seat.person_id, ""), members)
+            grounds = _list_writer_ground(seat.person_id, writer_ids[application.id])
+            grounds += domain.list_recusal_reasons(seat_holder, parties)
+            if grounds:
+                hint = RecusalHint(seat.person_id, seat.name, "; ".join(grounds))
+                hints.setdefault(db.require(application.case_id), []).append(hint)
+    return hints
 
 
 def list_own_recusal_hints(

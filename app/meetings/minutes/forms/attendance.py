@@ -398,7 +398,7 @@ class RecusalForm(SpanForm):
     def of(cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **prefill: Any) -> RecusalForm:
         """Return the form with the roster as choices; ``offered`` are substitutes (SUB).
 
-        Keyword arguments prefill it from a link: person, from_paragraph, ground.
+        Keyword arguments prefill it from a link: person, from_paragraph. The ground is the member's own words.
         """
         form = cls(data=prefill)
         form.person.choices = build_person_choices(facts.attendees, "Välj en person")

@@ -31,7 +31,7 @@ from app.meetings.minutes.forms import NewParagraphForm, ParagraphForm
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
-from app.meetings.minutes.routes.sheet import render_in_paragraph, render_sheet
+from app.meetings.minutes.routes.sheet import load_hints, render_in_paragraph, render_sheet
 from app.meetings.minutes.services import writing
 from app.meetings.minutes.services.access import paragraph_autosaved
 from app.meetings.minutes.services.decisions import LockedMinutes, lock_and_read
@@ -179,13 +179,16 @@ def render_paragraph_gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse
 def _render_editor(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> ViewResponse:
-    case_context = register.load_sidebar(db.session(), paragraph.case_id, require_actor())
+    hints_by_case = load_hints(facts, paragraph)
+    hints = hints_by_case.get(paragraph.case_id or 0, ())
+    case_context = register.load_sidebar(db.session(), paragraph.case_id, require_actor(), hints)
     return render_sheet(
         _TEMPLATE,
         form,
         meeting,
         facts,
         paragraph,
+        hints_by_case=hints_by_case,
         untouched=_list_untouched_clause_rows(paragraph, form),
         decision=decisions.build_decision_view(facts, paragraph, form.ruling),
         following=facts.beside(paragraph, 1),

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain.offices import Office, list_named_offices
 from app.association.register.domain import RecusalHint
+from app.association.register.services import list_recusal_hints
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
@@ -33,7 +34,7 @@ from app.meetings.minutes.domain.roster import format_recusal_ground, list_recus
 from app.meetings.minutes.domain.sentences import describe_change
 from app.meetings.minutes.domain.sittings import format_day_break
 from app.meetings.minutes.domain.terms import Ruling
-from app.meetings.minutes.forms.attendance import LONG_GROUND, RecusalForm
+from app.meetings.minutes.forms.attendance import RecusalForm
 from app.meetings.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.sheet import render_in_paragraph
@@ -198,7 +199,7 @@ def _record_election(session: Session, meeting: Meeting, paragraph_id: int, form
 @routes.pages.route("/<day:day>/narvaro/jav", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> ViewResponse:
-    """Record a question of recusal and who serves instead; links prefill the form."""
+    """Record a question of recusal and who serves instead; a link chooses the person and the §."""
     meeting, facts = routes.load_writable_or_redirect(day)
     person, paragraph = _get_linked_person_and_paragraph(facts)
     form = RecusalForm.of(
@@ -206,7 +207,6 @@ def recusal(day: date) -> ViewResponse:
         _build_substitute_choices(facts.table, paragraph, person),
         person=person.id if person else 0,
         from_paragraph=paragraph.id if paragraph else 0,
-        ground=request.args.get("grund", "")[:LONG_GROUND],
     )
     if form.validate_on_submit() and (
         saved_recusal := form.run_for_result(
@@ -270,7 +270,12 @@ def _render_recusal_page(
     if paragraph is None:
         return redirect_to("minutes.edit", day=meeting.day)
     recusals = _list_recorded_recusals(facts, paragraph.place)
-    return render_in_paragraph("meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals)
+    person = facts.attendee(form.person.data)
+    hints = list_recusal_hints(db.session(), paragraph.case_id) if person and paragraph.case_id else ()
+    hint = next((hint for hint in hints if person and hint.person_id == person.person_id), None)
+    return render_in_paragraph(
+        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals, hint=hint
+    )
 
 
 def _list_recorded_recusals(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
@@ -309,10 +314,7 @@ def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) ->
 
 def _build_hint_row(facts: MinutesFacts, place: int, hint: RecusalHint) -> dict[str, str]:
     person = next((p for p in facts.attendees if p.person_id == hint.person_id), None)
-    ground = None if hint.is_recorded else hint.reason
-    href = person and url_for(
-        "minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id, grund=ground
-    )
+    href = person and url_for("minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id)
     return {
         "name": hint.name,
         "note": hint.reason,

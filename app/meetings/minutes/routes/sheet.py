@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from flask import request
 
+from app.association.register.services import map_recusal_hints
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form
@@ -16,6 +17,7 @@ from app.meetings.minutes import documents, routes
 from app.meetings.minutes.domain import sentences, shortcuts
 from app.meetings.minutes.domain.acts import list_acts
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.hints import HintsByCase, list_open_hints
 from app.meetings.minutes.domain.presence import Attendee, has_recusal, was_ruled_not_recused
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
 from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
@@ -27,6 +29,7 @@ from app.meetings.minutes.services.rulings import FIELD_PREFIX
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
+    from app.association.register.domain import RecusalHint
     from app.meetings.agenda.models import Meeting
 
 _PRESENCE_CHANGE_KINDS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT})
@@ -47,6 +50,12 @@ class Row:
     attester_clause: int | None  # the index of the att-sats that names the attesters
 
 
+def load_hints(facts: MinutesFacts, opened: ParagraphFacts | None = None) -> dict[int, tuple[RecusalHint, ...]]:
+    """Load the hints about jäv for the open §, and for those that one press could decide."""
+    paragraphs = [each for each in facts.paragraphs if each is opened or shortcuts.is_untouched(each)]
+    return map_recusal_hints(db.session(), {each.case_id for each in paragraphs if each.case_id})
+
+
 def render_sheet(
     template: str,
     form: Form,
@@ -54,6 +63,8 @@ def render_sheet(
     facts: MinutesFacts,
     paragraph: ParagraphFacts | None,
     /,
+    *,
+    hints_by_case: HintsByCase | None = None,
     **context: Any,
 ) -> ViewResponse:
     """Render the minutes editor, or a template that extends it, with ``paragraph`` open."""
@@ -65,7 +76,13 @@ def render_sheet(
     unfinished = [row.paragraph for row in rows if row.mark.state != "done"]
     current = paragraph or next(iter([*unfinished, *facts.paragraphs]), None)
     with_shortcut = [row.paragraph for row in rows if row.shortcut]
+    if hints_by_case is None:
+        hints_by_case = load_hints(facts)
+    hints = {other.id: list_open_hints(facts, other, hints_by_case) for other in with_shortcut}
+    hinted_places = [other.place for other in with_shortcut if hints[other.id]]
     sheet = {
+        "hints": hints,
+        "hinted_span": facts.spans(hinted_places) if hinted_places else "",
         "rows": rows,
         "done": len(rows) - len(unfinished),
         "unfinished": facts.spans(other.place for other in unfinished) if unfinished else "",

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register
-from app.association.register.services import recusal_hints
+from app.association.register.services import list_recusal_hints
 from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.applications import notifications
 from app.funding.applications import queries as applications
@@ -109,7 +109,7 @@ def _list_deciding_groups(session: Session, case: Case, application: Application
     recused_ids = {recusal.person_id for recusal in list_recusals(session, [case.id])}
     recused_members = recusals.list_recused_member_ids(session, application.id) if application else set()
     is_secret = application is not None and preparation.is_confidential(session, application)
-    hints = {hint.person_id: hint.reason for answer in recusal_hints(session, case.id) for hint in answer}
+    hints = {hint.person_id: hint.reason for hint in list_recusal_hints(session, case.id)}
 
     def judge(seat: SeatRow) -> Addressee:
         person = _to_addressee(seat)

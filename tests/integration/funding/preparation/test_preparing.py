@@ -9,7 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.organisation.domain import BodyKind
-from app.association.register.services import recusal_hints
+from app.association.register.services import list_recusal_hints
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.opinions import Unity
@@ -240,14 +240,12 @@ def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     world.chair.person.organisation = "Medlefors folkhögskola"
     db_session.flush()
 
-    (hints,) = [
-        subscriber_hints for subscriber_hints in recusal_hints(db_session, application.case_id) if subscriber_hints
-    ]
+    hints = list_recusal_hints(db_session, application.case_id)
     reasons = {hint.name: hint.reason for hint in hints}
     assert "arbetar hos Medlefors folkhögskola, som är sökande" in reasons["Bo Almqvist"]
     assert "Älvby kommun är insatsägare" in reasons["Mia Brolin"]
     assert "Kent Arvidsson" not in reasons
-    assert set(recusal_hints(db_session, 999_999)) == {()}
+    assert list_recusal_hints(db_session, 999_999) == ()
 
 
 def test_facts_are_read_in_two_statements_however_many_have_answered(db_session, world, application, counting):
@@ -289,9 +287,7 @@ def test_rule_k12_author_of_application_gets_recusal_hint(db_session, world):
     chair = world.chair.person
     application = create_application(db_session, applicant=chair, state=ApplicationState.ON_AGENDA)
 
-    (hints,) = [
-        subscriber_hints for subscriber_hints in recusal_hints(db_session, application.case_id) if subscriber_hints
-    ]
+    hints = list_recusal_hints(db_session, application.case_id)
     access = applications.load_access(db_session, application)
     personal_hints = list_own_recusal_hints(db_session, access=access, person_id=chair.id, member="Ingen")
 

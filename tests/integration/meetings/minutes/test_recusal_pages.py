@@ -46,7 +46,7 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     form = page.form()
     assert form["person"] == str(opened.attendee("goran"))
     assert form["from_paragraph"] == str(opened.paragraph(64))
-    assert form["ground"] == "Egen"
+    assert form["ground"] == ""  # an earlier link held Klubba's guess
     assert "Ulla Marklén (Arbetsförmedlingen), närmast i tur" in page.words
     data = form | {"ground_kind": "party", "ground": "", "substitute": opened.attendee("ulla")}
     answer = client.post(PAGE, data=data)
@@ -197,7 +197,7 @@ def test_the_ground_and_who_raised_it_are_kept_rule_k12(client: HtmlClient, sign
     assert (change.raised_by_id, change.ruling, change.last) == (None, Ruling.RECUSED, None)
 
 
-def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(opened: SeedMeeting, app: Any) -> None:
+def test_rule_k13_a_suggestion_from_the_case_leads_to_the_form_without_a_ground(opened: SeedMeeting, app: Any) -> None:
     facts = opened.facts
     goran = next(p for p in facts.attendees if p.id == opened.attendee("goran"))
     hints = [
@@ -206,9 +206,7 @@ def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(opene
     ]
     with app.test_request_context():
         attendee_row, non_attendee_row = build_recusal_panel(facts, 8, hints)
-    assert attendee_row["href"] == (
-        f"{PAGE}?person={goran.id}&paragraf={facts.at(8).id}&grund=arbetar+hos+s%C3%B6kanden"
-    )
+    assert attendee_row["href"] == (f"{PAGE}?person={goran.id}&paragraf={facts.at(8).id}")
     assert (attendee_row["state"], attendee_row["link"]) == ("Kan vara jävig", "Anteckna")
     assert non_attendee_row["href"] == ""
     add_change(opened, "goran", ChangeKind.RECUSED, 64, last=64)
