@@ -14,6 +14,7 @@ from app.config import ROOT
 
 LONGEST_LINE = 160
 TEMPLATES = ROOT / "templates"
+_MACRO = re.compile(r"(?s)macro (\w+)\((.*?)endmacro")
 _SUM = re.compile(r"""\|\s*(sum\b|map\(\s*["']sum["'])""")
 
 
@@ -37,6 +38,42 @@ def list_sums(folder: Path) -> list[str]:
         for name, source in read_templates(folder)
         for match in _SUM.finditer(source)
     ]
+
+
+def list_misplaced_navigation(folder: Path) -> list[str]:
+    """List the templates that draw tabs or a meeting's steps outside the layout's blocks for them."""
+    sources = dict(read_templates(folder))
+    macros = [match.groups() for source in sources.values() for match in _MACRO.finditer(source)]
+    tab_macros = ["tab_row", *(name for name, body in macros if "tab_row(" in body)]
+    in_place = {"tabs": rf"\b({'|'.join(tab_macros)})\(|site-places", "steps": r"\bmeeting_steps\("}
+    return [
+        name
+        for name, source in sources.items()
+        for block, call in in_place.items()
+        if not name.startswith(("layouts/", "components/"))
+        and re.search(call, re.sub(rf"(?s){{#.*?#}}|block {block}\b.*?endblock {block}", "", _MACRO.sub("", source)))
+    ]
+
+
+def test_tabs_and_steps_stand_in_one_place():
+    places = list_misplaced_navigation(TEMPLATES)
+
+    assert not places, f"In {places}, move tab_row into the block tabs and meeting_steps into the block steps."
+
+
+def test_tabs_in_the_content_are_found(tmp_path):
+    (tmp_path / "parts.html").write_text('{% macro pages() %}{{ tab_row([], "Sidor") }}{% endmacro %}')
+    (tmp_path / "right.html").write_text("{% block tabs %}{{ pages() }}{% endblock tabs %}")
+    (tmp_path / "wrong.html").write_text("{% block content %}{{ pages() }}{% endblock content %}")
+
+    assert list_misplaced_navigation(tmp_path) == ["wrong.html"]
+
+
+def test_every_page_of_a_meeting_has_its_steps():
+    pages = {name: source for name, source in read_templates(TEMPLATES) if "trail(meeting" in source}
+    lacking = [name for name, source in pages.items() if "block breadcrumbs" in source and "block steps" not in source]
+
+    assert not lacking, f"In {lacking}, fill the block steps with meeting_steps."
 
 
 def test_no_line_is_too_long():

@@ -110,6 +110,10 @@ class Visitor:
         self._follow("Huvudmeny", section, "")
         self._follow(section, name, heading)
 
+    def tab(self, row: str, name: str, heading: str = "") -> None:
+        """Follow a tab in the row with this name."""
+        self._follow(row, name, heading)
+
     def own(self, name: str) -> None:
         """Follow a link in the user menu."""
         open_user_menu(self.page)

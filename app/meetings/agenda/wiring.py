@@ -48,7 +48,6 @@ def init_app(app: Flask) -> None:
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
-    app.add_template_global(routes.build_meeting_tabs, "meeting_tabs")
     app.add_template_global(parts.list_draft_rows, "agenda_draft_rows")
     app.add_template_global(parts.item_url, "agenda_item_url")
     app.add_template_global(parts.append_open_item, "open_agenda_item")

@@ -27,6 +27,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     reading,
     room,
     stand_ins,
+    steps,
     ways_out,
 )
 from app.meetings.minutes.routes.immediate import build_immediate_links_panel
@@ -40,6 +41,8 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.add_template_global(routes.may_read_meeting_pages, "inside_meeting")
     app.add_template_global(reading.confirmations_to_sign)
+    app.add_template_global(steps.list_step_links)
+    app.add_template_global(panel.list_room_links)
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)

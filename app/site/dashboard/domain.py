@@ -106,9 +106,9 @@ def classify_task(task: Task, today: date, next_meeting_on: date | None) -> Task
     return TaskGroup.SOON if task.due <= next_sunday else TaskGroup.LATER
 
 
-def compute_sort_date(task: Task, today: date, next_meeting_on: date | None) -> date:
-    """Return the due date of a "Längre fram" task, else ``date.min`` to keep the order."""
-    return task.due if task.due and classify_task(task, today, next_meeting_on) is TaskGroup.LATER else date.min
+def sort_by_day(tasks: Iterable[Task]) -> list[Task]:
+    """Sort by the last day, whoever the task waits for. Tasks of one day, and undated ones, keep their order."""
+    return sorted(tasks, key=lambda task: task.due or date.max)
 
 
 def is_waiting_for_others(task: Task, today: date) -> bool:

@@ -58,10 +58,9 @@ def index() -> ViewResponse:
     all_tasks = _list_actor_tasks()
     everything = queries.is_office_or_auditor(actor)
     featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
-    own_tasks = [
+    own_tasks = domain.sort_by_day(
         task for task in all_tasks if task not in featured_tasks and not domain.is_waiting_for_others(task, day)
-    ]
-    own_tasks.sort(key=lambda task: domain.compute_sort_date(task, day, next_meeting_on))
+    )
     visible_tasks, omitted = domain.collapse_similar_tasks(own_tasks)
     counts_by_group = Counter(domain.classify_task(task, day, next_meeting_on) for task in own_tasks)
     groups: dict[domain.TaskGroup, list[dict[str, Any]]] = {group: [] for group in domain.TaskGroup}

@@ -113,6 +113,9 @@ export function start(page) {
    */
   async function swap(fresh, source, rowId) {
     const formerIds = idsAround(document.activeElement);
+    queryAll(fresh.ownerDocument, ".meeting-step-fact").forEach(({ textContent }, index) => {
+      queryAll(document, ".meeting-step-fact")[index]?.replaceChildren(textContent ?? "");
+    });
     const openDetailsIds = queryAll(page, "details[id][open]").map(({ id }) => id);
     const added = merge(
       page,

@@ -40,10 +40,11 @@ def open_on(page, screen, path):
     page.goto(path)
 
 
-def assert_current_tab_is_whole(page):
-    tabs = page.get_by_role("navigation", name="Sammanträdets sidor")
-    row, tab = tabs.locator("ul").bounding_box(), tabs.locator("[aria-current]").bounding_box()
-    assert row["x"] - 1 <= tab["x"] <= row["x"] + row["width"] - tab["width"] + 1
+def assert_all_steps_are_in_one_row(page):
+    steps = page.get_by_role("navigation", name="Sammanträdets steg").get_by_role("listitem").all()
+    boxes = [step.bounding_box() for step in steps]
+    assert [box["y"] for box in boxes] == [boxes[0]["y"]] * 5
+    assert boxes[-1]["x"] + boxes[-1]["width"] <= page.viewport_size["width"]
 
 
 def test_the_link_opens_at_the_agenda_and_an_annex_in_place(live_server, clock, app, open_page, axe):
@@ -79,11 +80,11 @@ def test_the_summons_is_sent_above_its_text(live_server, clock, open_page, enter
         assert button_ends < min(measure(page.locator("#kallelsen"))[0], 1600)
     for path in ("kallelse", "handelser"):
         page.goto(f"{DAY}/{path}")
-        assert_current_tab_is_whole(page)
+        assert_all_steps_are_in_one_row(page)
     if javascript:
-        open_on(page, {"width": 820, "height": 320}, f"{DAY}/handelser")
+        open_on(page, {"width": 820, "height": 320}, "/forbundet/brevpapper")
         page.set_viewport_size(screen)
-        expect(page.locator(".section-nav [aria-current]")).to_be_in_viewport(ratio=0.98)
+        expect(page.locator(".site-places [aria-current]")).to_be_in_viewport(ratio=0.98)
 
 
 def test_the_minutes_are_signed_above_their_text(live_server, clock, app, open_page, enter):

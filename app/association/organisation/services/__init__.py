@@ -280,7 +280,8 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> mo
     name = _validate_seat(session, values, seat_id=None)
     seat = models.Seat(**asdict(values))
     session.add(seat)
-    sentence = f"registrerade {name} som {_describe_seat(session, values)} från {values.valid_from}"
+    holder = "sig" if actor and actor.person_id == values.person_id else name
+    sentence = f"registrerade {holder} som {_describe_seat(session, values)} från {values.valid_from}"
     _record_audit(session, actor, seat, "add_seat", sentence)
     return seat
 

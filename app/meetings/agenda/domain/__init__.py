@@ -18,7 +18,7 @@ from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, NotHeldCause
 
 
 class MeetingState(StrEnum):
-    """Where a meeting is in its life; the stepper shows the same order."""
+    """Where a meeting is in its life, in order."""
 
     PLANNED = "planned"
     DRAFTING = "drafting"

@@ -1,4 +1,4 @@
-"""A meeting's progress: its steps, the next step, and what is missing. Pure."""
+"""A meeting's progress: the next step, and what is missing. Pure."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -7,72 +7,13 @@ from datetime import date, time
 from typing import Any
 
 from app.kernel.text.sensitive import MASKED, SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
-from app.kernel.text.stepper import Step
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import domain
-from app.meetings.agenda.domain import MeetingEvent, MeetingState
+from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import ItemKind
 from app.meetings.agenda.domain.references import Remark
 
-_S, _E = MeetingState, MeetingEvent
-
-
-# Each step's label, and the event whose date is shown under it once it has happened.
-_STEPS: tuple[tuple[str, MeetingEvent | None], ...] = (
-    ("Planerat", None),
-    ("Dagordning", _E.BEGIN_AGENDA),
-    ("Kallelse", _E.SUMMON),
-    ("Sammanträde", None),
-    ("Protokoll", _E.FREEZE),
-    ("Justering", _E.ATTEST),
-    ("Anslag", _E.POST),
-    ("Klart", _E.FINISH),
-)
-_STEP_INDEX_BY_STATE = {
-    _S.PLANNED: 0,
-    _S.DRAFTING: 1,
-    _S.SUMMONED: 3,
-    _S.IN_SESSION: 3,
-    _S.MINUTES_DRAFTING: 4,
-    _S.FROZEN: 5,
-    _S.ATTESTED: 6,
-    _S.POSTED: 6,
-    _S.FINAL: 8,
-}
-
-
-def build_steps(
-    state: MeetingState,
-    *,
-    planned_on: date | None,
-    held_on: date,
-    summons_days: int | None,
-    event_days: Mapping[MeetingEvent, date],
-) -> tuple[Step, ...]:
-    """Build the eight steps of the stepper; ``event_days`` has each event's latest date."""
-    if state is _S.CANCELLED:
-        return _build_cancelled_steps(planned_on, event_days)
-    fixed_days: dict[str, date | None] = {"Planerat": planned_on, "Sammanträde": held_on}
-    current_index = _STEP_INDEX_BY_STATE[state]
-    stepper = []
-    for number, (label, event) in enumerate(_STEPS):
-        step_state = "done" if number < current_index else "current" if number == current_index else "coming"
-        day = fixed_days.get(label) or (event_days.get(event) if event else None)
-        is_deadline = False
-        if label == "Kallelse" and day is None and summons_days is not None:
-            day, is_deadline = domain.last_summons_day(held_on, summons_days), True
-        displayed_day = (
-            day if step_state == "done" or is_deadline or label in fixed_days or state is _S.POSTED else None
-        )
-        stepper.append(Step(label, step_state, displayed_day, at_latest=is_deadline))
-    return tuple(stepper)
-
-
-def _build_cancelled_steps(planned_on: date | None, event_days: Mapping[MeetingEvent, date]) -> tuple[Step, ...]:
-    """Build a cancelled meeting's steps: done up to the cancellation, the rest skipped."""
-    days = {label: event_days.get(event) if event else None for label, event in _STEPS}
-    days["Planerat"] = planned_on
-    return tuple(Step(label, "done" if days[label] else "skipped", days[label]) for label, _ in _STEPS)
+_S = MeetingState
 
 
 @dataclass(frozen=True, slots=True)

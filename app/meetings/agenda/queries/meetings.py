@@ -4,11 +4,11 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timedelta
 from itertools import chain, count
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, or_, select
+from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.organisation.domain import BodyKind
@@ -28,7 +28,9 @@ from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
-from app.meetings.agenda.models import FormerMeetingDay, Meeting, ToldOccasion
+from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Summons, ToldOccasion
+
+_NEAR_FUTURE = timedelta(days=92)
 
 
 class MeetingRow(NamedTuple):
@@ -232,10 +234,9 @@ class StoryRow(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Story:
-    """A meeting's history, newest first, and the latest time of each state machine event."""
+    """What has happened to a meeting, the newest first."""
 
     events: tuple[StoryRow, ...]
-    taken: dict[domain.MeetingEvent, datetime]
 
 
 class SentPapers(NamedTuple):
@@ -313,15 +314,50 @@ def get_meeting_on(session: Session, day: date, body_id: int | None = None, *, l
         if body_id is None
         else _select_first_of_body(day=day, body_id=body_id, lock=lock)
     )
-    day_meeting: Meeting | None = execute(session, statement).scalar()
-    if day_meeting is None:
+    row = execute(session, statement).first()
+    if row is None:
         for moved_id, old_day in list_moved_meetings(session):
             if date_slug(old_day) == date_slug(day):
                 moved_meeting = get_meeting(session, moved_id)
                 if body_id in {None, moved_meeting.body_id}:
                     raise MovedMeeting(moved_meeting)
         raise NotFound
+    day_meeting: Meeting = row[0]
+    db.memoize(session, f"outline of {day_meeting.id}", lambda: MeetingOutline(*row[1:]))
     return day_meeting
+
+
+class MeetingOutline(NamedTuple):
+    """What every page of a meeting says of its agenda and its first summons."""
+
+    item_count: int
+    summons_sent_at: datetime | None
+    summons_outside_on: date | None
+
+
+def get_outline(session: Session, meeting_id: int) -> MeetingOutline:
+    """Return the outline. It costs a page no statement, since ``get_meeting_on`` has brought it along."""
+
+    def load() -> MeetingOutline:
+        statement = select(*_list_outline_columns()).select_from(Meeting).where(Meeting.id == meeting_id)
+        return MeetingOutline(*session.execute(statement).one())
+
+    return db.memoize(session, f"outline of {meeting_id}", load)
+
+
+def _list_outline_columns() -> list[ColumnElement[Any]]:
+    items = select(func.count(AgendaItem.id)).where(AgendaItem.meeting_id == Meeting.id, ~AgendaItem.subordinate)
+    first_summons = (
+        select(Summons.sent_at)
+        .where(Summons.meeting_id == Meeting.id, Summons.kind != domain.SummonsKind.CANCELLATION)
+        .order_by(Summons.version)
+        .limit(1)
+    )
+    return [
+        items.scalar_subquery(),
+        first_summons.scalar_subquery(),
+        first_summons.with_only_columns(Summons.outside_on).scalar_subquery(),
+    ]
 
 
 @prepared
@@ -333,9 +369,9 @@ def _select_first_of_body(*, day: date, body_id: int, lock: bool) -> Statement:
     return _select_first_meeting(lock=lock).where(Meeting.held_on == day, Meeting.body_id == body_id)
 
 
-def _select_first_meeting(*, lock: bool) -> Select[Meeting]:
-    statement = (
-        select(Meeting)
+def _select_first_meeting(*, lock: bool) -> Select[*tuple[Any, ...]]:
+    statement: Select[*tuple[Any, ...]] = (
+        select(Meeting, *_list_outline_columns())
         .join(Meeting.body)
         .order_by(Meeting.starts_at, Meeting.id)
         .limit(1)
@@ -434,14 +470,15 @@ def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
 def list_year_with_next_meeting(session: Session, year: int, today: date) -> tuple[list[MeetingRow], MeetingRow | None]:
     """Return a year's meetings and the next one, which may be of another year; one statement.
 
-    The current year also has the unfinished meetings of earlier years.
+    The current year also has the unfinished meetings of earlier years, and those of the next three months.
     """
     statement = _select_between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
     rows = db.fetch_all(session, MeetingRow, statement)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
-    years = range(1, year + 1) if year == today.year else (year,)
     upcoming = min(coming, key=lambda row: row.hours.get_next_day(today), default=None)
-    return [row for row in rows if row.held_on.year in years], upcoming
+    if year != today.year:
+        return [row for row in rows if row.held_on.year == year], upcoming
+    return [row for row in rows if row.held_on.year <= year or row.held_on <= today + _NEAR_FUTURE], upcoming
 
 
 @prepared

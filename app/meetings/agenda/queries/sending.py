@@ -5,7 +5,7 @@ from datetime import date, datetime
 from itertools import groupby
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Text, and_, case, cast, exists, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Text, and_, case, cast, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
@@ -16,10 +16,10 @@ from app.association.organisation.queries import SeatRow
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
 from app.kernel.database import db
-from app.kernel.database.audit_log import AuditEntry, StateChange
+from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingEvent, MeetingState, SummonsKind
+from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingState, SummonsKind
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.queries.addresses import SENT_AGAIN
 from app.meetings.agenda.queries.agenda import AUTOSAVED
@@ -204,7 +204,7 @@ def get_summons(session: Session, *, meeting_id: int, version: int) -> Summons:
 
 @prepared
 def _select_history(*, meeting_id: int) -> Statement:
-    """Select a meeting's latest audit entries (step 0) and all state changes (step 1)."""
+    """Select a meeting's latest audit entries."""
     own_items = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
     about_items = and_(
         AuditEntry.subject_type == AgendaItem.__tablename__,
@@ -212,37 +212,18 @@ def _select_history(*, meeting_id: int) -> Statement:
         AuditEntry.action != AUTOSAVED,
     )
     about_meeting = and_(AuditEntry.subject_type == Meeting.__tablename__, AuditEntry.subject_id == meeting_id)
-    events = (
-        select(
-            literal(0).label("step"),
-            AuditEntry.id.label("id"),
-            AuditEntry.at.label("at"),
-            AuditEntry.actor_name.label("who"),
-            AuditEntry.action.label("action"),
-            AuditEntry.sentence.label("sentence"),
-        )
+    return (
+        select(AuditEntry.at, AuditEntry.actor_name.label("who"), AuditEntry.action, AuditEntry.sentence)
         .where(or_(about_meeting, about_items))
         .order_by(AuditEntry.id.desc())
         .limit(EVENTS_SHOWN)
-        .subquery()
     )
-    steps = select(literal(1), StateChange.id, StateChange.at, literal(""), StateChange.event, literal("")).where(
-        StateChange.subject_type == Meeting.__tablename__, StateChange.subject_id == meeting_id
-    )
-    both = union_all(select(events), steps).subquery()
-    return select(both).order_by(both.c.step, both.c.id.desc())
 
 
 def load_history(session: Session, meeting: Meeting) -> Story:
-    """Return a meeting's audit events and the latest time of each state change; one query."""
-    events: list[StoryRow] = []
-    event_times: dict[MeetingEvent, datetime] = {}
-    for row in db.fetch_rows(session, _select_history(meeting_id=meeting.id)):
-        if row.step:
-            event_times.setdefault(MeetingEvent(row.action), row.at)
-        else:
-            events.append(StoryRow(row.at, row.who, row.action, row.sentence))
-    return Story(tuple(events), event_times)
+    """Return a meeting's latest audit events; one query."""
+    rows = db.fetch_rows(session, _select_history(meeting_id=meeting.id))
+    return Story(tuple(StoryRow(row.at, row.who, row.action, row.sentence) for row in rows))
 
 
 def load_meeting_whole(session: Session, meeting: Meeting, *, as_draft: bool = True) -> MeetingWhole:

@@ -1,8 +1,8 @@
-"""Shared parts of the meeting pages: the day in the URL, its meeting, and the tabs."""
+"""Shared parts of the meeting pages: the day in the URL and its meeting."""
 
 from datetime import date
 from http import HTTPStatus
-from typing import NamedTuple, cast
+from typing import cast
 
 from flask import Blueprint, Response, current_app, redirect, request, url_for
 from werkzeug.routing import BaseConverter, ValidationError
@@ -14,7 +14,6 @@ from app.kernel.database import db
 from app.kernel.http.authz import authorize, current_actor, require_actor
 from app.kernel.http.web import ViewResponse
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import NOT_OVER, UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import sending
@@ -73,74 +72,3 @@ def _may_follow_move(actor: Actor | None, meeting: Meeting) -> bool:
     return READ_MEETINGS.allows(actor, meeting) or (
         actor is not None and sending.was_summoned(db.session(), meeting.id, actor.person_id)
     )
-
-
-_S = MeetingState
-_ALL_STATES = frozenset(_S)
-_WRITING = frozenset({_S.IN_SESSION, _S.MINUTES_DRAFTING})
-_AFTER = _ALL_STATES - NOT_OVER - {_S.CANCELLED}
-
-
-class Tab(NamedTuple):
-    """A tab: its target pages by meeting state, and the endpoint prefixes that it covers."""
-
-    label: str
-    leads: tuple[tuple[str, frozenset[MeetingState]], ...]
-    covers: tuple[str, ...]
-
-    def match_length(self, endpoint: str) -> int:
-        """Return the length of the longest prefix that matches the endpoint; 0 for none."""
-        return max((len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0)
-
-
-TABS = (
-    Tab("Dagordning", (("meetings.workspace", _ALL_STATES),), ("meetings.", "reading.")),
-    Tab(
-        "Kallade och närvaro",
-        (
-            ("meetings.invitees", UNSENT),
-            ("meetings.replies", frozenset({_S.SUMMONED})),
-            ("minutes.attendance", _WRITING),
-        ),
-        (
-            *("meetings.invitees", "meetings.repl", "minutes.attendance", "minutes.add_person"),
-            *("minutes.duties", "minutes.distance", "minutes.exceptions", "minutes.details"),
-            *("minutes.roll_call", "minutes.call", "minutes.recusal", "minutes.open_meeting"),
-        ),
-    ),
-    Tab(
-        "Kallelse",
-        (("meetings.summons", _ALL_STATES),),
-        ("meetings.summons", "meetings.sen", "meetings.shared_annexes", "packets."),
-    ),
-    Tab("Protokoll", (("minutes.edit", _WRITING), ("minutes.read", _AFTER)), ("minutes.", "review.", "commissions.")),
-    Tab(
-        "Efter mötet",
-        (("after.index", _AFTER),),
-        (
-            *("after.", "minutes.extract", "minutes.make_extract", "signing."),
-            *("publication.", "dispatch.", "correction.", "disclosure."),
-        ),
-    ),
-    Tab("Händelser", (("meetings.events", _ALL_STATES),), ("meetings.events",)),
-)
-
-
-def build_meeting_tabs(meeting: Meeting) -> list[dict[str, str | bool]]:
-    """Return the meeting's tabs that the user may open, with the current one marked."""
-    if not READ_MEETINGS.allows(current_actor(), meeting):
-        return []
-    endpoint = request.endpoint or ""
-    current = max(TABS, key=lambda tab: tab.match_length(endpoint))
-    targets = ((tab, _find_tab_endpoint(tab, meeting)) for tab in TABS)
-    return [
-        {"label": tab.label, "href": url_for(target, day=meeting.day), "current": tab is current}
-        for tab, target in targets
-        if target
-    ]
-
-
-def _find_tab_endpoint(tab: Tab, meeting: Meeting) -> str | None:
-    """Return the endpoint that a tab opens for this user and meeting state, or None."""
-    candidates = (endpoint for endpoint, states in tab.leads if meeting.state in states)
-    return next((endpoint for endpoint in candidates if may_open(endpoint, meeting)), None)

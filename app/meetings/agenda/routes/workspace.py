@@ -19,7 +19,6 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.mail.statuses import UNDELIVERED_STATES
-from app.kernel.text.stepper import Step
 from app.meetings.agenda import domain, policies, queries, services
 from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS
@@ -92,7 +91,6 @@ def workspace(day: date) -> ViewResponse:
         state_word=domain.describe_state(meeting.state, meeting.not_held_cause),
         notices=[panel.notice for panel in panels if panel.notice],
         state_mark=parts.STATE_MARKS[meeting.state],
-        steps=_build_stepper(whole, summons_days),
         next=next_,
         missing=_list_missing(whole, panels, summons_days, office=may_plan)
         + (replies_panel["lacks"] if replies_panel else []),
@@ -127,23 +125,6 @@ def _build_carry_form(meeting: Meeting) -> CarryForm:
     form = CarryForm()
     form.carry.offer(carrying.list_own_items(db.session(), meeting))
     return form
-
-
-def _build_stepper(whole: MeetingWhole, summons_days: int | None) -> tuple[Step, ...]:
-    """Build the stepper's rows, with the dates of past and coming steps."""
-    event_days = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
-    if whole.summonses and whole.summonses[0].outside_on:
-        event_days[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
-    entered_afterwards = whole.meeting.case.opened_on > whole.meeting.held_on
-    if entered_afterwards:  # when it was entered says nothing about its planning
-        event_days.pop(domain.MeetingEvent.BEGIN_AGENDA, None)
-    return journey.build_steps(
-        whole.meeting.state,
-        planned_on=None if entered_afterwards else whole.meeting.case.opened_on,
-        held_on=whole.meeting.day,
-        summons_days=summons_days,
-        event_days=event_days,
-    )
 
 
 def _map_added_late_marks(items: Sequence[ItemRow]) -> dict[int, str]:

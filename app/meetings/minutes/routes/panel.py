@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -33,6 +32,7 @@ from app.meetings.minutes.queries.frozen import (
     list_waiting_signatures,
 )
 from app.meetings.minutes.queries.writing import TreatmentRow
+from app.meetings.minutes.routes import may_read_meeting_pages
 from app.meetings.minutes.routes.immediate import list_immediate_tasks
 
 if TYPE_CHECKING:
@@ -47,8 +47,9 @@ _SIGN_LABEL = "Läs och justera"
 def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build the meeting page's panel with links to the minutes and missing signatures."""
     if meeting.state is MeetingState.IN_SESSION:
-        panel = _build_in_session_panel(meeting, may_write=actor.may(policies.WRITE_MINUTES, meeting))
-        return replace(panel, notice=_describe_resumption(session, meeting))
+        # Those who write have the big screen under Protokoll.
+        links = () if actor.may(policies.WRITE_MINUTES, meeting) else (_build_wall_link(meeting),)
+        return Panel(heading="I rummet", links=links, notice=_describe_resumption(session, meeting))
     if meeting.not_held_cause:
         return Panel(notice=describe_comers([row.person.name for row in writing.list_attendances(session, meeting.id)]))
     frozen = meeting.state is MeetingState.FROZEN
@@ -77,22 +78,22 @@ def _describe_resumption(session: Session, meeting: Meeting) -> str:
     return ""
 
 
-def _build_in_session_panel(meeting: Meeting, *, may_write: bool) -> Panel:
-    """Build the panel for a meeting in session: the writers' links, and the big screen."""
-    wall = PanelLink("Storbildsvy", url_for("minutes.wall", day=meeting.day))
-    heading = "Protokoll" if may_write else "I rummet"
-    return Panel(heading=heading, links=(*(_list_writing_links(meeting) if may_write else ()), wall))
+def _build_wall_link(meeting: Meeting) -> PanelLink:
+    return PanelLink("Storbildsvy", url_for("minutes.wall", day=meeting.day), "Visar ärendet på en projektor")
 
 
-def _list_writing_links(meeting: Meeting) -> list[PanelLink]:
+def list_room_links(meeting: Meeting) -> list[PanelLink]:
+    """List the other pages of those who write the minutes, each with what it is for."""
     day = meeting.day
-    chair_links = [PanelLink("Ordförandeläge", url_for("minutes.lead", day=day))]
-    return [
-        *(chair_links if meeting.state is MeetingState.IN_SESSION else ()),
-        PanelLink("Mötesläge", url_for("minutes.room", day=day)),
-        PanelLink("Närvaro", url_for("minutes.attendance", day=day)),
-        PanelLink("Skriv protokollet", url_for("minutes.edit", day=day)),
+    links = [
+        PanelLink("Närvaro", url_for("minutes.attendance", day=day), "Vilka som deltar, kommer och går"),
+        PanelLink("Mötesläge", url_for("minutes.room", day=day), "Skriv en paragraf i taget, också utan nät"),
     ]
+    if meeting.state is MeetingState.IN_SESSION:
+        links.append(PanelLink("Ordförandeläge", url_for("minutes.lead", day=day), "Stöd för den som leder mötet"))
+        if may_read_meeting_pages(meeting):
+            links.append(_build_wall_link(meeting))
+    return links
 
 
 _STATES = {MeetingState.MINUTES_DRAFTING: ("Utkast", "draft"), MeetingState.FROZEN: ("Låst", "locked")}
@@ -109,7 +110,7 @@ def _list_minutes_links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
     if not is_draft:
         links.append(PanelLink("Justering", url_for("signing.attestation", day=day)))
     elif actor.may(policies.WRITE_MINUTES, meeting):
-        links = [*_list_writing_links(meeting), *links]
+        links.insert(0, PanelLink("Skriv protokollet", url_for("minutes.edit", day=day)))
     if is_draft and actor.may(policies.FREEZE_MINUTES, meeting):
         links.append(PanelLink("Lås protokollet", url_for("minutes.freeze", day=day)))
     if meeting.state in ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting):

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
-from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
 from app.meetings.agenda.queries import agenda, sending
@@ -49,7 +49,9 @@ def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_
     assert meeting.state is MeetingState.DRAFTING
 
     add("Ansökan")
-    assert list(sending.load_history(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
+    assert db_session.scalars(
+        select(StateChange.event).filter_by(subject_type="meeting", subject_id=meeting.id)
+    ).all() == [MeetingEvent.BEGIN_AGENDA]
     assert list_headings(db_session, meeting)[3:] == [
         "4 Val av justerare",
         "5 Budget 2018",

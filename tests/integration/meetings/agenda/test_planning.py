@@ -5,9 +5,11 @@ from __future__ import annotations
 from datetime import date, time
 
 import pytest
+from sqlalchemy import select
 
 from app.association.register import queries as register_queries
 from app.kernel.core.errors import DomainError, EditConflict
+from app.kernel.database.audit_log import StateChange
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
 from app.meetings.agenda.queries import agenda, sending
@@ -229,4 +231,7 @@ def test_opening_changes_the_meeting_state_and_is_logged(db_session, world, meet
     history = sending.load_history(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
     assert history.events[0].sentence == "öppnade"
-    assert MeetingEvent.OPEN in history.taken
+    assert (
+        MeetingEvent.OPEN
+        in db_session.scalars(select(StateChange.event).filter_by(subject_type="meeting", subject_id=meeting.id)).all()
+    )

@@ -1,4 +1,4 @@
-"""The steps of a meeting, the next one, and what is missing."""
+"""A meeting's next step, and what is missing."""
 
 from __future__ import annotations
 
@@ -6,101 +6,10 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, build_steps, check_before_meeting, next_step
+from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_meeting, next_step
 
-S, E = MeetingState, MeetingEvent
-LABELS = ["Planerat", "Dagordning", "Kallelse", "Sammanträde", "Protokoll", "Justering", "Anslag", "Klart"]
-
-
-def steps_of(state, taken=None, days=7):
-    return build_steps(
-        state, planned_on=date(2016, 12, 12), held_on=date(2017, 2, 24), summons_days=days, event_days=taken or {}
-    )
-
-
-@pytest.mark.parametrize(
-    ("state", "current"),
-    [
-        (S.PLANNED, "Planerat"),
-        (S.DRAFTING, "Dagordning"),
-        (S.SUMMONED, "Sammanträde"),
-        (S.IN_SESSION, "Sammanträde"),
-        (S.MINUTES_DRAFTING, "Protokoll"),
-        (S.FROZEN, "Justering"),
-        (S.ATTESTED, "Anslag"),
-        (S.POSTED, "Anslag"),
-    ],
-)
-def test_exactly_one_step_is_current(state, current):
-    meeting_steps = steps_of(state)
-
-    assert [step.label for step in meeting_steps] == LABELS
-    assert [step.label for step in meeting_steps if step.state == "current"] == [current]
-    current_index = LABELS.index(current)
-    assert all(step.state == "done" for step in meeting_steps[:current_index])
-    assert all(step.state == "coming" for step in meeting_steps[current_index + 1 :])
-
-
-def test_all_steps_are_done_for_a_final_meeting():
-    assert {step.state for step in steps_of(S.FINAL)} == {"done"}
-
-
-def test_rule_sum_the_summons_shows_its_last_day_until_it_is_sent():
-    summons = steps_of(S.DRAFTING)[2]
-    assert (summons.day, summons.at_latest) == (date(2017, 2, 17), True)
-
-    sent = steps_of(S.SUMMONED, {E.SUMMON: date(2017, 2, 16)}, days=None)[2]
-    assert (sent.day, sent.at_latest) == (date(2017, 2, 16), False)
-
-
-def test_rule_sum_summons_deadline_is_shown_only_on_its_own_step():
-    meeting_steps = steps_of(S.DRAFTING, {E.BEGIN_AGENDA: date(2017, 2, 1)})
-
-    assert [step.day for step in meeting_steps if step.label != "Kallelse"] == [
-        date(2016, 12, 12),
-        None,
-        date(2017, 2, 24),
-        *[None] * 4,
-    ]
-
-
-def test_completed_steps_show_their_dates():
-    taken = {
-        E.BEGIN_AGENDA: date(2017, 2, 1),
-        E.SUMMON: date(2017, 2, 16),
-        E.FREEZE: date(2017, 3, 1),
-        E.ATTEST: date(2017, 3, 6),
-        E.POST: date(2017, 3, 7),
-    }
-
-    days = [step.day for step in steps_of(S.POSTED, taken, days=None)]
-
-    assert days == [
-        date(2016, 12, 12),
-        date(2017, 2, 1),
-        date(2017, 2, 16),
-        date(2017, 2, 24),
-        date(2017, 3, 1),
-        date(2017, 3, 6),
-        date(2017, 3, 7),
-        None,
-    ]
-
-
-def test_an_unlocked_freezing_shows_no_day_for_the_minutes():
-    taken = {E.FREEZE: date(2017, 3, 1), E.UNLOCK: date(2017, 3, 2)}
-
-    minutes = steps_of(S.MINUTES_DRAFTING, taken, days=None)[4]
-
-    assert (minutes.state, minutes.day) == ("current", None)
-
-
-def test_a_cancelled_meeting_keeps_what_was_done_and_skips_the_rest():
-    meeting_steps = steps_of(S.CANCELLED, {E.BEGIN_AGENDA: date(2017, 2, 1), E.CANCEL: date(2017, 2, 9)})
-
-    assert [step.state for step in meeting_steps] == ["done", "done"] + ["skipped"] * 6
-    assert not any(step.at_latest for step in meeting_steps)
+S = MeetingState
 
 
 @pytest.mark.parametrize("state", list(S))

@@ -13,9 +13,9 @@ from app.site.dashboard.domain import (
     TaskGroup,
     classify_task,
     collapse_similar_tasks,
-    compute_sort_date,
     deduplicate_activities,
     is_waiting_for_others,
+    sort_by_day,
 )
 
 DAY = date(2017, 2, 15)
@@ -90,7 +90,13 @@ def test_action_logged_twice_keeps_the_named_entries() -> None:
     assert [row.about for row in deduplicate_activities(rows, limit=5)] == ["Bron", "Stegen"]
 
 
-def test_later_tasks_sort_by_due_date_regardless_of_owner() -> None:
-    sorted_tasks = sort_tasks([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
-    sorted_tasks.sort(key=lambda sorted_task: compute_sort_date(sorted_task, DAY, None))
-    assert [t.text for t in sorted_tasks] == ["snart", "vår", "min"]
+def test_tasks_sort_by_due_date_regardless_of_owner() -> None:
+    tasks = [
+        task("min", 40, mine=True),
+        task("vår", 30),
+        task("snart", 1),
+        task("sen", -2, mine=True),
+        task("senast", -9),
+    ]
+    sorted_tasks = sort_by_day(sort_tasks(tasks))
+    assert [t.text for t in sorted_tasks] == ["senast", "sen", "snart", "vår", "min"]
