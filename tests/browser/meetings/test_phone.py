@@ -96,7 +96,7 @@ def test_the_minutes_are_signed_above_their_text(live_server, clock, app, open_p
         assert measure(page.locator("#justera"))[0] < 700
         _, button_ends = measure(page.get_by_role("button", name="Justera protokollet"))
         assert button_ends < min(measure(page.locator("#lydelsen"))[0], 1700)
-        assert_current_tab_is_whole(page)
+        assert_all_steps_are_in_one_row(page)
     page.get_by_role("link", name="Läs protokollet först").click()
     expect(page.locator("#lydelsen")).to_be_in_viewport()
     page.get_by_role("link", name="Gå till justeringen").click()
