@@ -60,6 +60,7 @@ def play_post_meeting_events(player: Player) -> None:
     for meeting in session.scalars(finished_meetings.order_by(Meeting.held_on)).all():
         with _frozen_after_attestation(player, meeting, _PUBLISHED_AFTER):
             _publish_minutes(player, meeting)
+            _close_extracts(player, meeting)
     _mask_and_republish(player)
     _correct_and_republish(player)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.ATTESTED)):
@@ -128,6 +129,16 @@ def _correct_and_republish(player: Player) -> None:
             **player.cast.on(meeting), **correction_args, sha256=prepared.sha256, credentials=credentials
         )
         _publish_minutes(player, meeting)
+
+
+def _close_extracts(player: Player, meeting: Meeting) -> None:
+    """Leave no extract of a meeting that is long over to be sent."""
+    lines = extracts_queries.list_recipients(player.session, meeting.id) if meeting.state is _S.FINAL else ()
+    if numbers := sorted({db.require(line.paragraph.number) for line in lines}):
+        choice = extracts.Choice(
+            tuple(line.id for line in lines), DeliveryMethod.NOT_NEEDED, "Har fått hela protokollet"
+        )
+        extracts.send_extracts(**player.cast.office, meeting_id=meeting.id, numbers=numbers, choices=[choice])
 
 
 def _send_extracts(player: Player, meeting: Meeting) -> None:

@@ -61,7 +61,8 @@ def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative,
         day = max(planned, initiative.grant.signed_on)
         if day.year < today.year and (amounts := spread_over_lines(queries.get_account(session, initiative), ore)):
             entry = adjusting.Adjustment(clerk, initiative, number, f"Verifikation A{initiative.id}{number}")
-            adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)
+            with frozen_on(max(day, today - timedelta(days=30))):  # or they would be the overview's news
+                adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)
 
 
 def _create_checked_request(

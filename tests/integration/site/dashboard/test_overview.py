@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
+from app.association.organisation.services import SeatValues, add_seat
 from app.association.register.models import Case
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
@@ -20,6 +21,7 @@ from app.kernel.health import heartbeat
 from app.kernel.health.heartbeat import HeartbeatSource
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.meetings import list_year_with_next_meeting
 from app.meetings.agenda.services import agenda
 from app.site.dashboard import routes
 from tests.conftest import Clock, SignIn
@@ -279,6 +281,43 @@ def test_member_sees_a_card_with_own_status_per_upcoming_meeting(
     make.send_summons(db_session, world, meeting)
     assert "Ändrat sedan du läste" in (words := client.get("/oversikt").words)
     assert "Sent ärende Visa ändringen" in words
+
+
+def test_todays_meeting_stands_above_the_first_steps_whose_done_rows_are_folded(
+    client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
+) -> None:
+    world = factory.create_world(db_session)
+    organisation.get_association(db_session).shows_first_steps = True
+    create_meeting(db_session, world, kernel_clock.today())
+    sign_in(client, world.director)
+
+    page = client.get("/oversikt")
+
+    assert page.words.index("sammanträder i dag") < page.words.index("Så kommer ni igång")
+    folded = [link.text for link in page.tree.findall(".//main//details//a")]
+    assert "Planera det första sammanträdet" in folded
+    assert "Ladda upp logotyp och brevmall" not in folded
+
+
+def test_whoever_gives_herself_a_seat_is_named_once(db_session: Session, world: World) -> None:
+    actor = factory.build_actor(world.director)
+    values = SeatValues(person_id=actor.person_id, role=Role.APPLICANT, valid_from=date(2017, 1, 2))
+
+    add_seat(db_session, actor=actor, values=values)
+
+    entry = db_session.scalars(select(audit_log.AuditEntry).order_by(audit_log.AuditEntry.id.desc())).first()
+    assert entry.sentence == "registrerade sig som sökande från 2017-01-02"
+
+
+def test_the_list_of_meetings_reaches_into_the_new_year(db_session: Session, world: World) -> None:
+    days = [date(2017, 12, 30), date(2018, 1, 8), date(2018, 6, 1)]
+    for day in days:
+        create_meeting(db_session, world, day)
+    db_session.flush()
+
+    rows, upcoming = list_year_with_next_meeting(db_session, 2017, days[0])
+
+    assert (upcoming.held_on, [row.held_on for row in rows]) == (days[0], days[:2])
 
 
 def test_new_association_sees_first_steps_until_dismissed(
