@@ -50,7 +50,7 @@ class Player:
         self.today = clock.today()
         self._last: date | None = None
 
-    def play(self, demo: DemoMeeting) -> None:
+    def play(self, demo: DemoMeeting, *, sends_decisions: bool = True) -> None:
         """Play a meeting up to its state."""
         day = self.next_day(demo.days)
         with frozen_on(min(day, clock.today()) - timedelta(days=60), 10):
@@ -78,7 +78,7 @@ class Player:
             with frozen_on(day + timedelta(days=4), 10):
                 self.sign(self.version(meeting), self.cast.director.person_id)
         if _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED):
-            for key in demo.applications:
+            for key in demo.applications if sends_decisions else ():
                 self.desk.play_after_decision(key, day + timedelta(days=demo.signed_after + 2))
             self.mark_emails_sent()
 

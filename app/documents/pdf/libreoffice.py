@@ -20,6 +20,7 @@ from app.documents.pdf import sandbox
 from app.documents.pdf.completeness import find_missing_text
 from app.documents.pdf.loosening import iter_loosened_copies
 from app.documents.pdf.sections import put_headers_first
+from app.documents.pdf.sheet_fitting import fit_sheets
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
 from app.kernel.database import storage
@@ -104,7 +105,7 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
     """Convert a file to PDF with LibreOffice. ``suffix`` is its extension, such as ".docx".
 
     Every conversion passes here. The PDF of a Word file is compared with the file's text, and made
-    again from a looser copy if some is missing.
+    again from a looser copy if some is missing. A spreadsheet's wide sheets are fitted to the page.
 
     ``timeout`` is in seconds for all copies together, and ``options`` are LibreOffice's PDF export
     options as JSON. Safe to call from several threads and processes at once.
@@ -123,6 +124,10 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
     target = f"pdf:writer_pdf_Export:{options}" if options else "pdf"
     if suffix.lower() == ".doc":  # only the text of a .docx can be compared
         content = to_current_format(content, suffix=suffix, timeout=timeout)
+    elif suffix.lower() in _COMPONENT_SUFFIXES["calc"]:
+        workbook = content if suffix.lower() == ".xlsx" else _convert(program, content, suffix, timeout, "xlsx")
+        fitted = fit_sheets(workbook)
+        return _convert(program, fitted or content, ".xlsx" if fitted else suffix, deadline - time.monotonic(), target)
     elif suffix.lower() != ".docx":
         return _convert(program, content, suffix, timeout, target)
     ordered = put_headers_first(content)

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -15,7 +16,7 @@ from sqlalchemy.exc import DBAPIError
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.imports.existing_data import documents, queries
-from app.imports.existing_data.domain import drafts
+from app.imports.existing_data.domain import drafts, minutes
 from app.imports.existing_data.domain.rows import Context, ImportRow, format_row_fields
 from app.imports.existing_data.domain.source import comparison_key
 from app.imports.existing_data.domain.unread import Unread
@@ -72,7 +73,13 @@ def _add_command(kind: Kind) -> None:
         help="Map a status, a heading or a sheet's name to its meaning.",
     )
     def command(
-        files: Sequence[Path], columns: Sequence[str], values: Sequence[str], *, check: bool, as_json: bool
+        files: Sequence[Path],
+        columns: Sequence[str],
+        values: Sequence[str],
+        *,
+        check: bool,
+        as_json: bool,
+        days: Sequence[datetime] = (),
     ) -> None:
         context = _load_context()
         pairs = [option.rpartition("=")[::2] for option in (*columns, *values)]
@@ -85,10 +92,36 @@ def _add_command(kind: Kind) -> None:
         if context.association:
             readings = [_add_conflicts(kind, reading) for reading in readings]
         is_valid_by_file = [_print_reading(kind, reading, whole=check and not as_json) for reading in readings]
+        is_confirmed = kind.name != "minutes" or _print_assumptions(readings, days)
         if not all(is_valid_by_file):
             raise click.ClickException(_NOTHING_SAVED_MESSAGE)
-        if not (check or as_json):
-            _save_readings(kind, readings, context)
+        if check or as_json:
+            return
+        if not is_confirmed:
+            raise click.ClickException(
+                "Ingenting har sparats. Bekräfta datumen med --day, eller använd sidan Importera."
+            )
+        _save_readings(kind, readings, context)
+
+    if kind.name == "minutes":
+        day_type = click.DateTime(["%Y-%m-%d"])
+        help_text = "Confirm a meeting's day that was read from running text. Repeat for each."
+        command.params.append(click.Option(["--day", "days"], type=day_type, multiple=True, help=help_text))
+
+
+def _print_assumptions(readings: Sequence[Reading], confirmed: Sequence[datetime]) -> bool:
+    """Print what is only read from the text of minutes; return whether every day that needs it is confirmed."""
+    confirmed_days = {moment.date() for moment in confirmed}
+    is_confirmed = True
+    for reading in readings:
+        for row in reading.rows:
+            for text in minutes.list_assumptions(row):
+                click.echo(f"{reading.name}: Obekräftat. {text}", err=True)
+            day = minutes.find_day_to_confirm(row)
+            if day and day not in confirmed_days:
+                is_confirmed = False
+                click.echo(f"{reading.name}: Sparas bara om du bekräftar datumet med --day {day}.", err=True)
+    return is_confirmed
 
 
 def _load_context() -> Context:

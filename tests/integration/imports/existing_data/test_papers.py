@@ -192,6 +192,19 @@ def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_gu
     assert "§ 88 Bidrag" in office.get(first_minutes_url(db_session)).words
 
 
+def test_the_command_saves_a_day_from_running_text_only_when_it_is_confirmed(app, db_session, office):
+    text = "Protokoll styrelsen, utskrivet 2025-02-20\nNärvarande: Eva Ek, ordförande\n§ 1 Val\n§ 2 Avslutning"
+    db_session.commit()
+
+    def run(*options):
+        return app.test_cli_runner().invoke(args=["import", "minutes", "-", *options], input=text)
+
+    checked = run("--check")
+    assert (checked.exit_code, "--day 2025-02-20" in checked.stderr, "gissning" in checked.stderr) == (0, True, True)
+    assert [run().exit_code, run("--day", "2025-02-14").exit_code] == [1, 1]
+    assert (run("--day", "2025-02-20").exit_code, next_paragraph_number(db_session)) == (0, 3)
+
+
 def test_the_review_lists_the_four_facts_of_every_file(office):
     files = [(f"{n}.txt", f"Styrelsen 2025-0{n}-14\n§ {n} Val".encode()) for n in (1, 2)]
     files.append(("3.txt", "Presidiet 2025-03-14\n§ 3 Val".encode()))

@@ -6,6 +6,7 @@ The text is carried verbatim in ``extra``. Everything parsed from it is a sugges
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict
+from datetime import date
 from itertools import chain
 from typing import Any
 
@@ -126,6 +127,7 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
     if source.blocks and attendance.is_doubtful(labelled, outer_text, people):
         warning = "Närvaron gick inte att läsa av säkert. Den sparas som den står i texten."
         children.append(ImportRow("attendee", {}, doubts={"": warning}, left_out=True))
+    is_day_stated = _is_day_stated(values["held_on"], labelled, source.name)
     attendance_json = [{k: v for k, v in asdict(person).items() if v or k == "present"} for person in people]
     yield ImportRow(
         "minutes" if source.blocks else "scan",
@@ -133,8 +135,29 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
         "\n".join(front_lines)[:_MAX_SHOWN],
         doubts=doubts,
         children=tuple(children),
-        extra={"outside": outside, "attendance": attendance_json},
+        extra={"outside": outside, "attendance": attendance_json, "is_day_stated": is_day_stated},
     )
+
+
+def _is_day_stated(day: date | None, labelled: front.TextsByLabel, filename: str) -> bool:
+    """Say whether the day stands under a label for the meeting's time, or in the file's name."""
+    labelled_day, _ = front.find_day([*labelled.get("when", ()), *labelled.get("where", ())], (), "")
+    named_day, _ = front.find_day((), (), filename)
+    return day in {labelled_day, named_day}
+
+
+def find_day_to_confirm(row: ImportRow) -> date | None:
+    """Return the day if it is doubtful or read from running text, so that a command may not save it unasked."""
+    day: date | None = row["held_on"]
+    return None if row.extra["is_day_stated"] and "held_on" not in row.doubts else day
+
+
+def list_assumptions(row: ImportRow) -> Iterator[str]:
+    """Yield what a command says of the facts that the page has a person compare with the file."""
+    if day := row["held_on"]:
+        yield f"Sammanträdesdatum {day} är avläst ur filen. Kontrollera att det inte är dagen för en utskrift."
+    if row.extra["attendance"]:
+        yield "Närvaron sparas bara som text. Listan i --json är en gissning, där en frånvarande kan stå som närvarande."
 
 
 def _to_text_blocks(blocks: Iterable[layout.Block]) -> list[TextBlock]:

@@ -1,0 +1,99 @@
+"""How long somebody else waits, on the clock, while the office presses the button after a large meeting."""
+
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from flask import Flask
+from flask.testing import FlaskClient
+from lxml import html
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from werkzeug.datastructures import MultiDict
+
+from app.devtools import bench
+from app.devtools.bench import BenchRow
+from app.devtools.demo.people import load_association
+from app.devtools.demo.plans import DemoItem, DemoMeeting
+from app.devtools.demo.play import Player
+from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+
+APPLICATIONS = 20
+EXTRACTS = 40
+BUDGET_MS = 2000
+_PAUSE_SECONDS = 0.2
+
+
+def create_signed_meeting(session: Session, applications: int, extracts: int) -> str:
+    """Create an association with signed minutes of which nothing is sent; return the path of their page."""
+    cast = load_association(session)
+    player = Player(cast)
+    player.desk.set_up_frames_and_calls()
+    plan = player.desk.plans["vaxtplats"]
+    items = []
+    for number in range(1, applications + 1):
+        kronor = tuple((year, 100_000) for year, _ in plan.seed.kronor)
+        seed = replace(plan.seed, name=f"Växtplats {number}", kronor=kronor)
+        player.desk.plans[seed.name] = replace(plan, seed=seed, submitted=-70, stances=plan.stances[:1], recused="")
+        items.append(DemoItem(f"Ansökan {number}", "", application=seed.name))
+    background = "Styrelsen har fått ett underlag om frågan. " * 12
+    items += [
+        DemoItem(f"Ärende {number}", background, ("godkänna förslaget",), dispatch_to=(cast.people["lena"].name,))
+        for number in range(1, extracts + 1)
+    ]
+    player.play(DemoMeeting(-8, MeetingState.ATTESTED, tuple(items)), sends_decisions=False)
+    return f"/sammantraden/{session.scalars(select(Meeting)).one().day.slug}/efter"
+
+
+def measure(folder: Path) -> BenchRow:
+    """Tick every row and press, while another thread takes the write lock again and again, as a save does."""
+    app = bench.create_throwaway_app(folder)
+    with bench.seeding_session(app) as session:
+        path = create_signed_meeting(session, APPLICATIONS, EXTRACTS)
+    client = bench.log_in_as_director(app)
+    floor_ms = _time_save(app)
+    waits_ms = []
+    start = time.perf_counter()
+    with ThreadPoolExecutor(1) as threads:
+        pressing = threads.submit(_press_everything, client, path)
+        while not pressing.done():
+            waits_ms.append(_time_save(app))
+            time.sleep(_PAUSE_SECONDS)
+        rows = pressing.result()
+    note = f"on the clock; the longest of {len(waits_ms)}; {rows} rows took {time.perf_counter() - start:.1f} s"
+    label = f"a save during the press after a meeting: {APPLICATIONS} applications, {EXTRACTS} extracts"
+    return BenchRow(label, floor_ms, max(waits_ms), BUDGET_MS, note)
+
+
+def _time_save(app: Flask) -> float:
+    start = time.perf_counter()
+    with app.app_context(), db.new_transaction() as session:
+        session.execute(select(1))
+    return (time.perf_counter() - start) * 1000
+
+
+def _press_everything(client: FlaskClient, path: str) -> int:
+    """Press, go on as the page of progress does, and return the number of rows."""
+    action = f"{path}/utfor"
+    page: Any = html.fromstring(client.get(path).text)
+    boxes = page.xpath("//input[@name='row']")
+    for box in boxes:
+        box.checked = True
+    while forms := page.xpath("//form[@action=$action]", action=action):
+        response = client.post(action, data=MultiDict(forms[0].form_values()), follow_redirects=True)
+        if response.status_code != 200 or "utan åtgärd" in response.text:
+            raise RuntimeError(f"the press left rows, and answered {response.status_code}")
+        page = html.fromstring(response.text)
+    return len(boxes)
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as temporary:
+        row = measure(Path(temporary))
+    print(row.line())
+    raise SystemExit(not row.is_within)
