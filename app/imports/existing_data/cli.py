@@ -92,7 +92,7 @@ def _add_command(kind: Kind) -> None:
         if context.association:
             readings = [_add_conflicts(kind, reading) for reading in readings]
         is_valid_by_file = [_print_reading(kind, reading, whole=check and not as_json) for reading in readings]
-        is_confirmed = kind.name != "minutes" or _print_assumptions(readings, days)
+        is_confirmed = kind.name != "minutes" or _print_assumptions(kind, readings, days, context)
         if not all(is_valid_by_file):
             raise click.ClickException(_NOTHING_SAVED_MESSAGE)
         if check or as_json:
@@ -109,7 +109,9 @@ def _add_command(kind: Kind) -> None:
         command.params.append(click.Option(["--day", "days"], type=day_type, multiple=True, help=help_text))
 
 
-def _print_assumptions(readings: Sequence[Reading], confirmed: Sequence[datetime]) -> bool:
+def _print_assumptions(
+    kind: Kind, readings: Sequence[Reading], confirmed: Sequence[datetime], context: Context
+) -> bool:
     """Print what is only read from the text of minutes; return whether every day that needs it is confirmed."""
     confirmed_days = {moment.date() for moment in confirmed}
     is_confirmed = True
@@ -118,10 +120,15 @@ def _print_assumptions(readings: Sequence[Reading], confirmed: Sequence[datetime
             for text in minutes.list_assumptions(row):
                 click.echo(f"{reading.name}: Obekräftat. {text}", err=True)
             day = minutes.find_day_to_confirm(row)
-            if day and day not in confirmed_days:
+            if day and day not in confirmed_days and not (context.association and _is_imported(kind, reading, row)):
                 is_confirmed = False
                 click.echo(f"{reading.name}: Sparas bara om du bekräftar datumet med --day {day}.", err=True)
     return is_confirmed
+
+
+def _is_imported(kind: Kind, reading: Reading, row: ImportRow) -> bool:
+    with db.new_session(read_only=True) as session:
+        return bool(kind.describe_duplicate(SaveContext(session, None, reading.name, reading.content), row))
 
 
 def _load_context() -> Context:

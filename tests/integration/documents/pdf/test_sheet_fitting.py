@@ -30,9 +30,10 @@ def read_pages(content, suffix):
     return [(page.mediabox.width > page.mediabox.height, page.extract_text()) for page in pages]
 
 
+@pytest.mark.libreoffice
 @needs_calc
 @pytest.mark.parametrize("extension", ["xlsx", "xls", "ods"])
-def test_eight_columns_stand_on_one_landscape_page(extension, monkeypatch):
+def test_eight_columns_stand_on_one_landscape_page(app, extension, monkeypatch):
     content = make_workbook(8)
     if extension != "xlsx":
         monkeypatch.setitem(libreoffice._OUTPUT_MAGIC, extension, b"")
@@ -43,8 +44,9 @@ def test_eight_columns_stand_on_one_landscape_page(extension, monkeypatch):
     assert (is_landscape, "Radnamn" in text, "K7x" in text) == (True, True, True)
 
 
+@pytest.mark.libreoffice
 @needs_calc
-def test_a_sheet_too_wide_to_read_repeats_its_first_column():
+def test_a_sheet_too_wide_to_read_repeats_its_first_column(app):
     pages = read_pages(make_workbook(20), ".xlsx")
 
     assert ["Radnamn" in text for _, text in pages] == [True, True]

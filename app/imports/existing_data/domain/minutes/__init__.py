@@ -157,7 +157,7 @@ def list_assumptions(row: ImportRow) -> Iterator[str]:
     if day := row["held_on"]:
         yield f"Sammanträdesdatum {day} är avläst ur filen. Kontrollera att det inte är dagen för en utskrift."
     if row.extra["attendance"]:
-        yield "Närvaron sparas bara som text. Listan i --json är en gissning, där en frånvarande kan stå som närvarande."
+        yield "Närvaron sparas bara som text. Listan i --json är en gissning om vilka som var där."
 
 
 def _to_text_blocks(blocks: Iterable[layout.Block]) -> list[TextBlock]:
