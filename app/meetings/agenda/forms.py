@@ -22,7 +22,7 @@ from app.kernel.http import forms
 from app.kernel.http.widgets import LongSelect
 from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, split_headings
+from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, PastedItem, read_agenda
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
 from app.meetings.agenda.domain.references import Numbering
 from app.meetings.agenda.models import AgendaItem, Meeting
@@ -256,9 +256,9 @@ class NewHeadingsForm(forms.Form):
     headings = forms.LongTextField("Nytt ärende", "Fyll i ärendets rubrik.", plain="list", id="nytt-arende")
 
     @property
-    def lines(self) -> tuple[str, ...]:
-        """The headings, one per line, without bullets or list numbering."""
-        return split_headings(self.headings.data or "")
+    def lines(self) -> list[PastedItem]:
+        """The items that were read from the lines."""
+        return read_agenda(self.headings.data or "")
 
     def validate_headings(self, _field: Field) -> None:
         lines = self.lines
@@ -268,7 +268,7 @@ class NewHeadingsForm(forms.Form):
             raise forms.ValidationError(
                 f"Texten har {len(lines)} rader. Lägg till högst {MAX_HEADINGS} ärenden åt gången."
             )
-        if any(len(line) > MAX_HEADING_LENGTH for line in lines):
+        if any(len(line.heading) > MAX_HEADING_LENGTH for line in lines):
             raise forms.ValidationError(f"En rubrik är för lång. Skriv högst {MAX_HEADING_LENGTH} tecken på varje rad.")
 
 

@@ -22,7 +22,7 @@ from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
-from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason, is_close
 from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.not_held import NotHeldCause, describe_cause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
@@ -202,6 +202,10 @@ class AgendaItem(Base):
     )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def is_close(self) -> bool:
+        return is_close(self.standing, self.heading, subordinate=self.subordinate)
 
     @property
     def ruling_texts(self) -> tuple[str, ...]:

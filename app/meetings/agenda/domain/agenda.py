@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from enum import StrEnum
+from typing import Protocol
 
 from app.kernel.text.swedish import format_day
 
@@ -48,9 +49,9 @@ _STANDING_PATTERNS = (
     (r"justerare|justera", StandingPart.ATTESTERS),
     (r"föregående|protokoll", StandingPart.PREVIOUS_MINUTES),
     (r"övriga", StandingPart.OTHER_QUESTIONS),
-    (r"avslut", StandingPart.CLOSING),
+    (r"avslut(?!ade)", StandingPart.CLOSING),
 )
-_STANDING_KINDS = {
+STANDING_KINDS = {
     StandingPart.OPENING: ItemKind.INFORMATION,
     StandingPart.AGENDA: ItemKind.DECISION,
     StandingPart.PREVIOUS_MINUTES: ItemKind.DECISION,
@@ -58,6 +59,12 @@ _STANDING_KINDS = {
     StandingPart.OTHER_QUESTIONS: ItemKind.INFORMATION,
     StandingPart.CLOSING: ItemKind.INFORMATION,
 }
+MEETING_WORD = r"\w*(?:möte|sammanträde|stämma)(?:t|n)?s?"
+_CLOSING_HEADING = re.compile(
+    rf"(?i)(?:{MEETING_WORD} avslut(?:as|ande|ning)|(?:avslut(?:ande|ning)? av|(?:ordföranden? )?avslutar?)"
+    rf" {MEETING_WORD}|avslut(?:ande|ning)?)\.?"
+)
+_NEXT_MEETING = re.compile(rf"(?i)nästa {MEETING_WORD}\b")
 _NUMBER_WORDS = ("en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio", "elva", "tolv")
 _PREVIOUS_MINUTES_CLAUSE = re.compile(
     r"lägga (protokollet från den \d{1,2} \w+ \d{4}(?: kl\. \d\d\.\d\d)?|föregående protokoll)"
@@ -111,6 +118,16 @@ def classify_standing_heading(heading: str) -> StandingPart:
     return next(matching_parts, StandingPart.NONE)
 
 
+def is_closing_heading(heading: str) -> bool:
+    """Return whether a heading says that the meeting is closed, and nothing else."""
+    return _CLOSING_HEADING.fullmatch(heading) is not None
+
+
+def is_close(standing: StandingPart, heading: str, *, subordinate: bool = False) -> bool:
+    """Return whether an item or § is the close: it was made one, or its heading says so."""
+    return standing is StandingPart.CLOSING or (not subordinate and is_closing_heading(heading))
+
+
 def format_meeting_dates(meeting_starts: Sequence[tuple[date, time]]) -> tuple[str, ...]:
     """Return "den 24 februari 2017" for each meeting, with the time if two share a day."""
     meetings_per_day = Counter(day for day, _ in meeting_starts)
@@ -134,7 +151,7 @@ def _build_standing_item(heading: str, previous_meeting: str) -> StandingItem:
     """Build a standing item, deriving its part, kind and proposal from the heading."""
     standing = classify_standing_heading(heading)
     is_information = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
-    kind = ItemKind.INFORMATION if is_information else _STANDING_KINDS.get(standing, ItemKind.DECISION)
+    kind = ItemKind.INFORMATION if is_information else STANDING_KINDS.get(standing, ItemKind.DECISION)
     return StandingItem(heading, standing, kind, default_proposal(standing, previous_meeting))
 
 
@@ -172,12 +189,31 @@ def update_previous_minutes_clause(
     return clause if clause in hand_picked_clauses else default_proposal(StandingPart.PREVIOUS_MINUTES, new_previous)[0]
 
 
-def index_for_new_item(headings: Sequence[str], closing_headings: Sequence[str]) -> int:
-    """Return the index for a new item: before the closing items at the agenda's end."""
+class PlacedItem(Protocol):
+    """What decides an item's place at the end of the agenda."""
+
+    @property
+    def heading(self) -> str: ...
+    @property
+    def standing(self) -> StandingPart: ...
+    @property
+    def subordinate(self) -> bool: ...
+    @property
+    def is_close(self) -> bool: ...
+
+
+def index_for_new_item(items: Sequence[PlacedItem], closing_headings: Sequence[str], *, last: bool = False) -> int:
+    """Return the index for a new item: before the fixed items at the end, or if ``last`` only before the close."""
     closing = {heading.casefold() for heading in closing_headings}
-    index = len(headings)
-    while index and headings[index - 1].casefold() in closing:
-        index -= 1
+    index = next((n for n, item in enumerate(items) if item.is_close), len(items))
+    if last:
+        return index
+    for n, item in reversed(list(enumerate(items[:index]))):
+        is_fixed = item.heading.casefold() in closing or item.standing is StandingPart.OTHER_QUESTIONS
+        if is_fixed or _NEXT_MEETING.match(item.heading):
+            index = n
+        elif not item.subordinate:
+            break
     return index
 
 

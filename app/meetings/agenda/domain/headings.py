@@ -1,25 +1,163 @@
-"""Headings typed or pasted into the agenda's new row, one to a line."""
+"""Reads the lines that are typed or pasted into the agenda's new row. Pure."""
 
 import re
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 from itertools import pairwise
 
 from app.kernel.text.swedish import join_words
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, strip_heading_number
+from app.meetings.agenda.domain.heading_words import read_kind, read_standing_part
 
 MAX_HEADINGS = 60  # in one paste
 MAX_HEADING_LENGTH = 300  # characters
 
-_BULLET = re.compile(r"^[•·▪◦\uf0b7]\s*")
+_BULLET = re.compile(r"(?:[•·▪◦●○■\uf0b7\uf0a7]|[-–*](?=\s+[^\d\s])|o(?=\t))\s*")
 # A space and three digits continue an amount ("1 000 kr"), and four digits are a year.
-_NUMBERED = re.compile(r"(?:§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?!\s[0-9]{3}\b)[.):]?\s+(?P<words>.+)")
+_NUMBER = re.compile(
+    r"(?P<sign>§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?! [0-9]{3}\b)"
+    r"(?:\s?(?P<letter>[a-z])(?:[.)]|(?=\t| [A-ZÅÄÖ]))|(?P<stop>[.):]| §)?)\s+(?=\S)"
+)
+_LETTER = re.compile(r"(?:\(?[a-zA-Z]\)|[a-z]\.)\s+(?=\S)")
+_TIME = r"(?:[01]?\d|2[0-3])[.:][0-5]\d"
+_CLOCK = rf"(?:ca )?(?:kl\.? ?)?{_TIME}(?: ?[-–] ?{_TIME})?"
+_LEADING_CLOCK = re.compile(rf"(?i)({_CLOCK})\s+(?:[-–] )?(?=\S)")
+_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|\t\d{1,3}$")
+_KIND_MARKS = {
+    "beslut": ItemKind.DECISION,
+    "information": ItemKind.INFORMATION,
+    "info": ItemKind.INFORMATION,
+    "diskussion": ItemKind.INFORMATION,
+    "anmälan": ItemKind.NOTIFICATION,
+    "anmälning": ItemKind.NOTIFICATION,
+    "val": ItemKind.ELECTION,
+}
+_KIND = rf"(?:för )?(?P<kind>{'|'.join(_KIND_MARKS)})"
+_MARK = (
+    rf"(?:{_KIND}(?:s?(?:ärende|punkt))?|(?:föredragande|föredras av|föredr\.):? (?P<presenter>[^\t()]{{1,200}}?)"
+    rf"|(?:ca )?(?P<minutes>[1-9]\d{{0,2}}) ?min(?:uter)?|(?P<clock>{_CLOCK})"
+    r"|(?P<note>(?:bilag(?:a|or)|bil\.)(?: ?\d[\d ,–-]*(?:och \d+)?)?|dnr:? [\w /:.-]{1,25}\d))"
+)
+_WHOLE_MARK = re.compile(rf"(?i)[(\[]?{_MARK}[)\]]?\.?")
+_MARK_START = re.compile(r"(?i)(?:[,.;]| [-–—]) | (?=[(\[]|föredragande:|(?:besluts|informations)ärende\.?$)")
+_LEADING_KIND = re.compile(rf"(?i)\[?{_KIND}(?:s?(?:ärende|punkt))?[:\]] (?=(?-i:[A-ZÅÄÖ]))")
+_GROUP = re.compile(rf"(?i)(?:ärenden )?{_KIND}(?P<plural>s?(?:ärenden|punkter))?:?")
+_TITLE = re.compile(
+    r"(?i)(?:(?:förslag till )?(?:dagordning|föredragningslista|ärendelista|innehåll(?:sförteckning)?"
+    r"|nr|ärenden?|bilag(?:a|or)|föredragande|tid|sida):?\s*)+"
+)
+_PROPOSAL_LEAD = re.compile(r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?")
+_NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
 
 
-def split_headings(text: str) -> tuple[str, ...]:
-    """Return a heading for each line. Leading numbers go only when the lines count upward."""
-    lines = [_BULLET.sub("", " ".join(line.split())) for line in text.splitlines()]
-    matches = [(line, _NUMBERED.fullmatch(line)) for line in lines if line]
-    is_list = _counts_upward([match for _, match in matches if match])
-    return tuple(match["words"] if match and is_list else line for line, match in matches)
+@dataclass(slots=True)
+class PastedItem:
+    """What was read for one item. ``notes`` is the text that fits no field."""
+
+    heading: str = ""
+    kind: ItemKind = ItemKind.DECISION
+    is_kind_stated: bool = False
+    standing: StandingPart = StandingPart.NONE
+    subordinate: bool = False
+    presenter: str = ""
+    minutes: int | None = None
+    clock: str = ""
+    notes: list[str] = field(default_factory=list)
+    clauses: list[str] = field(default_factory=list)
+
+
+@dataclass(slots=True)
+class _Line:
+    """A line without its list mark."""
+
+    text: str
+    indent: int
+    number: tuple[int, ...] = ()
+    has_letter: bool = False
+    has_bullet: bool = False
+    clock: str = ""
+
+
+def read_agenda(text: str) -> list[PastedItem]:
+    """Read an item from each line. In a numbered list, a line without a mark belongs to the item above."""
+    lines = _split_lines(text)
+    is_numbered = any(line.number for line in lines)
+    is_lettered_list = len(lines) > 1 and all(line.has_letter or _TITLE.fullmatch(line.text) for line in lines)
+    items: list[PastedItem] = []
+    parent: tuple[_Line, PastedItem] | None = None
+    group_kind = None
+    for line, following in pairwise([*lines, None]):
+        if line is None:
+            continue
+        if not (line.number or line.has_letter or line.has_bullet or line.clock):
+            if following and not items and _TITLE.fullmatch(line.text):
+                continue
+            if kind := _read_group(line, following, is_numbered=is_numbered):
+                group_kind = kind
+                parent = None
+                continue
+            if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number)):
+                continue
+        elif line.has_bullet and not (line.number or line.has_letter) and parent and items[-1].notes:
+            items[-1].notes.append(f"– {line.text}")
+            continue
+        item = _read_item(line)
+        if parent and _is_under(line, parent[0], is_lettered_list=is_lettered_list):
+            item.subordinate = True
+            _settle_kind(item, parent[1].kind if parent[1].kind is not ItemKind.DECISION else group_kind)
+        else:
+            item.subordinate = line.has_letter and not line.number and len(lines) == 1
+            item.standing = StandingPart.NONE if item.subordinate else read_standing_part(item.heading)[0]
+            _settle_kind(item, group_kind)
+            parent = (line, item)
+        items.append(item)
+    return items
+
+
+def _split_lines(text: str) -> list[_Line]:
+    """Take the list marks off the lines. A bare number is a mark only if the lines count upward."""
+    lines = []
+    numbered = []
+    for raw in text.splitlines():
+        words = re.sub(r" ?\t\s*", "\t", re.sub(r"[^\S\t]+", " ", raw)).strip()
+        line = _Line(words, len(raw) - len(raw.lstrip()))
+        if bullet := _BULLET.match(words):
+            line.text = words[bullet.end() :]
+            line.has_bullet = True
+        previous = numbered[-1][1]["number"] if numbered else ""
+        if not _is_next_sub_number(line.text, previous):
+            _take_clock(line)
+        if letter := _LETTER.match(line.text):
+            line.text = line.text[letter.end() :]
+            line.has_letter = True
+        elif number := _NUMBER.match(line.text):
+            numbered.append((line, number))
+        if line.text:
+            lines.append(line)
+    is_list = _counts_upward([number for _, number in numbered if not number["letter"]])
+    for line, number in numbered:
+        if is_list or number["sign"] or number["stop"] or number["letter"] or line.text[number.end() - 1] == "\t":
+            line.number = _parse_number(number)
+            line.has_letter = bool(number["letter"])
+            line.text = line.text[number.end() :].removeprefix("– ").removeprefix("- ")
+            _take_clock(line)
+    return lines
+
+
+def _is_next_sub_number(text: str, previous: str) -> bool:
+    """Return whether "9.10" is the number after "9.9", and not a time."""
+    main, _, sub = previous.partition(".")
+    return sub.isdigit() and text.startswith(f"{main}.{int(sub) + 1}")
+
+
+def _take_clock(line: _Line) -> None:
+    if not line.clock and (clock := _LEADING_CLOCK.match(line.text)):
+        line.clock = clock[1]
+        line.text = line.text[clock.end() :]
+
+
+def _parse_number(match: re.Match[str]) -> tuple[int, ...]:
+    return tuple(map(int, match["number"].split(".")))
 
 
 def _counts_upward(matches: Sequence[re.Match[str]]) -> bool:
@@ -28,12 +166,110 @@ def _counts_upward(matches: Sequence[re.Match[str]]) -> bool:
     Gaps are allowed only if no heading starts in lower case: "3 nya insatser" and "10 år av
     samverkan" are not a list.
     """
-    numbers = [tuple(map(int, match["number"].split("."))) for match in matches]
-    steps = list(pairwise(numbers))
+    steps = list(pairwise(map(_parse_number, matches)))
     has_gaps = any(second[0] - first[0] > 1 for first, second in steps)
-    if has_gaps and any(match["words"][0].islower() for match in matches):
+    if has_gaps and any(match.string[match.end()].islower() for match in matches):
         return False
     return bool(steps) and all(first < second for first, second in steps)
+
+
+def _read_group(line: _Line, following: _Line | None, *, is_numbered: bool) -> ItemKind | None:
+    """Return the kind that a line such as "Beslutsärenden" gives to the lines below it."""
+    group = _GROUP.fullmatch(line.text)
+    if not group or not following or not (group["plural"] or line.text.endswith(":") or is_numbered):
+        return None
+    if following.has_letter or read_standing_part(following.text)[0] is not StandingPart.NONE:
+        return None
+    return _KIND_MARKS[group["kind"].casefold()]
+
+
+def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
+    """Add a line without a list mark to the item above, if it belongs there."""
+    if not _GROUP.fullmatch(text) and _apply_mark(item, text):
+        return True
+    part, is_plain = read_standing_part(text)
+    is_last_part = is_plain and part in {StandingPart.OTHER_QUESTIONS, StandingPart.CLOSING}
+    if not is_listed or (is_last_part and part is not item.standing) or _GROUP.fullmatch(text):
+        return False
+    words = text.replace("\t", " ")
+    if _PROPOSAL_LEAD.fullmatch(words):
+        _apply_mark(item, "beslut")
+        item.clauses.append("")
+    elif item.clauses and re.match(r"att\b", words):
+        item.clauses.append(words.removeprefix("att").strip())
+    elif item.clauses and item.clauses[-1] and not item.clauses[-1].endswith(".") and not words[0].isupper():
+        item.clauses[-1] += f" {words}"
+    elif words[0].islower() and not (item.notes or item.clauses) and len(item.heading + words) < MAX_HEADING_LENGTH:
+        item.heading += f" {words}"
+    elif item.notes and words[0].islower():
+        item.notes[-1] += f" {words}"
+    else:
+        item.notes.append(words)
+    return True
+
+
+def _is_under(line: _Line, parent: _Line, *, is_lettered_list: bool) -> bool:
+    """Return whether a line is a sub-item of the last line that is not one."""
+    if not line.number:
+        if line.has_letter:
+            return not is_lettered_list
+        return line.has_bullet and (not parent.has_bullet or line.indent > parent.indent > 0)
+    if line.has_letter or len(line.number) > 1:
+        return parent.number == line.number[:1] and not parent.has_letter
+    return bool(parent.number) and line.indent > parent.indent and line.number <= parent.number
+
+
+def _read_item(line: _Line) -> PastedItem:
+    """Read a line's heading, and the marks around it and in the cells after it."""
+    item = PastedItem(clock=line.clock)
+    heading, *cells = (_PAGE_NUMBER.sub("", line.text).strip() or line.text).split("\t")
+    while cells and not _GROUP.fullmatch(heading) and _apply_mark(item, heading):
+        heading = cells.pop(0)
+    for cell in cells:
+        if not _apply_mark(item, cell) and not (_NAME.fullmatch(cell) and _apply_mark(item, f"föredragande {cell}")):
+            item.notes.append(cell)
+    if leading := _LEADING_KIND.match(heading):
+        _apply_mark(item, leading["kind"])
+        heading = heading[leading.end() :]
+    if len(heading) <= 2 * MAX_HEADING_LENGTH:  # a longer one is refused anyway
+        for start in reversed(list(_MARK_START.finditer(heading))):
+            if start.start() and _apply_mark(item, heading[start.end() :]):
+                heading = heading[: start.start()]
+    item.heading = strip_heading_number(heading)
+    return item
+
+
+def _apply_mark(item: PastedItem, text: str) -> bool:
+    """Note a kind, presenter, time or annex. Return False for other text, or if the field is taken."""
+    mark = _WHOLE_MARK.fullmatch(text)
+    if not mark:
+        return False
+    if mark["kind"]:
+        kind = _KIND_MARKS[mark["kind"].casefold()]
+        if item.is_kind_stated and kind is not item.kind:
+            return False
+        item.kind = kind
+        item.is_kind_stated = True
+    elif mark["presenter"] and not item.presenter:
+        item.presenter = mark["presenter"]
+    elif mark["minutes"] and not item.minutes:
+        item.minutes = int(mark["minutes"])
+    elif mark["clock"] and not item.clock:
+        item.clock = mark["clock"]
+    elif mark["note"]:
+        item.notes.append(mark["note"][0].upper() + mark["note"][1:])
+    else:
+        return False
+    return True
+
+
+def _settle_kind(item: PastedItem, inherited: ItemKind | None) -> None:
+    """Give an item that states no kind that of the heading above it, or what its own words suggest."""
+    if item.is_kind_stated:
+        return
+    suggested = read_kind(item.heading)
+    is_more_exact = suggested in {ItemKind.ELECTION, ItemKind.NOTIFICATION} or item.heading.startswith("Beslut om")
+    item.kind = (suggested if is_more_exact else inherited or suggested) or ItemKind.DECISION
 
 
 def quote_headings(headings: Iterable[str]) -> str:

@@ -23,7 +23,7 @@ from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.agenda import describe_election
+from app.meetings.agenda.domain.agenda import describe_election, is_close
 from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
@@ -104,6 +104,10 @@ class ItemRow(NamedTuple):
     settled: str = ""  # of an item in a summons: the decision or withdrawal that has taken it off the agenda since
     is_withdrawn: bool = False
     is_taken_off: bool = False  # an application that is neither withdrawn nor settled
+
+    @property
+    def is_close(self) -> bool:
+        return is_close(self.standing, self.heading, subordinate=self.subordinate)
 
     @property
     def settled_word(self) -> str:

@@ -1,4 +1,4 @@
-"""Routes for agenda headings: adding them, undoing a paste, and renaming one."""
+"""Routes for agenda headings: adding them, undoing a paste, and changing one's words or kind."""
 
 from datetime import date
 
@@ -10,11 +10,12 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import forms
+from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.routes import get_authorized_meeting, pages, sheet
-from app.meetings.agenda.services import agenda, headings
+from app.meetings.agenda.services import agenda, headings, kinds
 
 _MAX_NAMED = 3  # headings in one message
 
@@ -28,7 +29,7 @@ def add_headings(day: date) -> web.ViewResponse:
     if not form.validate_on_submit():
         return sheet.render_sheet(meeting, new_form=form)
     added = form.run_for_result(
-        headings.add_headings, actor=require_actor(), meeting=meeting, headings=form.lines, subordinate=under
+        headings.add_headings, actor=require_actor(), meeting=meeting, lines=form.lines, subordinate=under
     )
     if added is None:
         return sheet.render_sheet(meeting, new_form=form)
@@ -63,6 +64,30 @@ def undo_paste(day: date) -> web.ViewResponse:
         flash("De inklistrade ärendena är borttagna.", "success")
     form.flash_errors()
     return web.redirect_to("meetings.agenda", day=day, _anchor="nytt-arende")
+
+
+@pages.post("/<day:day>/dagordning/typ")
+@requires(PLAN_MEETINGS)
+def change_kind(day: date) -> web.ViewResponse:
+    """Change an item's kind from its folded row: "5:information", or "5:closing" for the close."""
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    form = Form()
+    number, _, kind = request.form.get("choice", "").partition(":")
+    items = item_queries.list_item_entities(db.session(), meeting.id)
+    item_id = next((item.id for item in items if str(item.id) == number), None)
+    if item_id is None or kind not in {*ItemKind, StandingPart.CLOSING}:
+        flash("Ärendetypen kunde inte ändras. Ladda om sidan och försök igen.", "warning")
+        return sheet.redirect_to_row(day, "")
+    if kind == StandingPart.CLOSING:
+        form.run_service(kinds.make_close, actor=require_actor(), meeting=meeting, item_id=item_id)
+    else:
+        form.run_service(
+            kinds.change_kind, actor=require_actor(), meeting=meeting, item_id=item_id, kind=ItemKind(kind)
+        )
+    form.flash_errors()
+    added_ids = request.args.getlist("nya", type=int)
+    open_id = request.args.get("oppen", type=int)
+    return web.redirect_to("meetings.agenda", day=day, oppen=open_id, nya=added_ids, _anchor=f"arende-{item_id}")
 
 
 @pages.post("/<day:day>/dagordning/<int:item_id>/rubrik")

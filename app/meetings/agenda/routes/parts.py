@@ -70,7 +70,7 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
     return journey.ItemFacts(
         id=item.id,
         label=item.label,
-        kind=item.kind,
+        kind=domain.ItemKind.INFORMATION if item.is_close else item.kind,
         has_proposal=bool(item.clauses),
         fixed=item.standing is not domain.StandingPart.NONE or (item.heading in fixed_headings and is_empty),
         elects=bool(item.details.election_of),

@@ -246,11 +246,12 @@ def add_item(
     added_late: bool = False,
     once: str = "",
     former_id: int | None = None,
+    index: int | None = None,
     shown_annexes: Numbering | None = None,
     ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
-    """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
+    """Add an item ahead of the fixed ones at the end; a subordinate one goes just before the close ("13 a").
 
     ``once`` identifies the submitted form, so that a double submit can be detected. A restored item
     passes its ``former_id``, by which a summons knows it. ``clauses`` follow those of the
@@ -266,12 +267,15 @@ def add_item(
     else:
         ensure_agenda_open(session, actor, meeting)
     item = models.AgendaItem(meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **columns)
+    if item.is_close and not ruling:
+        item.standing = domain.StandingPart.CLOSING
+        item.kind = domain.ItemKind.INFORMATION
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
     item.ruling = ruling_to_json(ruling)
     item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
     item.annex_references = CitingText(Wording(""), ()).edit(item.wording, shown_annexes, {}).to_json()
-    _insert_item(session, meeting, item, last=columns.get("subordinate", False))
+    _insert_item(session, meeting, item, index)
     origin = {"item": item.id, "form": once} if once else {}
     _record_audit(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
     return item
@@ -304,21 +308,25 @@ def _build_clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     return [models.ProposalClause(position=position, text=text) for position, text in enumerate(texts, start=1)]
 
 
-def find_new_position(session: Session, headings: Sequence[str], *, subordinate: bool) -> int:
-    """Return the index that a new item gets among items with these headings."""
+def find_new_position(session: Session, items: Sequence[agenda.PlacedItem], *, subordinate: bool) -> int:
+    """Return the index that a new item gets among these items."""
     charter = organisation_queries.get_charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
-    return len(headings) if subordinate else agenda.index_for_new_item(headings, closing)
+    return agenda.index_for_new_item(items, closing, last=subordinate)
 
 
-def _insert_item(session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool) -> None:
-    """Insert an item last or before the closing items, and renumber items and annexes."""
+def _insert_item(session: Session, meeting: models.Meeting, item: models.AgendaItem, index: int | None) -> None:
+    """Insert an item, by default before the fixed items at the end, and renumber items and annexes."""
     existing_items = list(item_queries.list_item_entities(session, meeting.id))
-    index = find_new_position(session, [other.heading for other in existing_items], subordinate=last)
+    if index is None:
+        index = find_new_position(session, existing_items, subordinate=bool(item.subordinate))
     session.add(item)
     session.flush()
-    order = [other.id for other in existing_items]
-    _write_order(session, meeting, [*order[:index], item.id, *order[index:]])
+    _write_order(session, meeting, _order_close_last([*existing_items[:index], item, *existing_items[index:]]))
+
+
+def _order_close_last(items: Iterable[models.AgendaItem]) -> list[int]:
+    return [item.id for item in sorted(items, key=lambda item: item.is_close)]
 
 
 def ensure_agenda_open(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
@@ -443,16 +451,18 @@ def move_item(session: Session, *, actor: Actor | None, meeting: models.Meeting,
 
 
 def order_items(session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]) -> None:
-    """Put the items in this order.
+    """Put the items in this order, but the close last.
 
     Raises:
         DomainError: ``agenda.order_unknown`` unless ``order`` names every item exactly once.
     """
     ensure_agenda_open(session, actor, meeting)
-    current_order = [item.id for item in item_queries.list_item_entities(session, meeting.id)]
+    items = {item.id: item for item in item_queries.list_item_entities(session, meeting.id)}
+    current_order = list(items)
     if sorted(order) != sorted(current_order):
         raise DomainError("agenda.order_unknown")
-    if list(order) == current_order:
+    order = _order_close_last(items[item_id] for item_id in order)
+    if order == current_order:
         return
     _write_order(session, meeting, order)
     _record_audit(session, actor, meeting, "reordered", "ändrade ordningen på dagordningen", order=current_order)

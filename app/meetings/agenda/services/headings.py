@@ -1,14 +1,18 @@
-"""Items that begin as a heading alone, several at a time."""
+"""Items that are typed or pasted into the agenda's new row, several at a time."""
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.kernel.core.actor import Actor
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain.agenda import strip_heading_number
+from app.meetings.agenda.domain.agenda import STANDING_KINDS, ItemDetails, StandingPart, default_proposal
+from app.meetings.agenda.domain.heading_words import read_standing_part
+from app.meetings.agenda.domain.headings import PastedItem
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
@@ -22,40 +26,126 @@ class AddedHeadings(NamedTuple):
 
 
 def add_headings(
-    session: Session, *, actor: Actor | None, meeting: Meeting, headings: Sequence[str], subordinate: bool = False
+    session: Session, *, actor: Actor | None, meeting: Meeting, lines: Sequence[PastedItem], subordinate: bool = False
 ) -> AddedHeadings:
-    """Add an item for each heading, except for fixed items that are on the agenda already.
+    """Add the items that were read, in their order. One that is a fixed item of the agenda is merged with it.
 
-    Headings that are already directly above the new row are a double submit, and add nothing.
+    Lines that the agenda has just been given are a double submit, and add nothing.
 
     Raises:
         DomainError: ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
     agenda.ensure_agenda_open(session, actor, meeting)
-    current_headings = [item.heading for item in item_queries.list_item_entities(session, meeting.id)]
-    fixed_headings = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
-    existing_fixed = {heading.casefold() for heading in current_headings} & {*map(str.strip, fixed_headings)}
-    cleaned = [strip_heading_number(heading) for heading in headings]
-    new_headings = [heading for heading in cleaned if heading.casefold() not in existing_fixed]
-    headings_above = current_headings[: agenda.find_new_position(session, current_headings, subordinate=subordinate)]
-    if headings_above[-len(new_headings) :] == new_headings:
-        return AddedHeadings([], cleaned)
-    items = [
-        agenda.add_item(session, actor=actor, meeting=meeting, heading=heading, subordinate=subordinate)
-        for heading in new_headings
-    ]
-    return AddedHeadings(items, [heading for heading in cleaned if heading not in new_headings])
+    items = list(item_queries.list_item_entities(session, meeting.id))
+    fixed_lines = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
+    fixed_headings = {*map(str.strip, fixed_lines)}
+    matches = [_find_fixed_item(line, items, fixed_headings) for line in lines]
+    index = agenda.find_new_position(session, items, subordinate=subordinate)
+    new_headings = [line.heading for line, match in zip(lines, matches, strict=True) if not match]
+    earlier_items = items if len(new_headings) > 1 else items[:index][-1:]
+    if new_headings and set(new_headings) <= {item.heading for item in earlier_items}:
+        return AddedHeadings([], [line.heading for line in lines])
+    leading_items = items[:index]
+    added = AddedHeadings([], [])
+    previous = None
+    for n, (line, match) in enumerate(zip(lines, matches, strict=True)):
+        if match:
+            _merge(session, actor, match, line)
+            added.skipped.append(line.heading)
+            previous = match
+            if match not in leading_items and not match.is_close:
+                index = max(index, _find_index_after(items, match))
+            continue
+        place = index
+        if line.subordinate and previous and not previous.is_close:
+            place = _find_index_after(items, previous)
+        elif not subordinate and (following := next((m for m in matches[n:] if m in leading_items), None)):
+            place = items.index(following)
+        previous = _add(session, actor, meeting, line, place, subordinate=subordinate or line.subordinate)
+        items.insert(place, previous)
+        added.items.append(previous)
+        index += place <= index
+    return added
+
+
+def _find_fixed_item(
+    line: PastedItem, items: Sequence[AgendaItem], fixed_headings: Collection[str]
+) -> AgendaItem | None:
+    if line.subordinate:
+        return None
+    if line.standing is StandingPart.CLOSING:
+        return next((item for item in items if item.is_close), None)
+    heading = line.heading.casefold().rstrip(".:")
+    candidates = [item for item in items if item.heading.casefold() == heading and heading in fixed_headings]
+    if line.standing is not StandingPart.NONE:
+        candidates += [item for item in reversed(items) if item.standing is line.standing and not item.is_close]
+    return next(iter(candidates), None)
+
+
+def _find_index_after(items: Sequence[AgendaItem], item: AgendaItem) -> int:
+    """Return the index after an item and the sub-items that follow it."""
+    start = items.index(item) + 1
+    return next((n for n in range(start, len(items)) if not items[n].subordinate), len(items))
+
+
+def _list_blocks(line: PastedItem) -> list[dict[str, str]]:
+    """Return the background of a line. The time of the opening is the meeting's own."""
+    has_time = line.clock and line.standing is not StandingPart.OPENING
+    return [{"stycke": text} for text in ([f"Tid: {line.clock}"] if has_time else []) + line.notes]
+
+
+def _add(
+    session: Session, actor: Actor | None, meeting: Meeting, line: PastedItem, index: int, *, subordinate: bool
+) -> AgendaItem:
+    blocks = _list_blocks(line)
+    return agenda.add_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        index=index,
+        heading=line.heading,
+        kind=STANDING_KINDS.get(line.standing, line.kind),
+        standing=line.standing,
+        subordinate=subordinate and line.standing is not StandingPart.CLOSING,
+        presenter=line.presenter,
+        background=RichText.from_blocks(blocks) if blocks else "",
+        clauses=[*filter(None, line.clauses)] or default_proposal(line.standing, ""),
+        details=ItemDetails(planned_minutes=line.minutes),
+    )
+
+
+def _merge(session: Session, actor: Actor | None, item: AgendaItem, line: PastedItem) -> None:
+    """Give a fixed item whatever its line says beyond naming it."""
+    values: agenda.ItemValues = {}
+    if line.standing is not StandingPart.NONE and not read_standing_part(line.heading)[1]:
+        values["heading"] = line.heading
+    if line.presenter:
+        values["presenter"] = line.presenter
+    if line.minutes:
+        values["details"] = replace(agenda.get_item_details(item), planned_minutes=line.minutes)
+    if blocks := [block for block in _list_blocks(line) if block["stycke"] not in item.background]:
+        values["background"] = item.background.append(*blocks)
+    clauses = [*filter(None, line.clauses)] or None
+    if values or clauses:
+        version = item.version_id
+        agenda.edit_item(
+            session, actor=actor, meeting=item.meeting, item_id=item.id, version=version, clauses=clauses, **values
+        )
 
 
 def remove_empty_items(
     session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]
 ) -> list[str]:
-    """Remove the given items that have only a heading; return the other items' headings."""
+    """Remove the given items that nobody has written in since they were added; return the other items' headings."""
     queries.lock_meeting(session, meeting.id)
     items = [item for item in item_queries.list_item_entities(session, meeting.id) if item.id in item_ids]
     with_annexes = {annex.agenda_item_id for annex in meeting.annexes}
-    items_with_content = [i for i in items if i.background or i.clauses or i.id in with_annexes]
+    items_with_content = [
+        item
+        for item in items
+        if item.id in with_annexes or item.case_id or (item.version_id > 1 and (item.background or item.clauses))
+    ]
     for item in items:
         if item not in items_with_content:
             agenda.remove_item(session, actor=actor, meeting=meeting, item_id=item.id)

@@ -3,16 +3,20 @@
 from enum import StrEnum
 
 from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.agenda import is_close
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import compute_progress_mark
 
 NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."
+NO_INFORMATION = "Inga informationsärenden anmäls."
+_INFORMATION_HEADINGS = frozenset({"informationsärenden", "informationspunkter"})
 
 
 class Shortcut(StrEnum):
     AS_PROPOSED = "as_proposed"
     NO_QUESTIONS = "no_questions"
+    NO_INFORMATION = "no_information"
     NOTED = "noted"
     AS_WRITTEN = "as_written"
 
@@ -35,10 +39,16 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
     """Return the one-click outcome for an untouched § that lacks nothing else, or None."""
     if not is_untouched(paragraph) or compute_progress_mark(facts, paragraph).state != "draft":
         return None
+    if is_close(paragraph.standing, paragraph.heading):
+        return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
     if paragraph.background or paragraph.notes:
         return Shortcut.AS_WRITTEN
+    if paragraph.heading.casefold() in _INFORMATION_HEADINGS:
+        following = next((other for other in facts.paragraphs if other.place == paragraph.place + 1), None)
+        is_followed_by_items = following and following.standing is StandingPart.NONE
+        return Shortcut.AS_WRITTEN if paragraph.annexes or is_followed_by_items else Shortcut.NO_INFORMATION
     is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS
     return Shortcut.NO_QUESTIONS if is_other_questions else Shortcut.NOTED
 

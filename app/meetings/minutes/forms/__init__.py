@@ -12,7 +12,7 @@ from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import KIND_WORDS
+from app.meetings.agenda.domain.agenda import KIND_WORDS, is_close
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -142,8 +142,14 @@ class NewParagraphForm(forms.Form):
 
     @classmethod
     def of(cls, facts: MinutesFacts, **kwargs: Any) -> Self:
-        """Return the form with the §§ that the new one may follow; by default it comes last."""
-        before_closing = [p for p in facts.paragraphs if p.standing is not StandingPart.CLOSING]
+        """Return the form with the §§ that the new one may follow; by default it comes last before the close.
+
+        It also comes before Övriga frågor, until something has been written there.
+        """
+        before_closing = [p for p in facts.paragraphs if not is_close(p.standing, p.heading)]
+        last = before_closing[-1] if len(before_closing) > 1 else None
+        if last and last.standing is StandingPart.OTHER_QUESTIONS and not (last.background or last.notes):
+            before_closing.pop()
         form = cls(after=before_closing[-1].id if before_closing else None, **kwargs)
         form.after.choices = {str(p.id): f"Efter {p.label} {p.heading}" for p in facts.paragraphs}
         return form

@@ -258,7 +258,7 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
     }
     secret = secrecy.map_grounds(session, "agenda_item")
     can_take_text = False  # the last § is not itself such a sub-item
-    for item in writing.list_agenda_items(session, meeting.id):
+    for item in sorted(writing.list_agenda_items(session, meeting.id), key=lambda item: item.is_close):
         _link_proposal(session, meeting, item)
         is_part = _merges_into_previous(item)
         if is_part and can_take_text and (item.id not in secret or paragraphs[-1].agenda_item_id in secret):
@@ -292,8 +292,8 @@ def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str
         meeting_id=item.meeting_id,
         agenda_item_id=item.id,
         position=position,
-        kind=item.kind,
-        standing=item.standing,
+        kind=ItemKind.INFORMATION if item.is_close and not ruling else item.kind,
+        standing=StandingPart.CLOSING if item.is_close and not ruling else item.standing,
         heading=item.heading,
         case_id=item.case_id,
         background=sentences.OPENING if needs_opening_text else item.background,

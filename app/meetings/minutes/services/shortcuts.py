@@ -38,6 +38,8 @@ def apply_shortcut(session: Session, *, actor: Actor, meeting: Meeting, paragrap
     else:
         if shortcut is Shortcut.NO_QUESTIONS:
             row.background = shortcuts.NO_OTHER_QUESTIONS
+        elif shortcut is Shortcut.NO_INFORMATION:
+            row.background = shortcuts.NO_INFORMATION
         row.from_proposal = False
         record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
 

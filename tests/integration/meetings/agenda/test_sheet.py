@@ -118,3 +118,30 @@ def test_a_member_reads_the_sent_agenda_and_has_no_fields(db_session, world, see
 
     assert (page.status_code, page.tree.findall(".//main//form")) == (200, [])
     assert member.post(f"{AGENDA}/rubriker", data={"headings": "Eget"}).status_code == 403
+
+
+def test_a_pasted_agenda_is_merged_and_its_close_stays_last(office, db_session, meeting):
+    lines = "1. Mötets öppnande\n2. Hyran. Informationsärende\na) Brev, bilaga 1\n3. Övrigt\na) Fest\n4. Avslutning"
+    for text in (lines, lines, "Avtal"):
+        office.post(f"{AGENDA}/rubriker", data={"headings": text})
+    office.post(AGENDA, data={"do": f"up:{item_id(db_session, meeting, '9')}"})
+
+    assert list_headings(db_session, meeting)[4:] == [
+        *("5 Hyran", "5 a Brev", "6 Avtal", "7 Informationsärenden", "8 Övriga frågor", "8 a Fest", "9 Avslutning")
+    ]
+    letter = agenda.load_agenda(db_session, meeting.id)[5]
+    assert (letter.kind, letter.background) == ("information", "Bilaga 1")
+
+
+def test_the_kind_is_changed_on_the_folded_row(office, db_session, meeting):
+    office.post(f"{AGENDA}/rubriker", data={"headings": "Tack för i dag"})
+    thanks = item_id(db_session, meeting, "5")
+
+    def choose(kind):
+        assert office.get(AGENDA).tree.xpath(f"//button[@value='{thanks}:{kind}']")
+        office.post(f"{AGENDA}/typ", data={"choice": f"{thanks}:{kind}"})
+        return next((r.label, r.kind, r.is_close) for r in agenda.load_agenda(db_session, meeting.id) if r.id == thanks)
+
+    assert choose("election") == ("5", "election", False)
+    assert choose("closing") == ("7", "information", True)
+    assert choose("decision") == ("7", "decision", False)

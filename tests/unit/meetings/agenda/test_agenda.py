@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 
 from app.association.organisation.domain import Charter
@@ -98,19 +100,23 @@ def test_sub_item_letters_continue_after_z():
     assert compute_item_labels([False] + [True] * 28)[-2:] == ("1 aa", "1 ab")
 
 
+def build_items(headings):
+    return [SimpleNamespace(heading=h, standing=StandingPart.NONE, subordinate=False, is_close=False) for h in headings]
+
+
 def test_a_new_item_goes_before_the_fixed_ones_at_the_end():
     headings = ["Sammanträdet öppnas", "Ansökan", "Informationsärenden", "övriga frågor"]
 
-    assert index_for_new_item(headings, ["Informationsärenden", "Övriga frågor"]) == 2
+    assert index_for_new_item(build_items(headings), ["Informationsärenden", "Övriga frågor"]) == 2
 
 
 def test_a_new_item_goes_last_when_nothing_is_fixed_at_the_end():
-    assert index_for_new_item(["A", "Övriga frågor", "B"], ["Övriga frågor"]) == 3
+    assert index_for_new_item(build_items(["A", "Övriga frågor", "B"]), ["Övriga frågor"]) == 3
     assert index_for_new_item([], ["Övriga frågor"]) == 0
 
 
 def test_a_new_item_goes_before_a_single_fixed_one():
-    assert index_for_new_item(["A", "Övriga frågor"], ["Övriga frågor"]) == 1
+    assert index_for_new_item(build_items(["A", "Övriga frågor"]), ["Övriga frågor"]) == 1
 
 
 @pytest.mark.parametrize(

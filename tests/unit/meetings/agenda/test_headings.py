@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from app.meetings.agenda.domain.headings import split_headings
+from app.meetings.agenda.domain.headings import read_agenda
+
+
+def split_headings(text):
+    return tuple(item.heading for item in read_agenda(text))
 
 
 @pytest.mark.parametrize(
@@ -36,3 +40,25 @@ def test_each_line_is_a_heading_without_its_list_mark(text, headings):
 )
 def test_leading_numbers_are_kept_when_not_list_numbering(lines):
     assert split_headings("\n".join(lines)) == lines
+
+
+def test_marks_are_read_and_other_text_is_kept():
+    text = (
+        "Dagordning\r\nBeslutsärenden\r\n§\xa012\tRapport om hyran\tEva Ek\tBilaga 2\t15 min\r\n"
+        "Informationsärenden\r\n§ 13 Lokalen ........ 4\r\n13 a) Nycklar – beslut\r\n"
+        "§ 14 10.15 Resan (föredragande: Bo Alm)\r\nVi åker tåg.\r\nMötet avslutas"
+    )
+
+    rent, premises, keys, trip, close = read_agenda(text)
+
+    assert (rent.heading, rent.kind, rent.presenter) == ("Rapport om hyran", "decision", "Eva Ek")
+    assert (rent.minutes, rent.notes) == (15, ["Bilaga 2"])
+    assert (premises.heading, premises.kind) == ("Lokalen", "information")
+    assert (keys.heading, keys.kind, keys.subordinate) == ("Nycklar", "decision", True)
+    assert (trip.heading, trip.clock, trip.presenter, trip.notes) == ("Resan", "10.15", "Bo Alm", ["Vi åker tåg."])
+    assert close.standing == "closing"
+
+
+@pytest.mark.parametrize("heading", ["Avslutning av projektet", "Budgetjustering", "Öppnande av mottagningen"])
+def test_a_matter_is_not_taken_for_a_standing_item(heading):
+    assert [(item.standing, item.kind) for item in read_agenda(heading)] == [("none", "decision")]

@@ -1,0 +1,56 @@
+"""What the words of a heading say about its item: its kind, and which standing item it is. Pure."""
+
+import re
+
+from app.meetings.agenda.domain.agenda import MEETING_WORD, ItemKind, StandingPart, is_closing_heading
+
+_APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |(?:godkänna|fastställa) )"
+_STANDING_PHRASES = {
+    StandingPart.OPENING: (
+        rf"{MEETING_WORD} öppna(?:s|nde)|öppnandet? av {MEETING_WORD}|(?:ordföranden? )?öppnar? {MEETING_WORD}"
+        r"|öppnande$"
+    ),
+    StandingPart.AGENDA: (
+        rf"{_APPROVAL}(?:dagordning|föredragningslist|ärendelist)\w*|(?:dagordning|föredragningslist)\w*"
+        r"(?: godkänns| fastställs| godkännande| fastställande)?$"
+    ),
+    StandingPart.ATTESTERS: (
+        r"(?:val av|utse(?:ende av)?) (?:\w+ )?(?:\w*juster(?:are|ing)\w*|\w+ att (?:\w+ ){0,4}justera)"
+        r"|(?:protokollets |protokolls?)?juster(?:are|ing)$"
+    ),
+    StandingPart.PREVIOUS_MINUTES: (
+        rf"{_APPROVAL}?(?:(?:föregående|förra|senaste|tidigare) (?:{MEETING_WORD} )?\w*protokoll\w*"
+        rf"|protokoll(?:et)? från (?:föregående|förra|senaste) {MEETING_WORD})"
+    ),
+    StandingPart.OTHER_QUESTIONS: r"(?:eventuella |ev\. )?övriga frågor|(?:övriga ärenden|övrigt)$",
+}
+_KIND_PHRASES = {  # the first match wins
+    ItemKind.ELECTION: r"^(?:fyllnads|om|ny)?val(?:$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)",
+    ItemKind.NOTIFICATION: (
+        r"^(?:(?:anmälan|redovisning) av )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)|^anmälningar"
+    ),
+    ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
+    ItemKind.INFORMATION: (
+        r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er)?\b|lägesrapport|återrapport|läget\b"
+        r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
+        r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|upprop$|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
+        r"|\b(?:informerar|rapporterar|har ordet)\b|^\w+ (?:information|rapport)$"
+    ),
+}
+
+
+def read_standing_part(heading: str) -> tuple[StandingPart, bool]:
+    """Return the standing item that a heading begins by naming, and whether it says nothing more."""
+    if is_closing_heading(heading):
+        return StandingPart.CLOSING, True
+    words = heading.casefold().rstrip(".: ")
+    for part, phrase in _STANDING_PHRASES.items():
+        if match := re.match(rf"(?:{phrase})\b", words):
+            return part, match.end() == len(words)
+    return StandingPart.NONE, False
+
+
+def read_kind(heading: str) -> ItemKind | None:
+    """Return the kind that a heading's own words suggest, if any."""
+    words = heading.casefold().rstrip(". ")
+    return next((kind for kind, phrase in _KIND_PHRASES.items() if re.search(phrase, words)), None)

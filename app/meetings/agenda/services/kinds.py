@@ -1,0 +1,58 @@
+"""Changing an item's kind from its folded row, where the close is one of the kinds."""
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_close
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.services import agenda
+
+_audit_item = audit_log.Recorder("agenda_item")
+
+
+def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, kind: ItemKind) -> None:
+    """Give an item another kind. One that was made the close is an ordinary item again.
+
+    Raises:
+        DomainError: ``agenda.heading_closes``, ``agenda.has_ruling``, ``meeting.agenda_closed``.
+    """
+    queries.lock_meeting(session, meeting.id)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    if is_close(StandingPart.NONE, item.heading, subordinate=item.subordinate):
+        raise DomainError("agenda.heading_closes")
+    agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item_id, version=item.version_id, kind=kind)
+    if item.standing is StandingPart.CLOSING:
+        item.standing = StandingPart.NONE
+        _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”")
+
+
+def make_close(session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int) -> None:
+    """Make an item the close, and put it last.
+
+    Raises:
+        DomainError: ``agenda.has_close``, ``agenda.cannot_close``, ``meeting.agenda_closed``.
+    """
+    queries.lock_meeting(session, meeting.id)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    items = item_queries.list_item_entities(session, meeting.id)
+    if any(other.is_close for other in items if other is not item):
+        raise DomainError("agenda.has_close")
+    if item.clauses or item.standing not in {StandingPart.NONE, StandingPart.CLOSING}:
+        raise DomainError("agenda.cannot_close")
+    agenda.edit_item(
+        session,
+        actor=actor,
+        meeting=meeting,
+        item_id=item_id,
+        version=item.version_id,
+        kind=ItemKind.INFORMATION,
+        subordinate=False,
+    )
+    if item.standing is StandingPart.NONE:
+        item.standing = StandingPart.CLOSING
+        _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”")
+    agenda.order_items(session, actor=actor, meeting=meeting, order=[other.id for other in items])
