@@ -28,6 +28,7 @@ from app.decisions.matters import wiring as matters
 from app.decisions.notice_board import wiring as notice_board
 from app.decisions.per_capsulam import wiring as per_capsulam
 from app.decisions.public_minutes import wiring as public_minutes
+from app.documents.confirmations import wiring as confirmations
 from app.documents.files import wiring as files
 from app.documents.screening import wiring as screening
 from app.documents.sealing import wiring as sealing
@@ -96,6 +97,7 @@ PACKAGES = (
     sealing,
     screening,
     secrecy,
+    confirmations,
     organisation,
     reminders,
     register,

@@ -7,6 +7,7 @@ from datetime import date, datetime, time
 from functools import cache
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 from flask import Flask, Response, abort, current_app, request, url_for
 from markupsafe import Markup, escape
@@ -20,6 +21,8 @@ from app.kernel.http import editor_library, moved_scripts
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentContext, ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
+from app.kernel.text.note_placement import annotate
+from app.kernel.text.notes import format_notes_heading
 from app.kernel.text.swedish import capfirst, format_day
 from app.kernel.text.word_diff import diff_words
 
@@ -142,6 +145,11 @@ def render_partial(template: str, /, **context: Any) -> Markup:
     return Markup(current_app.jinja_env.get_template(template).render(context))  # noqa: S704 -- it escapes
 
 
+def present_path() -> str:
+    """Return the path and query of this request, for a form that returns to it."""
+    return quote(request.script_root + request.full_path.rstrip("?"), safe="/?&=%+")
+
+
 def init_app(app: Flask) -> None:
     """Register filters, extensions, globals, the page context and the static file view."""
     app.jinja_env.filters.update(FILTERS)
@@ -165,6 +173,9 @@ def init_app(app: Flask) -> None:
 
     app.jinja_env.globals.update(
         csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS, diff_words=diff_words
+    )
+    app.jinja_env.globals.update(
+        annotate=annotate, format_notes_heading=format_notes_heading, present_path=present_path
     )
 
 
@@ -190,6 +201,7 @@ _STYLESHEETS = (
     "public",
     "search",
     "document",
+    "paper",
 )
 
 

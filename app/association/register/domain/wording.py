@@ -25,6 +25,10 @@ _STARTERS = re.compile(
     "Lägesrapport|Slutrapport|Minst|Ny|Nya|Nytt|Högst|Alla|Behovet|Frågan|Frågor|Ärendet|"
     "Till|För|Efter|Innan|När|Om|Att"
 )
+_NO_SUBJECTS = frozenset({"Att", "Efter", "För", "I", "Innan", "När", "Om", "På", "Till", "Vid"})
+_DECIDING_SUBJECT = re.compile(
+    r"(?:Styrelsen|Förbundsstyrelsen|Förbundet|Samordningsförbundet|Presidiet|Arbetsutskottet|Utskottet|Mötet|Vi) \w"
+)
 _SEVERAL = re.compile(r"[.!?]\s+\S|\n")
 _NUMBERED = re.compile(r"(?:\d{1,2}[.)]|[a-z]\))\s")
 
@@ -34,6 +38,18 @@ def format_as_subclause(sentence: str) -> str:
     text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
     first_word = text.split(" ", 1)[0]
     return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first_word) else text
+
+
+def is_whole_sentence(clause: str) -> bool:
+    """Return whether a clause was typed as a sentence of its own, which reads wrongly after "att".
+
+    "Styrelsen antar planen." is one. "Anta planen." and "Kumlinge kommun får bidraget" are not.
+    """
+    text = " ".join(clause.split())
+    first_word = text.split(" ", 1)[0]
+    if _DECIDING_SUBJECT.match(text):
+        return True
+    return text.endswith(".") and first_word not in _NO_SUBJECTS and bool(_STARTERS.fullmatch(first_word))
 
 
 def format_reasons_clause(reasons: str) -> str:

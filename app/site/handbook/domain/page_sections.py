@@ -114,6 +114,7 @@ PAGE_SECTIONS = {
     "commissions.give": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "consultation": "budget#samråd-med-medlemmarna",
     "contributions": "budget#fördela-och-begär-medlemsbidrag",
+    "confirmations": "sammantrade",
     "correction": "protokoll#rätta-ett-justerat-protokoll",
     "decisions": "allmanheten#läs-beslut-och-protokoll",
     "delegation": "delegation#registrera-ett-delegationsbeslut",

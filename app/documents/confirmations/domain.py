@@ -1,0 +1,20 @@
+"""What a confirmation can be about, and who may give one. Pure."""
+
+import re
+
+from app.kernel.core.actor import is_office, permission
+
+CONFIRM = permission("confirmations.confirm", is_office)
+"""The office edits and sends every kind of subject below. A kind that others edit needs a rule of its own."""
+
+ASSOCIATION = "association"
+"""The subject of an answer that holds for later meetings too."""
+
+_SUBJECT = re.compile(rf"{ASSOCIATION}|(?:summons|minutes|agreement|letter):[0-9]{{1,12}}")
+_KEY = re.compile(r"[A-Za-z0-9_:.-]{1,100}")
+_DIGEST = re.compile(r"[0-9a-f]{64}")
+
+
+def is_confirmable(subject: str, key: str, digest: str) -> bool:
+    """Return whether the subject is of a known kind, and the rest has no room for running text."""
+    return bool(_SUBJECT.fullmatch(subject) and _KEY.fullmatch(key) and _DIGEST.fullmatch(digest))

@@ -1,0 +1,40 @@
+"""The two presses of a note: confirming its value, and taking that back."""
+
+import re
+
+from flask import Blueprint, flash, redirect, request
+
+from app.documents.confirmations import services
+from app.documents.confirmations.domain import CONFIRM
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import ViewResponse
+
+pages = Blueprint("confirmations", __name__, url_prefix="/svar-i-marginalen")
+_OWN_PATH = re.compile(r"/(?!/)[^\\\s\x00-\x1f]*")
+
+
+@pages.post("")
+@requires(CONFIRM)
+def confirm() -> ViewResponse:
+    with db.transaction() as session:
+        services.confirm_digest(session, actor=require_actor(), **_read_note())
+    flash("Svaret är sparat.", "success")
+    return _return_to_page()
+
+
+@pages.post("/angra")
+@requires(CONFIRM)
+def take_back() -> ViewResponse:
+    with db.transaction() as session:
+        services.take_back(session, actor=require_actor(), **_read_note())
+    return _return_to_page()
+
+
+def _read_note() -> dict[str, str]:
+    return {name: request.form.get(name, "") for name in ("subject", "key", "digest")}
+
+
+def _return_to_page() -> ViewResponse:
+    path = request.form.get("next", "")
+    return redirect(path if _OWN_PATH.fullmatch(path) else "/", 303)

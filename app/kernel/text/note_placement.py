@@ -1,0 +1,212 @@
+"""Marks passages in a rendered document, and puts each note after its passage (ADR 77). Pure."""
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import groupby
+from typing import TypeAlias
+
+from lxml import etree, html
+from markupsafe import Markup
+
+from app.kernel.text.notes import Note
+
+Element: TypeAlias = etree._Element  # noqa: SLF001 -- lxml has no public name for it
+
+_HEADINGS = ("h1", "h2", "h3", "h4")
+# Only these are as wide as the sheet, so only from these can a note float out into the margin.
+_FULL_WIDTH = frozenset({"article", "section"})
+_UNREAD_TAGS = frozenset({"svg", "form", "textarea", "select"})
+_UNCOMPARED = re.compile(r"[\s\u00ad\u200b\u2060]")
+_NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
+
+
+@dataclass(frozen=True, slots=True)
+class AnnotatedDocument:
+    """A document with its marks and notes, and those notes in reading order."""
+
+    html: Markup
+    notes: tuple[Note, ...]
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Run:
+    """Unbroken text: the beginning of an element, or what follows it."""
+
+    element: Element
+    is_tail: bool
+    text: str
+
+    @property
+    def parent(self) -> Element:
+        parent = self.element.getparent() if self.is_tail else None
+        return self.element if parent is None else parent
+
+
+_Letter: TypeAlias = tuple[_Run, int]
+
+
+@dataclass(frozen=True, slots=True)
+class _Place:
+    """Where a note belongs: at its passages' letters, or else at a heading, or else above the document."""
+
+    note: Note
+    passages: Sequence[Sequence[_Letter]] = ()
+    heading: Element | None = None
+
+
+def annotate(document: str, notes: Sequence[Note], render_note: Callable[[Note, int], str]) -> AnnotatedDocument:
+    """Mark the notes' passages in ``document``, which is escaped HTML, and number the notes in reading order.
+
+    ``render_note`` returns one element. A note whose passage is not found is still shown.
+    """
+    if not notes:
+        return AnnotatedDocument(Markup(document), ())  # noqa: S704 -- rendered by a template
+    root = _parse(f"<div>{document}</div>")
+    runs = list(_list_runs(root))
+    places = _sort_in_reading_order([_find_place(root, runs, note) for note in notes], root, runs)
+    # Backwards, since each note is put directly after its block.
+    for number, place in reversed(list(enumerate(places, start=1))):
+        _insert_note(root, place, _parse(render_note(place.note, number)))
+    _mark_passages(places)
+    for number, place in enumerate(places, start=1):
+        if place.heading is not None:
+            place.heading.append(_build_number(number, place.note))
+    text = etree.tostring(root, method="html", encoding="unicode").removeprefix("<div>").removesuffix("</div>")
+    return AnnotatedDocument(Markup(text), tuple(place.note for place in places))  # noqa: S704 -- lxml escapes
+
+
+def _parse(fragment: str) -> Element:
+    element: Element = html.fragment_fromstring(_NOT_IN_XML.sub(" ", str(fragment)).strip())
+    return element
+
+
+def _list_runs(element: Element) -> Iterator[_Run]:
+    is_hidden = "visually-hidden" in (element.get("class") or "")
+    if not isinstance(element.tag, str) or element.tag in _UNREAD_TAGS or is_hidden:
+        return
+    if element.text:
+        yield _Run(element, is_tail=False, text=element.text)
+    for child in element:
+        yield from _list_runs(child)
+        if child.tail:
+            yield _Run(child, is_tail=True, text=child.tail)
+
+
+def _find_place(root: Element, runs: Sequence[_Run], note: Note) -> _Place:
+    if not note.within:
+        return _Place(note, _find_passages(runs, note.passages))
+    scope = root.find(".//*[@id='{}']".format(note.within.replace("'", "")))
+    if scope is None:
+        return _Place(note)
+    heading = next(scope.iter(*_HEADINGS), scope)
+    if scope.tag in _HEADINGS:
+        scope = next(scope.iterancestors())
+    inside = set(scope.iter())
+    passages = _find_passages([run for run in runs if run.parent in inside], note.passages)
+    return _Place(note, passages, None if passages else heading)
+
+
+def _find_passages(runs: Sequence[_Run], passages: Sequence[str]) -> list[list[_Letter]]:
+    """Find each passage once, as whole words and whatever the spaces. A repeated one takes its next occurrence."""
+    if not passages:
+        return []
+    letters = [(run, index) for run in runs for index, sign in enumerate(run.text) if not _UNCOMPARED.match(sign)]
+    text = "".join(run.text[index] for run, index in letters)
+    spans: list[tuple[int, int]] = []
+    for passage in filter(None, (_UNCOMPARED.sub("", passage) for passage in passages)):
+        occurrences = (match.span() for match in re.finditer(re.escape(passage), text))
+        whole = [span for span in occurrences if span not in spans and _is_whole(letters[slice(*span)])]
+        following = [span for span in whole if spans and span > spans[-1]]
+        spans += (following or whole)[:1]
+    return [letters[start:end] for start, end in spans]
+
+
+def _is_whole(letters: Sequence[_Letter]) -> bool:
+    first_run, first = letters[0]
+    last_run, last = letters[-1]
+    edges = (first_run.text[first - 1 : first + 1] if first else "", last_run.text[last : last + 2])
+    return not any(len(edge) > 1 and edge.isalnum() for edge in edges)
+
+
+def _sort_in_reading_order(places: Sequence[_Place], root: Element, runs: Sequence[_Run]) -> list[_Place]:
+    element_order = {element: index for index, element in enumerate(root.iter())}
+    run_order = {run: index for index, run in enumerate(runs)}
+
+    def position(place: _Place) -> tuple[int, int, int]:
+        block = _find_block(root, place)
+        if block is None:
+            return (-1, 0, 0)
+        if not place.passages:
+            return (element_order[block], -1, 0)
+        run, index = place.passages[0][0]
+        return (element_order[block], run_order[run], index)
+
+    return sorted(places, key=position)
+
+
+def _find_block(root: Element, place: _Place) -> Element | None:
+    """Return the paragraph, list or table that the note follows."""
+    block = place.passages[0][0][0].parent if place.passages else place.heading
+    if block is None or block is root:
+        return None
+    for ancestor in block.iterancestors():
+        if ancestor is root or ancestor.tag in _FULL_WIDTH:
+            break
+        block = ancestor
+    return block
+
+
+def _insert_note(root: Element, place: _Place, note_element: Element) -> None:
+    block = _find_block(root, place)
+    if block is None:
+        root.insert(0, note_element)
+    else:
+        block.addnext(note_element)
+
+
+def _mark_passages(places: Sequence[_Place]) -> None:
+    keys_by_run: dict[_Run, dict[int, list[str]]] = defaultdict(lambda: defaultdict(list))
+    numbers: dict[_Letter, list[Element]] = defaultdict(list)
+    for number, place in enumerate(places, start=1):
+        if place.passages:
+            numbers[place.passages[0][0]].append(_build_number(number, place.note))
+        for passage in place.passages:
+            for run, letters in groupby(passage, lambda letter: letter[0]):
+                indexes = [index for _, index in letters]
+                for index in range(indexes[0], indexes[-1] + 1):
+                    keys_by_run[run][index].append(place.note.key)
+    for run, keys in keys_by_run.items():
+        _mark_run(run, keys, numbers)
+
+
+def _mark_run(run: _Run, keys: dict[int, list[str]], numbers: dict[_Letter, list[Element]]) -> None:
+    """Split the run where its marks begin and end. Passages that overlap share a mark."""
+    unmarked_start = ""
+    elements: list[Element] = []
+    for note_keys, group in groupby(range(len(run.text)), keys.get):
+        indexes = list(group)
+        words = run.text[indexes[0] : indexes[-1] + 1]
+        if note_keys:
+            mark = etree.Element("mark", {"data-marks": " ".join(note_keys)})
+            mark.text = words
+            elements += [*(number for index in indexes for number in numbers.get((run, index), ())), mark]
+        elif elements:
+            elements[-1].tail = words
+        else:
+            unmarked_start = words
+    parent = run.parent
+    if run.is_tail:
+        run.element.tail = unmarked_start
+    else:
+        run.element.text = unmarked_start
+    start = parent.index(run.element) + 1 if run.is_tail else 0
+    for offset, element in enumerate(elements):
+        parent.insert(start + offset, element)
+
+
+def _build_number(number: int, note: Note) -> Element:
+    """Build the number before a mark. The stylesheet prints it, so that it is not copied with the text."""
+    attributes = {"class": "note-number", "data-number": str(number), "data-kind": note.kind, "aria-hidden": "true"}
+    return etree.Element("span", attributes)

@@ -1,0 +1,82 @@
+"""Notes in a document's margin: what Klubba has assumed, wonders about or cannot do without (ADR 77). Pure."""
+
+import hashlib
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from enum import StrEnum
+
+_COUNTS = ("En sak", "Två saker", "Tre saker", "Fyra saker", "Fem saker", "Sex saker", "Sju saker", "Åtta saker")
+
+
+class NoteKind(StrEnum):
+    """Why a passage is marked. Only a blocking note stands for something that refuses the step."""
+
+    BLOCKING = "blocking"
+    ASSUMED = "assumed"
+    WARNING = "warning"
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """A link to the field, or one press that posts ``fields`` to ``href``."""
+
+    label: str
+    href: str
+    is_post: bool = False
+    fields: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class Confirmed:
+    """Who answered a note by confirming its value, and when."""
+
+    by: str
+    at: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Note:
+    """A question or a warning about a passage.
+
+    ``key``: stable within its subject, without spaces or typed text.
+    ``passages``: the printed words to mark. The note stands at the first that is found.
+    ``within``: the id of the element to look in, or of its heading. Without a passage the note stands at that
+    heading, and without either above the document.
+    ``confirm_label``: offers to store a confirmation of ``value``, which holds until the value changes.
+    ``subject``: where that is stored, if not with the page's own subject.
+    """
+
+    key: str
+    kind: NoteKind
+    title: str
+    text: str = ""
+    passages: tuple[str, ...] = ()
+    within: str = ""
+    answers: tuple[Answer, ...] = ()
+    confirm_label: str = ""
+    value: str = ""
+    subject: str = ""
+    confirmed: Confirmed | None = None
+
+    @property
+    def digest(self) -> str:
+        return digest_value(self.value)
+
+    @property
+    def can_be_confirmed(self) -> bool:
+        return bool(self.confirm_label) and self.kind is not NoteKind.BLOCKING
+
+    @property
+    def is_open(self) -> bool:
+        return self.confirmed is None
+
+
+def digest_value(value: str) -> str:
+    """Return what is stored of a confirmed value, which may hold typed text."""
+    return hashlib.sha256(value.encode()).hexdigest()
+
+
+def format_notes_heading(count: int) -> str:
+    """Format as "Tre saker att läsa"."""
+    return f"{_COUNTS[count - 1] if 0 < count <= len(_COUNTS) else f'{count} saker'} att läsa"
