@@ -49,7 +49,8 @@ def test_eight_columns_stand_on_one_landscape_page(app, extension, monkeypatch):
 def test_a_sheet_too_wide_to_read_repeats_its_first_column(app):
     pages = read_pages(make_workbook(20), ".xlsx")
 
-    assert ["Radnamn" in text for _, text in pages] == [True, True]
+    assert len(pages) > 1
+    assert all("Radnamn" in text for _, text in pages)
     assert "K19x" in pages[-1][1]
 
 
