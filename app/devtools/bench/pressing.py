@@ -1,6 +1,5 @@
 """How long somebody else waits, on the clock, while the office presses the button after a large meeting."""
 
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -90,10 +89,3 @@ def _press_everything(client: FlaskClient, path: str) -> int:
             raise RuntimeError(f"the press left rows, and answered {response.status_code}")
         page = html.fromstring(response.text)
     return len(boxes)
-
-
-if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as temporary:
-        row = measure(Path(temporary))
-    print(row.line())
-    raise SystemExit(not row.is_within)
