@@ -132,7 +132,7 @@ GONE = "Raden finns inte längre på sidan."
 REASONS = (ALREADY_DONE, CHANGED, NEEDS_EARLIER, NEEDS_CHOICE, NOT_TICKED, GONE)
 
 ORDINARY_ROWS = 12  # a press of no more is one transaction
-ROWS_PER_TURN = 8  # of a larger one
+ROWS_PER_TURN = 8  # at most, of a larger one
 ROWS_PER_REQUEST = 30
 
 
@@ -176,22 +176,16 @@ class Press:
     done: list[Topic] = field(default_factory=list)
     left: list[tuple[Topic, str]] = field(default_factory=list)
     done_keys: set[str] = field(default_factory=set)  # in this request
+    turn_size: int = 1
 
-    def choose_turn(self, *, is_ordinary: bool) -> list[Row]:
-        """Return the rows of the next transaction. Notices have one of their own, since they change the letters."""
-        if is_ordinary:
-            return self.pending
-        notices = [row for row in self.pending if row.topic is Topic.NOTICE]
-        return notices or self.pending[:ROWS_PER_TURN]
-
-    def record(self, turn: Plan, renewed: Iterable[Row]) -> None:
-        """Note a committed turn. ``renewed`` are pending rows that the turn itself has changed."""
+    def record(self, turn: Plan) -> None:
+        """Note a committed turn. The next builds one row more than this had time for, so a slow server builds few."""
         self.done += [row.topic for row in turn.to_run]
         self.done_keys |= {row.key for row in turn.to_run}
         self.left += [(row.topic, reason) for row, reason in turn.left]
         settled_keys = self.done_keys | {row.key for row, _ in turn.left}
-        renewed_by_key = {row.key: row for row in renewed}
-        self.pending = [renewed_by_key.get(row.key, row) for row in self.pending if row.key not in settled_keys]
+        self.pending = [row for row in self.pending if row.key not in settled_keys]
+        self.turn_size = min(ROWS_PER_TURN, len(turn.to_run) + 1)
 
 
 def plan_turn(rows: Sequence[Row], seen: Sequence[Row]) -> Plan:

@@ -109,7 +109,7 @@ def _take_turns(form: PressForm, meeting_id: int, press: Press) -> bool:
             return False
         if turn is None:
             break
-        press.record(turn.plan, turn.renewed)
+        press.record(turn.plan)
     return True
 
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
 from app.decisions.after_meeting import domain
-from app.decisions.after_meeting.domain import Plan, Press, Row, Topic, Wanted
+from app.decisions.after_meeting.domain import Plan, Press, Row, Wanted
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
@@ -37,7 +37,6 @@ class Turn:
     """What one transaction of a press did and left. See ``Press.record`` and ``db.give_way``."""
 
     plan: Plan
-    renewed: list[Row]
     waited_seconds: float
 
 
@@ -58,23 +57,13 @@ def take_turn(
     asked_at = monotonic()
     agenda_queries.lock_meeting(session, meeting_id)
     waited_seconds = monotonic() - asked_at
-    seen = press.choose_turn(is_ordinary=is_ordinary)
-    # The last day to appeal enters the letters with the notice. That is the press's own change, and stops none.
-    has_only_notices = all(row.topic is Topic.NOTICE for row in seen)
-    letters = [row for row in press.pending if has_only_notices and row.topic is Topic.LETTER]
-    current = _rebuild_rows(session, meeting_id, actor, [*seen, *letters])
-    plan = domain.plan_turn(current, seen)
-    done = _run_rows(session, plan.to_run, answers, seconds=inf if is_ordinary else _TURN_SECONDS)
-    unchanged = domain.plan_turn(current, letters).to_run
-    unchanged_keys = {row.key for row in unchanged}
-    renewed = _rebuild_rows(session, meeting_id, actor, unchanged) if unchanged else []
-    return Turn(Plan(done, plan.left), [row for row in renewed if row.key in unchanged_keys], waited_seconds)
-
-
-def _rebuild_rows(session: Session, meeting_id: int, actor: Actor, seen: Sequence[Row]) -> list[Row]:
+    seen = press.pending if is_ordinary else press.pending[: press.turn_size]
     with db.memoizing(session):
         session.expire_all()
-        return list_rows(session, agenda_queries.get_meeting(session, meeting_id), actor, seen)
+        current = list_rows(session, agenda_queries.get_meeting(session, meeting_id), actor, seen)
+    plan = domain.plan_turn(current, seen)
+    done = _run_rows(session, plan.to_run, answers, seconds=inf if is_ordinary else _TURN_SECONDS)
+    return Turn(Plan(done, plan.left), waited_seconds)
 
 
 def _run_rows(session: Session, ready: Sequence[Row], answers: Mapping[str, Any], *, seconds: float) -> list[Row]:

@@ -84,7 +84,8 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         preview=Preview("Läs beslutsmeddelandet", "funding/casework/_letter_preview.html", context),
         run=send,
         question=Question.OWN_LINES,
-        version=editing.content_version([context, note]),
+        # Without the last day to appeal, which a notice adds in an earlier turn of the same press.
+        version=editing.content_version([{**context, "overklagande": get_charter(session).how_to_appeal}, note]),
     )
 
 
