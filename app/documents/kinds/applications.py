@@ -419,6 +419,7 @@ OVERENSKOMMELSE = DocumentKind(
             {"dag": expected("”2017-08-15”."), "slag": expected("”Lägesrapport” eller ”Slutrapport”.")},
             Empty.GAP,
         ),
+        "utbetalningsvillkor": optional("Hur medlen betalas ut: efter rekvisition, och till vilket konto."),
         "utbetalningar": Rows(
             "Planerade utbetalningar.", {"dag": expected("”2017-04-15”."), "belopp": expected("Belopp.")}, Empty.GAP
         ),

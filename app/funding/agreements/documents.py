@@ -5,6 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
 from app.funding.agreements.models import Agreement
@@ -25,7 +26,8 @@ def get_agreement_context(session: Session, application: Application, agreement:
     if agreement and agreement.state is not domain.AgreementState.DRAFT:
         if agreement.file_version and agreement.file_version.data:
             return agreement.file_version.data
-        return build_agreement_context(session, application, drafts.read_terms(agreement))
+        # Agreed outside Klubba, which does not know what it says about requests.
+        return build_agreement_context(session, application, drafts.read_terms(agreement)) | {"utbetalningsvillkor": ""}
     return build_agreement_context(session, application, drafts.get_draft_terms(session, application, agreement))
 
 
@@ -69,6 +71,9 @@ def build_agreement_context(session: Session, application: Application, terms: d
             for report in terms.reports
         ]
         or [{"dag": "–", "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen"}],
+        "utbetalningsvillkor": _describe_payment(drafts.find_plan_rhythm(session, application, terms), organisation)
+        if terms.payments
+        else "",
         "utbetalningar": [
             {"dag": payment.due_on.isoformat(), "belopp": money.format_kronor(payment.ore)}
             for payment in terms.payments
@@ -81,6 +86,14 @@ def build_agreement_context(session: Session, application: Application, terms: d
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
         ],
     }
+
+
+def _describe_payment(rhythm: PaymentRhythm | None, organisation: Mapping[str, Any]) -> str:
+    """Say how the money is paid, and to the account that the application gives."""
+    when = f" {PAYMENT_WORDS[rhythm].lower()}," if rhythm else ""
+    accounts = [f"{kind} {organisation[kind]}" for kind in ("bankgiro", "plusgiro") if organisation.get(kind)]
+    where = f", till {join_words(accounts, 'eller')}" if accounts else ""
+    return f"Medlen betalas ut{when} efter rekvisition från insatsägaren{where}."
 
 
 def _describe_earlier_agreement(session: Session, application: Application) -> str:

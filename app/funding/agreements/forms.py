@@ -84,6 +84,8 @@ class AgreementForm(NumbersForm, forms.EditForm):
         changes: dict[str, Any] = {name: self[name].data or "" for name in names if name in self}
         if "amounts_confirmed" in self:
             changes["confirmed_amounts"] = self.other_amounts if self["amounts_confirmed"].data else ()
+        if "our_signatory" in self:
+            changes["signatory_chosen"] = True
         if "costs" in self:
             changes["budget"] = self._build_budget()
         if "reports" in self:
@@ -92,6 +94,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
         if "payments" in self:
             payments = (PlannedPayment(**row) for row in self["payments"].data if all(row.values()))
             changes["payments"] = tuple(sorted(payments, key=astuple))
+            changes["payments_chosen"] = True
         return replace(self.draft, **changes)
 
     @property

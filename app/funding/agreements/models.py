@@ -69,6 +69,9 @@ class Agreement(Base):
     )
     # The öre that the terms name beside the ruling, and that the office has said do not change it.
     confirmed_amounts: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
+    # Whether a person has saved the part. Until then it is Klubba's proposal, unless it differs from that.
+    payments_chosen: Mapped[bool | None]
+    signatory_chosen: Mapped[bool | None]
     signed_on: Mapped[date | None]
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered

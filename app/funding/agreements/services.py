@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -11,6 +12,8 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain.grant_terms import PaymentRhythm
+from app.association.organisation.services import change_settings
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files
@@ -74,6 +77,8 @@ def write_terms(agreement: Agreement, terms: Terms) -> None:
     agreement.owner_signatory, agreement.our_signatory = terms.owner_signatory, terms.our_signatory
     agreement.early_reason = terms.early_reason
     agreement.confirmed_amounts = list(terms.confirmed_amounts) or None
+    agreement.payments_chosen = terms.payments_chosen or None
+    agreement.signatory_chosen = terms.signatory_chosen or None
     agreement.reports = [AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports]
     agreement.payments = [AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments]
 
@@ -104,11 +109,47 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     stored = drafts.get_draft_terms(session, agreement.application, agreement)
     if stored == terms:
         return agreement
+    terms = replace(
+        terms,
+        payments_chosen=terms.payments_chosen or terms.payments != stored.payments,
+        signatory_chosen=terms.signatory_chosen or terms.our_signatory != stored.our_signatory,
+    )
     fields = [("terms", "Övriga villkor", terms.terms, stored.terms)]
     editing.ensure_current(session, agreement, version=version, fields=fields)
     _replace_terms(session, agreement, terms)
     services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement
+
+
+def add_report_day(session: Session, *, actor: Actor, application_id: int, day: date) -> None:
+    """Add an interim report to the draft, unless a report is already due that day."""
+
+    def add(terms: Terms) -> Terms:
+        reports = {day: domain.PlannedReport(day)} | {report.due_on: report for report in terms.reports}
+        return replace(terms, reports=tuple(reports[due_on] for due_on in sorted(reports)))
+
+    _change_draft(session, actor, application_id, add)
+
+
+def choose_signatory(session: Session, *, actor: Actor, application_id: int) -> None:
+    """Make the proposed signatory for the association the office's own choice."""
+    _change_draft(session, actor, application_id, lambda terms: replace(terms, signatory_chosen=True))
+
+
+def _change_draft(session: Session, actor: Actor, application_id: int, change: Callable[[Terms], Terms]) -> None:
+    application = application_queries.get_application_for_update(session, application_id)
+    agreement = queries.find_agreement(session, application_id)
+    agreement = agreement or begin_agreement(session, actor=actor, application_id=application_id)
+    terms = change(drafts.get_draft_terms(session, application, agreement))
+    save_agreement(session, actor=actor, application_id=application_id, version=agreement.version_id, terms=terms)
+
+
+def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
+    """Store the first answer to how the association pays. After that it is changed among the settings."""
+    charter = organisation.get_charter(session)
+    if charter.payment_rhythm not in {"", rhythm}:
+        raise DomainError("agreement.rhythm_chosen")
+    change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=rhythm.value))
 
 
 def _replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
@@ -143,6 +184,8 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     terms = drafts.get_draft_terms(session, application, agreement)
     for error in drafts.list_open_points(session, application, terms):
         raise error
+    if terms.payments != drafts.read_terms(agreement).payments:  # the association pays in another way now
+        _replace_terms(session, agreement, terms)
     agreement.terms, agreement.our_signatory = terms.terms, terms.our_signatory
     context = agreement_documents.build_agreement_context(session, application, terms)
     file = agreement.file_version = files.render_and_store(

@@ -15,7 +15,7 @@ from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core import settings
-from app.kernel.database import secrecy
+from app.kernel.database import db, secrecy
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
 
@@ -41,7 +41,8 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
 
     If that gives nobody, as an idea may, the organisation's e-mail address is used. Those who have left are not listed.
     """
-    rows = queries.list_remaining_collaborators(session, application.id)
+    key = f"remaining collaborators of {application.id}"
+    rows = db.memoize(session, key, lambda: queries.list_remaining_collaborators(session, application.id))
     collaborators = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         include_contacts = application.awaits_agreement
@@ -76,7 +77,8 @@ def list_contacts(session: Session, application: Application) -> list[Recipient]
 
 def is_secret(session: Session, application: Application) -> bool:
     """Say whether e-mail about the application goes without names, typed text and attachments (rule O3)."""
-    return find_secret_case(session, SUBJECT_TYPE, application.id) is not None
+    key = f"secrecy of application {application.id}"
+    return db.memoize(session, key, lambda: find_secret_case(session, SUBJECT_TYPE, application.id) is not None)
 
 
 def split_by_delivery(

@@ -243,7 +243,11 @@ APPLICATION = exchange.Format(
         "agreements": _build_child_part(
             Agreement,
             "number",
-            omitted=_OMITTED_COLUMNS | {"confirmed_amounts": exchange.Omitted("this office's answer about a draft")},
+            omitted=_OMITTED_COLUMNS
+            | dict.fromkeys(
+                ("confirmed_amounts", "payments_chosen", "signatory_chosen"),
+                exchange.Omitted("this office's answer about a draft"),
+            ),
             parts={
                 "reports": exchange.FilePart(model=AgreementReport, parent="agreement_id", order=("due_on",)),
                 "payments": exchange.FilePart(model=AgreementPayment, parent="agreement_id", order=("due_on", "id")),

@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 import zlib
 from collections import namedtuple
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import MISSING
 from datetime import UTC, date, datetime
@@ -334,9 +334,17 @@ def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     return cast("R", cache[key])
 
 
+def preload(session: Session, name: str, values_by_id: Mapping[int, object]) -> None:
+    """Give :func:`memoize` what one statement has read for many rows, under the keys "<name> <id>"."""
+    session.info.get("remembered", {}).update({f"{name} {key}": value for key, value in values_by_id.items()})
+
+
 @contextmanager
 def memoizing(session: Session) -> Iterator[None]:
-    """Let ``memoize`` remember in a writable session, for a block that only reads."""
+    """Let :func:`memoize` cache in a writable session too, during a block that writes nothing."""
+    if "remembered" in session.info:
+        yield
+        return
     session.flush()
     session.info["remembered"] = {}
     try:

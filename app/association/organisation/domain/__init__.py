@@ -10,6 +10,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any, Protocol, Self
 
+from app.association.organisation.domain.grant_terms import USUAL_FINAL_REPORT_DAYS, USUAL_REPORT_DATES
 from app.kernel.core.actor import Role, is_auditor, is_office, permission
 from app.kernel.core.errors import DomainError
 
@@ -207,6 +208,9 @@ class Charter:
     proposal_words: str = "Samordningsförbundet föreslås besluta:"
     qualified_majorities: str = ""  # rule F15: what needs one, by the charter; none when empty
     arrivals_by_mail: bool = True  # whether the office is mailed about what comes in
+    payment_rhythm: str = ""  # a PaymentRhythm; empty until the office has said how it pays
+    report_dates: str = USUAL_REPORT_DATES  # of interim reports, unless the call has another rhythm
+    final_report_days: int = USUAL_FINAL_REPORT_DAYS  # after the initiative's last day
     report_days_before: int = 14  # rule LATE
     report_days_after: int = 7
     smallest_group: int = 5  # rule SMALL
@@ -455,6 +459,7 @@ SENTENCES = {
         "ändras aldrig. Lägg till ett eget mönster för organet från ett senare år i stället."
     ),
     "association.year_out_of_range": "Skriv ett år från {low} till {high}.",
+    "association.report_dates_unreadable": "Skriv månad och dag för varje rapport, till exempel 01-15, 08-15.",
     "association.term_start_unreadable": ("Skriv månad och dag med fyra siffror, till exempel 04-01."),
     "association.number_out_of_range": "Skriv ett nummer från 1 till {high}.",
     "association.number_used": ("{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."),

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from app.association.organisation import domain
 from app.association.organisation.domain import LOGIN_FACTOR_WORDS, Charter, check_pattern, to_display_patterns
+from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, parse_report_dates
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 
@@ -60,6 +61,11 @@ BY_HEADING = {
         "arrivals_by_mail": SettingDescription("E-post till kansliet när något kommer in", _CHOICE),
         "move_percent": SettingDescription("Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100),
     },
+    "Överenskommelser": {
+        "payment_rhythm": SettingDescription("Utbetalning av beviljade medel", _CHOICE),
+        "report_dates": SettingDescription("Datum för lägesrapporter", _CHOICE),
+        "final_report_days": SettingDescription("Slutrapport senast", _CHOICE, "dagar efter", 1, 365),
+    },
     "Rapporter": {
         "report_days_before": SettingDescription("Första påminnelsen om en rapport", _CHOICE, "dagar före", 0, 60),
         "report_days_after": SettingDescription("Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60),
@@ -93,6 +99,7 @@ BY_HEADING = {
     },
 }
 SETTINGS = {name: setting for group in BY_HEADING.values() for name, setting in group.items()}
+CHOICE_WORDS = {**LOGIN_FACTOR_WORDS, **PAYMENT_WORDS}
 _LONGEST = 60  # letters of a value that a sentence quotes
 
 # By heading, or by name where a setting differs from its heading. The rest are always shown.
@@ -102,6 +109,7 @@ _FEATURES = {
     "Justering och anslag": Feature.MEETINGS,
     "Sammanträdesplan": Feature.APPLICATIONS,
     "Ansökningar": Feature.APPLICATIONS,
+    "Överenskommelser": Feature.APPLICATIONS,
     "Rapporter": Feature.APPLICATIONS,
     "smallest_answers": Feature.YEAR,
     "Verksamhetsår": Feature.YEAR,
@@ -134,7 +142,7 @@ def describe_changes(before: Charter, after: Charter) -> Iterator[tuple[str, lis
 def _format_setting(value: object) -> str:
     if isinstance(value, bool):
         return "ja" if value else "nej"
-    return LOGIN_FACTOR_WORDS.get(str(value), str(value)) or "tomt"
+    return CHOICE_WORDS.get(str(value), str(value)) or "tomt"
 
 
 def check_charter(charter: Charter, stored: Charter | None = None) -> None:
@@ -152,6 +160,7 @@ def check_charter(charter: Charter, stored: Charter | None = None) -> None:
         raise DomainError(
             "association.reminder_after_deadline", field="attestation_reminder_days", high=charter.attestation_days
         )
+    parse_report_dates(charter.report_dates)
     check_pattern("paragraph_pattern", charter.paragraph_pattern)
     check_pattern("case_pattern", charter.case_pattern, "serial")
     try:

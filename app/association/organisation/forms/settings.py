@@ -2,11 +2,12 @@
 
 from dataclasses import replace
 
-from wtforms import BooleanField, RadioField
-from wtforms.validators import InputRequired
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.validators import InputRequired, ValidationError
 
 from app.association.organisation import domain
 from app.association.organisation.domain import Charter
+from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.domain.settings import SETTINGS
 from app.kernel.http.forms import InlineConflictForm, LongTextField, TextField, WholeNumberField
 
@@ -95,6 +96,19 @@ class SettingsForm(InlineConflictForm):
         _get_label("arrivals_by_mail"),
         description="Det som kommer in inom kort tid samlas i ett meddelande. Meddelandena skickas på vardagar.",
     )
+    payment_rhythm = SelectField(
+        _get_label("payment_rhythm"),
+        choices={"": "Inte valt", **PAYMENT_WORDS},
+        description="Ger utbetalningsplanen i överenskommelser som inte är skickade. Planen kan ändras i var och en.",
+    )
+    report_dates = TextField(
+        _get_label("report_dates"),
+        limit=100,
+        description="Månad och dag, till exempel 01-15, 08-15. Gäller om utlysningen inte har ett annat intervall.",
+    )
+    final_report_days = WholeNumberField(
+        _get_label("final_report_days"), description="Räknat från insatsens sista dag."
+    )
     report_days_before = _create_number_field(
         "report_days_before", "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen."
     )
@@ -176,6 +190,11 @@ class SettingsForm(InlineConflictForm):
     term_starts = TextField(
         _get_label("term_starts"), "Skriv månad och dag.", limit=30, description="Månad och dag, till exempel 04-01."
     )
+
+    def validate_final_report_days(self, field: WholeNumberField) -> None:
+        """Refuse an emptied field. A post that lacks it keeps the stored number."""
+        if field.data is None and not field.errors:
+            raise ValidationError("Skriv ett antal dagar.")
 
     def to_charter(self, stored: Charter) -> Charter:
         """Return the stored settings with what was typed; those left off the page are kept."""

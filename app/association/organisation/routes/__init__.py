@@ -24,7 +24,7 @@ from app.association.organisation.domain.seats import (
     list_shortcomings,
     normalize_organisation_number,
 )
-from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
+from app.association.organisation.domain.settings import CHOICE_WORDS, SETTINGS, group_shown_settings
 from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
@@ -197,13 +197,13 @@ def settings() -> ViewResponse:
         "association/organisation/settings.html",
         charter=domain.to_display_patterns(charter),
         default=domain.to_display_patterns(domain.Charter()),
-        # New and upgraded associations start with different settings for the links.
-        changed=domain.diff_from_defaults(charter).keys() - {"papers_by_link"},
+        # New and upgraded associations start with different settings for the links. Payment has no default.
+        changed=domain.diff_from_defaults(charter).keys() - {"papers_by_link", "payment_rhythm"},
         may_manage=may_manage,
         groups=groups,
         used=list_labels(set(Feature) - hidden),
         unused=list_labels(hidden),
-        words=domain.LOGIN_FACTOR_WORDS,
+        words=CHOICE_WORDS,
     )
 
 

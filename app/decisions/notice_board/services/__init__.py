@@ -23,7 +23,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, PanelLink
 from app.kernel.core.settings import has_public_address
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -255,7 +255,10 @@ def describe_announcement(session: Session, version_id: int) -> str:
 def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
     """Return the last day to appeal a decision, by its record; None while nobody can tell (K20)."""
     version_id = minutes_queries.find_version_id_of_record(session, record_id)
-    return queries.get_appeal_period(session, version_id).last_day if version_id else None
+    if version_id is None:
+        return None
+    key = f"last day to appeal {version_id}"
+    return db.memoize(session, key, lambda: queries.get_appeal_period(session, version_id).last_day)
 
 
 def _check_posting_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:

@@ -7,6 +7,9 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
 
+from app.association.organisation.domain import grant_terms
+from app.association.organisation.domain.grant_terms import PaymentRhythm
+from app.funding.agreements.domain.instalments import MONTHS_IN_ARREARS, divide_year
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.applications.domain.changes import Grant, Line, compute_difference, sum_by_year
 from app.funding.applications.domain.tailoring import Rhythm
@@ -113,6 +116,7 @@ SENTENCES = {
         "Insatsen som förlängs eller ändras finns inte under Insatser. Den tillkommer när "
         "överenskommelsen om den första ansökan är undertecknad."
     ),
+    "agreement.rhythm_chosen": "Någon har redan valt hur förbundet betalar ut. Valet ändras under Inställningar.",
     "agreement.letter_sent": "Beslutsmeddelandet är redan skickat.",
     "agreement.nothing_decided": "Styrelsen har inte beslutat i ärendet ännu.",
 }
@@ -154,6 +158,9 @@ class Terms:
     our_signatory: str = ""
     early_reason: str = ""
     confirmed_amounts: tuple[int, ...] = ()
+    # A person has saved this part, so it is her choice even if it equals Klubba's proposal.
+    payments_chosen: bool = False
+    signatory_chosen: bool = False
 
     @property
     def planned_ore(self) -> int:
@@ -339,25 +346,44 @@ def _check_signatories(terms: Terms) -> list[DomainError]:
     return errors
 
 
-_REPORT_MONTHS = {Rhythm.HALF_YEAR: (1, 8), Rhythm.QUARTER: (1, 4, 7, 10), Rhythm.YEAR: (1,), Rhythm.FINAL: ()}
+@dataclass(frozen=True, slots=True)
+class ReportRules:
+    """The association's settings for report dates. ``dates`` apply where a call has no rhythm of its own."""
+
+    dates: str = grant_terms.USUAL_REPORT_DATES
+    final_days: int = grant_terms.USUAL_FINAL_REPORT_DAYS
+
+
+_USUAL_RULES = ReportRules()
+_CALL_DATES = {Rhythm.QUARTER: "01-15, 04-15, 07-15, 10-15", Rhythm.YEAR: "01-15", Rhythm.FINAL: ""}
 
 
 def build_default_reports(
-    starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR
+    starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR, rules: ReportRules = _USUAL_RULES
 ) -> tuple[PlannedReport, ...]:
-    """Plan interim reports at the call's rhythm, and a final report.
-
-    The final report is due two months after the initiative ends.
-    """
-    days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
-            for month in _REPORT_MONTHS[rhythm]]  # fmt: skip
+    """Plan interim reports at the call's rhythm, and a final report."""
+    dates = grant_terms.parse_report_dates(_CALL_DATES.get(rhythm, rules.dates))
+    days = [date(year, month, day) for year in range(starts_on.year, ends_on.year + 1) for month, day in dates]
     interim_days = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
-    return (*map(PlannedReport, interim_days), PlannedReport(ends_on + timedelta(days=60), final=True))
+    return (*map(PlannedReport, interim_days), PlannedReport(ends_on + timedelta(days=rules.final_days), final=True))
 
 
 def build_default_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
     """Plan one payment a year, early in the year but not before the initiative starts."""
     return tuple(PlannedPayment(max(starts_on, date(year, 2, 15)), ore) for year, ore in sorted(granted.items()))
+
+
+def build_payments(
+    granted: Mapping[int, int], starts_on: date, ends_on: date, rhythm: PaymentRhythm
+) -> tuple[PlannedPayment, ...]:
+    """Plan the payments of each year's grant in the way that the association pays."""
+    if rhythm is PaymentRhythm.YEAR_IN_ADVANCE:
+        return build_default_payments(granted, starts_on)
+    return tuple(
+        PlannedPayment(day, share)
+        for year, ore in sorted(granted.items())
+        for day, share in divide_year(year, ore, starts_on, max(starts_on, ends_on), months=MONTHS_IN_ARREARS[rhythm])
+    )
 
 
 def build_changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
@@ -380,7 +406,13 @@ _TIME_TO_REPORT = timedelta(days=30)
 
 
 def build_changed_reports(
-    reports: Sequence[PlannedReport], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
+    reports: Sequence[PlannedReport],
+    before: Grant,
+    after: Grant,
+    *,
+    today: date,
+    rhythm: Rhythm,
+    rules: ReportRules = _USUAL_RULES,
 ) -> tuple[PlannedReport, ...]:
     """Replan the report dates after a change, with one final report after the new end.
 
@@ -388,7 +420,7 @@ def build_changed_reports(
     """
     if (before.starts_on, before.ends_on) == (after.starts_on, after.ends_on):
         return tuple(reports)
-    *default_reports, final = build_default_reports(after.starts_on, after.ends_on, rhythm)
+    *default_reports, final = build_default_reports(after.starts_on, after.ends_on, rhythm, rules)
     kept_days = {
         report.due_on
         for report in reports
@@ -401,17 +433,22 @@ def build_changed_reports(
 
 
 def build_changed_payments(
-    payments: Sequence[PlannedPayment], before: Grant, after: Grant, *, today: date
+    payments: Sequence[PlannedPayment],
+    before: Grant,
+    after: Grant,
+    *,
+    today: date,
+    rhythm: PaymentRhythm = PaymentRhythm.YEAR_IN_ADVANCE,
 ) -> tuple[PlannedPayment, ...]:
     """Replan the payments after a change, so that they add up to the new total.
 
-    A year's decrease comes off its own last payments first; an increase becomes a new payment.
+    A year's decrease comes off its own last payments first; an increase is planned like a new grant.
     """
     change_by_year = sum_by_year(compute_difference(before, after))
     reduced_payments = cut_payments(payments, {year: -ore for year, ore in change_by_year.items() if ore < 0})
     plan = sum_by_key((payment.due_on, payment.ore) for payment in reduced_payments)
     increases = {year: ore for year, ore in change_by_year.items() if ore > 0}
-    for payment in build_default_payments(increases, max(today, after.starts_on)):
+    for payment in build_payments(increases, max(today, after.starts_on), after.ends_on, rhythm):
         plan[min(payment.due_on, max(today, after.ends_on))] += payment.ore
     earliest_day = after.starts_on if after.starts_on > before.starts_on else date.min
     latest_day = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max

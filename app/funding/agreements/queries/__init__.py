@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, datetime
 
-from sqlalchemy import and_, func, or_, select
+from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.documents.files.models import FileSource, FileVersion
@@ -13,6 +13,7 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
+from app.kernel.database import db
 from app.kernel.database.audit_log import StateChange
 
 
@@ -20,14 +21,31 @@ def get_last_signatory(session: Session) -> str:
     """Return the association's signatory on the latest signed agreement, or ""."""
     signed = select(Agreement.our_signatory).where(Agreement.signed_on.is_not(None), Agreement.our_signatory != "")
     latest = signed.order_by(Agreement.signed_on.desc(), Agreement.id.desc()).limit(1)
-    return session.scalar(latest) or ""
+    return db.memoize(session, "last signatory", lambda: session.scalar(latest) or "")
+
+
+def list_accepted_signatories(session: Session) -> Sequence[str]:
+    """List the association's signatories that the office has chosen, or has sent an agreement with."""
+    is_sent = Agreement.state.in_((AgreementState.OFFERED, AgreementState.SIGNED))
+    query = select(Agreement.our_signatory).where(or_(is_sent, Agreement.signatory_chosen.is_(True))).distinct()
+    return db.memoize(session, "accepted signatories", lambda: session.scalars(query).all())
 
 
 def find_agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the application's agreement, unless there is none or it was given up."""
-    return session.scalar(
+    key = f"agreement of {application_id}"
+    return db.memoize(session, key, lambda: session.scalar(_select_agreements([application_id])))
+
+
+def preload_agreements(session: Session, application_ids: Sequence[int]) -> None:
+    by_application = {row.application_id: row for row in session.scalars(_select_agreements(application_ids))}
+    db.preload(session, "agreement of", {key: by_application.get(key) for key in application_ids})
+
+
+def _select_agreements(application_ids: Sequence[int]) -> Select[Agreement]:
+    return (
         select(Agreement)
-        .where(Agreement.application_id == application_id, Agreement.state != AgreementState.GIVEN_UP)
+        .where(Agreement.application_id.in_(application_ids), Agreement.state != AgreementState.GIVEN_UP)
         .options(
             selectinload(Agreement.reports),
             selectinload(Agreement.payments),
@@ -62,6 +80,8 @@ def find_last_earlier_report_day(session: Session, application: Application) -> 
         earlier_ids.append(earlier_application.id)
         if earlier_application.topic:  # its agreement took the place of those before it
             break
+    if not earlier_ids:
+        return None
     last_day_query = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
     return session.scalar(last_day_query.where(Agreement.application_id.in_(earlier_ids)))
 

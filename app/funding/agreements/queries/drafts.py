@@ -9,6 +9,8 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.grant_terms import PaymentRhythm
+from app.association.organisation.queries import get_charter
 from app.association.register.domain.amounts import list_named_amounts
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
@@ -68,11 +70,68 @@ def get_draft_terms(session: Session, application: Application, agreement: Agree
     if agreement is None:
         return build_default_terms(session, application)
     terms = read_terms(agreement)
+    if _has_proposed_payments(session, application, terms) and get_charter(session).payment_rhythm:
+        terms = replace(terms, payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)])
     return replace(
         terms,
         terms=remove_copy(terms.terms, get_conditions(session, application)),
         our_signatory=terms.our_signatory or signatory_queries.propose_signatory(session, application),
     )
+
+
+def _get_payment_rhythm(session: Session) -> PaymentRhythm:
+    return PaymentRhythm(get_charter(session).payment_rhythm or PaymentRhythm.YEAR_IN_ADVANCE)
+
+
+def _get_report_rules(session: Session) -> domain.ReportRules:
+    charter = get_charter(session)
+    return domain.ReportRules(charter.report_dates, charter.final_report_days)
+
+
+def get_period(application: Application) -> tuple[date, date]:
+    """Return the days that the plans are counted from; today stands in for a missing one."""
+    starts_on = application.starts_on or clock.today()
+    return starts_on, application.ends_on or starts_on
+
+
+def _map_payment_plans(
+    session: Session, application: Application
+) -> dict[PaymentRhythm, tuple[domain.PlannedPayment, ...]]:
+    """Return the plan that each way to pay gives; none for a change that lacks its initiative."""
+    change = application.form.change
+    if change is None:
+        granted = sum_granted_by_year(session, application)
+        return {rhythm: domain.build_payments(granted, *get_period(application), rhythm) for rhythm in PaymentRhythm}
+    current = in_force.find_in_force_in_chain(session, application)
+    if current is None:
+        return {}
+    after = ruling_queries.get_grant_after_change(session, application, change)
+    return {
+        rhythm: domain.build_changed_payments(
+            current.terms.payments, change.before, after, today=clock.today(), rhythm=rhythm
+        )
+        for rhythm in PaymentRhythm
+    }
+
+
+def _has_proposed_payments(session: Session, application: Application, terms: Terms) -> bool:
+    return not terms.payments_chosen and terms.payments in _map_payment_plans(session, application).values()
+
+
+def are_payments_assumed(session: Session, application: Application, terms: Terms) -> bool:
+    """Say whether the plan depends on how the association pays, and nobody has chosen either."""
+    if get_charter(session).payment_rhythm or not _has_proposed_payments(session, application, terms):
+        return False
+    return len(set(_map_payment_plans(session, application).values())) > 1
+
+
+def find_plan_rhythm(session: Session, application: Application, terms: Terms) -> PaymentRhythm | None:
+    """Return the way to pay that the whole plan follows. A change keeps earlier payments, and follows none."""
+    if application.form.change:
+        return None
+    plans = _map_payment_plans(session, application)
+    candidates = (_get_payment_rhythm(session), *PaymentRhythm)
+    return next((rhythm for rhythm in candidates if plans[rhythm] == terms.payments), None)
 
 
 def get_conditions(session: Session, application: Application) -> Conditions:
@@ -86,7 +145,7 @@ def get_conditions(session: Session, application: Application) -> Conditions:
 
 def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
     """Return the öre granted per calendar year; for a change, the new totals."""
-    ore_by_year = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
+    ore_by_year = Counter(ruling_queries.sum_application_grant(session, application.id))
     if change := application.form.change:
         ore_by_year.update(sum_by_year(change.before.amounts))
     return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
@@ -95,8 +154,7 @@ def sum_granted_by_year(session: Session, application: Application) -> dict[int,
 def build_default_terms(session: Session, application: Application) -> Terms:
     """Build a new agreement's initial terms from the decision and the application."""
     by_year, form = sum_granted_by_year(session, application), application.form
-    starts_on = application.starts_on or clock.today()
-    ends_on = application.ends_on or starts_on
+    starts_on, ends_on = get_period(application)
     last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
     contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
     signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
@@ -108,10 +166,10 @@ def build_default_terms(session: Session, application: Application) -> Terms:
         budget=_build_granted_budget(session, application, by_year),
         reports=tuple(
             report
-            for report in domain.build_default_reports(starts_on, ends_on, form.reports)
+            for report in domain.build_default_reports(starts_on, ends_on, form.reports, _get_report_rules(session))
             if report.due_on > last_earlier_report
         ),
-        payments=domain.build_default_payments(by_year, starts_on),
+        payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
         terms=form.terms or domain.USUAL_TERMS,
         owner_signatory=signatory_text,
         our_signatory=signatory_queries.propose_signatory(session, application),
@@ -126,11 +184,13 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     before, after = (change.before, ruling_queries.get_grant_after_change(session, application, change))
     old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
-    reports = domain.build_changed_reports(old_terms.reports, before, after, today=today, rhythm=rhythm)
+    reports = domain.build_changed_reports(
+        old_terms.reports, before, after, today=today, rhythm=rhythm, rules=_get_report_rules(session)
+    )
     return Terms(
         budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=() if is_cancellation else reports,
-        payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
+        payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
         terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
         our_signatory=signatory_queries.propose_signatory(session, application, old_terms.our_signatory),
@@ -186,6 +246,8 @@ def read_terms(agreement: Agreement) -> Terms:
         our_signatory=agreement.our_signatory,
         early_reason=agreement.early_reason,
         confirmed_amounts=tuple(agreement.confirmed_amounts or ()),
+        payments_chosen=bool(agreement.payments_chosen),
+        signatory_chosen=bool(agreement.signatory_chosen),
     )
 
 

@@ -13,6 +13,7 @@ from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
 from app.kernel.text.swedish import mentions_name
 
 _SIGNING_ROLES = (Role.CHAIR, Role.VICE_CHAIR, Role.DIRECTOR)
@@ -21,7 +22,8 @@ _SIGNING_ROLES = (Role.CHAIR, Role.VICE_CHAIR, Role.DIRECTOR)
 def list_application_recusals(session: Session, application: Application) -> list[Recusal]:
     """List the recusals in the case of an application, and in that of the grant that it changes or continues."""
     earlier = application.extends
-    return list_recusals(session, [application.case_id, earlier.case_id if earlier else None])
+    case_ids = [application.case_id, earlier.case_id if earlier else None]
+    return db.memoize(session, f"recusals in application {application.id}", lambda: list_recusals(session, case_ids))
 
 
 def propose_signatory(session: Session, application: Application, earlier: str = "") -> str:
@@ -69,6 +71,10 @@ def describe_recused_signatory(session: Session, application: Application, text:
 
 def _list_signing_seats(session: Session) -> list[SeatRow]:
     """List the seats, at any time, of chairs, vice chairs and directors, in that order."""
+    return db.memoize(session, "signing seats", lambda: _load_signing_seats(session))
+
+
+def _load_signing_seats(session: Session) -> list[SeatRow]:
     board = organisation.list_body_seats(session, body_id=organisation.get_board(session).id)
     return [seat for seat in (*board, *organisation.list_seats_outside_bodies(session)) if seat.role in _SIGNING_ROLES]
 

@@ -74,6 +74,10 @@ def get_answers(session: Session, application_id: int) -> dict[str, dict[str, An
     return dict(db.memoize(session, key, lambda: map_answers_by_application(session, [application_id])[application_id]))
 
 
+def preload_answers(session: Session, application_ids: Sequence[int]) -> None:
+    db.preload(session, "answers of", map_answers_by_application(session, application_ids))
+
+
 def map_answers_by_application(
     session: Session, application_ids: Sequence[int]
 ) -> dict[int, dict[str, dict[str, Any]]]:

@@ -156,7 +156,7 @@ def list_decisions_of_meeting(session: Session, meeting_id: int) -> Sequence[App
         select(ApplicationDecision)
         .join(Paragraph, Paragraph.record_id == ApplicationDecision.record_id)
         .where(Paragraph.meeting_id == meeting_id)
-        .options(joinedload(ApplicationDecision.application))
+        .options(joinedload(ApplicationDecision.application).joinedload(Application.case))
         .order_by(Paragraph.number, ApplicationDecision.id)
     ).all()
 

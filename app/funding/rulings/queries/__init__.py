@@ -63,14 +63,35 @@ def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationD
 
     A round's proposal comes before its decision. Memoized for pages that only read.
     """
-    query = (
+    key = f"rulings of {application_id}"
+    return db.memoize(session, key, lambda: session.scalars(_select_rulings([application_id])).all())
+
+
+def _select_rulings(application_ids: Sequence[int]) -> Select[ApplicationDecision]:
+    return (
         select(ApplicationDecision)
-        .where(ApplicationDecision.application_id == application_id)
+        .where(ApplicationDecision.application_id.in_(application_ids))
         .options(selectinload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
         .order_by(ApplicationDecision.id.desc())
     )
-    return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(query).all())
+
+
+def preload_rulings(session: Session, application_ids: Sequence[int]) -> None:
+    """Read the rulings of many applications at once, with their §§ and letters."""
+    rulings = session.scalars(_select_rulings(application_ids)).all()
+    by_application = {key: [row for row in rulings if row.application_id == key] for key in application_ids}
+    db.preload(session, "rulings of", by_application)
+    is_carrying = RecordedDecision.record_id.in_([row.record_id for row in rulings if row.record_id])
+    paragraphs = session.execute(
+        select(RecordedDecision, is_by_delegate(RecordedDecision.record_id)).where(is_carrying)
+    ).all()
+    db.preload(session, "paragraph of record", {row.record_id: row for row, _ in paragraphs})
+    delegates = {row.record_id: row.body_name if is_delegated else None for row, is_delegated in paragraphs}
+    db.preload(session, "delegate of record", delegates)
+    letters: dict[int, models.DecisionLetter | None] = dict.fromkeys(row.id for row in rulings)
+    letters |= {letter.decision_id: letter for letter in session.scalars(_select_letters(list(letters)))}
+    db.preload(session, "letter of decision", letters)
 
 
 def find_ruling_row(session: Session, application_id: int, stage: Stage, number: int = 0) -> ApplicationDecision | None:
@@ -120,7 +141,8 @@ def find_decision_with_paragraph(
     if decision_row is None:
         return None
     query = select(RecordedDecision).where(RecordedDecision.record_id == decision_row.record_id)
-    return decision_row, session.scalars(query).one()
+    key = f"paragraph of record {decision_row.record_id}"
+    return decision_row, db.memoize(session, key, lambda: session.scalars(query).one())
 
 
 def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
@@ -262,7 +284,8 @@ def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision
 def find_delegate(session: Session, record_id: int | None) -> str | None:
     """Return who made a decision for the board: "Förbundschef Maj Ek". None if a body made it."""
     query = select(RecordedDecision.body_name).filter_by(record_id=record_id)
-    return session.scalar(query.where(is_by_delegate(RecordedDecision.record_id)))
+    key = f"delegate of record {record_id}"
+    return db.memoize(session, key, lambda: session.scalar(query.where(is_by_delegate(RecordedDecision.record_id))))
 
 
 def find_paragraph_awaiting_ruling(session: Session, application: Application) -> RecordedDecision | None:
@@ -281,9 +304,14 @@ def find_paragraph_awaiting_ruling(session: Session, application: Application) -
 
 def find_letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     """Return the letter about a decision, or None."""
-    return session.scalar(
+    key = f"letter of decision {decision_id}"
+    return db.memoize(session, key, lambda: session.scalar(_select_letters([decision_id])))
+
+
+def _select_letters(decision_ids: Sequence[int]) -> Select[models.DecisionLetter]:
+    return (
         select(models.DecisionLetter)
-        .where(models.DecisionLetter.decision_id == decision_id)
+        .where(models.DecisionLetter.decision_id.in_(decision_ids))
         .options(joinedload(models.DecisionLetter.file_version))
     )
 
@@ -319,6 +347,11 @@ def sum_granted_by_year(session: Session, application_ids: Sequence[int]) -> dic
     """Sum the öre that attested §§ have granted these applications, by calendar year."""
     query = select_granted_by_year().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
     return fetch_ore_by_year(session, query.order_by(models.GrantLine.year))
+
+
+def sum_application_grant(session: Session, application_id: int) -> dict[int, int]:
+    """Return :func:`sum_granted_by_year` for one application; memoized."""
+    return db.memoize(session, f"granted to {application_id}", lambda: sum_granted_by_year(session, [application_id]))
 
 
 def build_comparison(

@@ -1,0 +1,49 @@
+"""The days that a running text names. They only raise a question, and decide nothing. Pure."""
+
+import re
+from calendar import monthrange
+from collections.abc import Iterable
+from datetime import date
+
+from app.kernel.text.parsing import MONTHS
+
+_MONTH = (
+    r"(?P<name>jan(?:uari)?|feb(?:ruari)?|mars?|apr(?:il)?|maj|juni?|juli?|aug(?:usti)?|sep(?:t|tember)?"
+    r"|okt(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
+)
+_YEAR = r"(?:\.?,?\s+(?:år\s+)?(?P<year>20\d\d)\b)?"
+_PATTERNS = tuple(
+    re.compile(rf"(?<![\w/.-]){pattern}", re.IGNORECASE)
+    for pattern in (
+        r"(?P<year>20\d\d|\d\d)-(?P<month>\d\d)-(?P<day>\d\d)\b",
+        rf"(?P<day>\d\d?)(?::?[ae])?\s+{_MONTH}{_YEAR}",
+        rf"(?:(?P<first>första)|sista|utgången\s+av|slutet\s+av)\s+{_MONTH}{_YEAR}",
+        r"(?P<day>\d\d?)[/.](?P<month>\d\d?)(?:[/.]|\s?-|\s(?=20\d\d))(?P<year>(?:20)?\d\d)\b",
+        # Without a year, "1/3" is a day only after a word that says so.
+        r"(?:(?<=den\s)|(?<=senast\s))(?P<day>\d\d?)/(?P<month>\d\d?)\b(?![/.]\d|\s?-\d|\s20\d\d)",
+    )
+)
+
+
+def find_named_days(texts: Iterable[str], *, not_before: date) -> dict[date, str]:
+    """Map each day to the words that name it. A day without a year is the first such from ``not_before`` on."""
+    words_by_day: dict[date, str] = {}
+    for match in (match for text in texts for pattern in _PATTERNS for match in pattern.finditer(text)):
+        try:
+            words_by_day.setdefault(_read_day(match.groupdict(), not_before), match[0])
+        except ValueError:
+            continue  # no such day
+    return dict(sorted(words_by_day.items()))
+
+
+def _read_day(parts: dict[str, str], not_before: date) -> date:
+    month = MONTHS.index(parts["name"][:3].lower()) + 1 if "name" in parts else int(parts["month"])
+
+    def in_year(year: int) -> date:
+        unnumbered = 1 if parts.get("first") else monthrange(year, month)[1]
+        return date(year, month, int(parts.get("day") or unnumbered))
+
+    if parts.get("year"):
+        return in_year(2000 + int(parts["year"]) % 100)
+    day = in_year(not_before.year)
+    return day if day >= not_before else in_year(not_before.year + 1)
