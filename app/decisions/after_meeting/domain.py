@@ -9,6 +9,7 @@ from typing import Any
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.hooks import Task
 from app.kernel.mail.statuses import UNDELIVERED_STATES, DeliveryStatus, MailState
+from app.kernel.text.notes import Note
 from app.kernel.text.swedish import format_day
 
 
@@ -51,11 +52,17 @@ class Action:
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """A document to read in the row: a template, and the data that it gets as ``d``."""
+    """A row's document: a template, the data that it gets as ``d``, and the notes in its margin."""
 
     label: str
     template: str
     data: Mapping[str, Any]
+    notes: Sequence[Note] = ()
+    subject: str = ""
+
+    @property
+    def has_open_notes(self) -> bool:
+        return any(note.is_open for note in self.notes)
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +120,14 @@ class Wanted:
 def sort_rows(rows: Iterable[Row]) -> list[Row]:
     order = list(Topic)
     return sorted(rows, key=lambda row: order.index(row.topic))
+
+
+def choose_shown_row(rows: Sequence[Row], key: str = "") -> Row | None:
+    """Return the row whose document is the page: the one asked for, else the first with open notes, else the first."""
+    readable = [row for row in rows if row.preview]
+    asked_for = [row for row in readable if row.key == key]
+    questioned = [row for row in readable if row.preview and row.preview.has_open_notes]
+    return next(iter(asked_for + questioned + readable), None)
 
 
 def describe_mail(statuses: Sequence[DeliveryStatus]) -> tuple[str, str, bool]:

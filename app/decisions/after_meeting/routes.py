@@ -172,6 +172,7 @@ def render_page(
         "decisions/after_meeting/index.html",
         meeting=meeting,
         **by_stage,
+        shown=domain.choose_shown_row(rows, request.args.get("visa", "")),
         form=press or PressForm.of(rows, is_sent=False),
         ticked={choice.partition(":")[0] for choice in press.choices} if press else None,
         invalid_form=invalid_form,

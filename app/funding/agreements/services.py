@@ -123,24 +123,12 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
 
 def add_report_day(session: Session, *, actor: Actor, application_id: int, day: date) -> None:
     """Add an interim report to the draft, unless a report is already due that day."""
-
-    def add(terms: Terms) -> Terms:
-        reports = {day: domain.PlannedReport(day)} | {report.due_on: report for report in terms.reports}
-        return replace(terms, reports=tuple(reports[due_on] for due_on in sorted(reports)))
-
-    _change_draft(session, actor, application_id, add)
-
-
-def choose_signatory(session: Session, *, actor: Actor, application_id: int) -> None:
-    """Make the proposed signatory for the association the office's own choice."""
-    _change_draft(session, actor, application_id, lambda terms: replace(terms, signatory_chosen=True))
-
-
-def _change_draft(session: Session, actor: Actor, application_id: int, change: Callable[[Terms], Terms]) -> None:
     application = application_queries.get_application_for_update(session, application_id)
     agreement = queries.find_agreement(session, application_id)
     agreement = agreement or begin_agreement(session, actor=actor, application_id=application_id)
-    terms = change(drafts.get_draft_terms(session, application, agreement))
+    terms = drafts.get_draft_terms(session, application, agreement)
+    reports = {day: domain.PlannedReport(day)} | {report.due_on: report for report in terms.reports}
+    terms = replace(terms, reports=tuple(reports[due_on] for due_on in sorted(reports)))
     save_agreement(session, actor=actor, application_id=application_id, version=agreement.version_id, terms=terms)
 
 

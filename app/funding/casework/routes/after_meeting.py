@@ -2,21 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import get_charter
+from app.association.organisation.queries import get_association
 from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, Wanted, describe_mail
 from app.documents.screening import queries as screening
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
-from app.funding.agreements.documents import get_agreement_context
+from app.funding.agreements.documents import build_agreement_context
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.queries import drafts, signatory
+from app.funding.agreements.routes import notes
 from app.funding.applications import domain, notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
@@ -42,18 +43,34 @@ if TYPE_CHECKING:
 _UNREACHABLE = "Ingen hos den sökande kan nås med e-post. Byt kontakt, eller skicka dokumentet på papper."
 
 
-def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> Iterator[Row]:
-    """Yield the rows of each application whose decision in effect was made at the meeting."""
+def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) -> list[Row]:
+    """List the rows of each application whose decision in effect was made at the meeting."""
     if not actor.may(HANDLE_APPLICATION) or not wanted.has_topic(Topic.LETTER, Topic.AGREEMENT):
-        return
-    for decision in after_decision.list_decisions_of_meeting(session, meeting.id):
+        return []
+    decisions = [
+        decision
+        for decision in after_decision.list_decisions_of_meeting(session, meeting.id)
+        if wanted.has_key(f"letter-{decision.application_id}", f"agreement-{decision.application_id}")
+    ]
+    if not decisions:
+        return []
+    application_ids = [decision.application_id for decision in decisions]
+    with db.memoizing(session):
+        # The session forgets a row that nobody holds, and each document would read this one again.
+        db.memoize(session, "association", lambda: get_association(session))
+        ruling_queries.preload_rulings(session, application_ids)
+        application_queries.preload_answers(session, application_ids)
+        agreement_queries.preload_agreements(session, application_ids)
+        return list(_iter_rows(session, meeting, actor, decisions))
+
+
+def _iter_rows(session: Session, meeting: Meeting, actor: Actor, decisions: Sequence[ApplicationDecision]) -> Iterator[Row]:
+    for decision in decisions:
         application = decision.application
-        if not wanted.has_key(f"letter-{application.id}", f"agreement-{application.id}"):
-            continue
         if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
             continue  # a later meeting has decided
         letter = _build_letter_row(session, actor, decision)
-        yield from filter(None, (letter, _build_agreement_row(session, actor, application, letter)))
+        yield from filter(None, (letter, _build_agreement_row(session, meeting, actor, application, letter)))
 
 
 def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecision) -> Row | None:
@@ -81,7 +98,7 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     return replace(
         row,
         note=note,
-        preview=Preview("Läs beslutsmeddelandet", "funding/casework/_letter_preview.html", context),
+        preview=Preview("Läs beslutsmeddelandet", "funding/agreements/_letter_document.html", context),
         run=send,
         question=Question.OWN_LINES,
         # Without the last day to appeal, which a notice adds in an earlier turn of the same press.
@@ -109,11 +126,7 @@ def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) ->
 
 
 def _find_letter_obstacle(session: Session, decision: ApplicationDecision, context: Context) -> str:
-    if context["overklagande"] and not get_charter(session).appeal_court:
-        return "Brevet anger ingen domstol för överklagande."
-    if decision.kind is domain.DecisionKind.REJECT and not context["skal"]:
-        return "Avslaget saknar skäl."
-    return ""
+    return " ".join(f"{note.title}." for note in notes.list_letter_notes(session, decision.kind, context))
 
 
 def _find_obstacle(session: Session, application: Application, context: Context) -> str:
@@ -156,7 +169,7 @@ def _describe_offered(session: Session, row: Row, application: Application) -> R
     return deliveries.add_undelivered(offered, messages)
 
 
-def _build_agreement_row(session: Session, actor: Actor, application: Application, letter: Row | None) -> Row | None:
+def _build_agreement_row(session: Session, meeting: Meeting, actor: Actor, application: Application, letter: Row | None) -> Row | None:
     readiness = drafts.find_readiness(session, application)
     if readiness is None:
         return None
@@ -172,7 +185,8 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
         return held or replace(waiting, note=" ".join(map(format_error, readiness.open_points)))
     if letter and letter.stage is Stage.WAITING:
         return replace(waiting, note="Den skickas när den sökande har fått beslutsmeddelandet.")
-    context = get_agreement_context(session, application, agreement_queries.find_agreement(session, application.id))
+    terms = drafts.get_draft_terms(session, application, agreement_queries.find_agreement(session, application.id))
+    context = build_agreement_context(session, application, terms)
     if obstacle := _find_obstacle(session, application, context):
         return replace(waiting, note=obstacle, actions=[*waiting.actions, *_list_remedies(application, obstacle)])
 
@@ -182,12 +196,25 @@ def _build_agreement_row(session: Session, actor: Actor, application: Applicatio
 
     note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
     if recusals := signatory.list_application_recusals(session, application):
-        terms = drafts.get_draft_terms(session, application, agreement_queries.find_agreement(session, application.id))
         note += (
             f" {' '.join(recusal.sentence for recusal in recusals)} För förbundet undertecknar {terms.our_signatory}."
         )
     if unnumbered := [party["namn"] for party in (context["forbund"], context["huvudman"]) if not party["orgnr"]]:
         note += f" Organisationsnummer saknas för {join_words(unnumbered)} och behöver fyllas i för hand."
+    # The notes are left out, since sending another agreement can answer them. What they are about is in the context.
+    version = editing.content_version([context, note])
+    margin = notes.list_agreement_notes(session, application, terms, back={"meeting": str(meeting.id)})
+    template = "funding/agreements/_agreement_document.html"
+    preview = Preview("Läs överenskommelsen", template, context, margin, notes.get_subject(application))
+    if preview.has_open_notes:
+        note = f"Har obesvarade frågor. {notes.describe_payments(terms)} {note}"
     return replace(
-        row, note=note, run=offer, version=editing.content_version([context, note]), needs=letter.key if letter else ""
+        row,
+        note=note,
+        actions=[Action("Ändra överenskommelsen", href)],
+        preview=preview,
+        run=offer,
+        version=version,
+        is_ticked=not preview.has_open_notes,
+        needs=letter.key if letter else "",
     )

@@ -167,12 +167,12 @@ def test_an_open_point_is_answered_in_place_and_sent_with_one_press(office, db_s
     assert _list_inputs(page) == ["our_signatory", "owner_signatory"]
     assert [point.field for point in drafts.find_readiness(db_session, application).open_points] == ["owner_signatory"]
     assert [row for row in word if row in {("Adress", ""), (application.organisation, "—")}] == []
-    assert send(page.form(), "") is AgreementState.DRAFT
-    form = office.get(url).form()
+    assert send(page.form(url), "") is AgreementState.DRAFT
+    form = office.get(url).form(url)
     office.post(url, data=office.get(f"{url}?andra=villkor").form() | {"terms": "En kollegas villkor."})
     assert send(form, "Bo Ek") is AgreementState.DRAFT  # she has not seen the colleague's terms
     office.post(url, data=office.get(f"{url}?andra=underskrifter").form() | {"owner_signatory": ""})
-    assert send(office.get(url).form(), "Bo Ek") is AgreementState.OFFERED
+    assert send(office.get(url).form(url), "Bo Ek") is AgreementState.OFFERED
     offered = queries.find_agreement(db_session, application.id).file_version.data
     assert (offered["underskrifter"][1]["namn"], offered["villkor"]) == ("Bo Ek", [{"stycke": "En kollegas villkor."}])
 

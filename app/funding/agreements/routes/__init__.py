@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
@@ -10,7 +11,8 @@ from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import SendCheck, check_before_send
-from app.association.organisation.queries import get_charter
+from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -29,6 +31,7 @@ from app.funding.agreements.forms import (
 )
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts, in_force, signatory
+from app.funding.agreements.routes import notes
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
@@ -42,12 +45,15 @@ from app.kernel.core import settings
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db, editing
-from app.kernel.http.authz import require_actor
+from app.kernel.http.authz import authorize, require_actor
 from app.kernel.http.forms import VersionForm
-from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
+from app.kernel.text.search_terms import try_parse_date
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.models import Meeting
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision
@@ -92,7 +98,8 @@ def letter(application: Application, _: Access) -> ViewResponse:
         doubts=list_doubts(db.session(), [application.id]),
         application=application,
         d=context,
-        row=decision,
+        notes=[] if sent_letter else notes.list_letter_notes(session, decision.kind, context),
+        subject=f"letter:{application.id}",
         sent=sent_letter,
         kept_as_file=MailState.KEPT in states,
         undelivered=not states.isdisjoint(UNDELIVERED_STATES),
@@ -100,7 +107,6 @@ def letter(application: Application, _: Access) -> ViewResponse:
         recipients=recipients,
         by_post=by_post,
         is_secret=is_secret,
-        lacks_court=bool(context["overklagande"]) and not get_charter(session).appeal_court,
         granting=application.outcome in domain.GRANTED,
         agreement=queries.find_agreement(session, application.id),
         inside=unapproved_findings,
@@ -218,6 +224,11 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     recipients = _list_recipients(application)
     unapproved_findings = _list_unapproved_findings(application, context)
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
+    only_names_are_left = {find_part(point.field) for point in open_points} == set(form.parts) == {"underskrifter"}
+    margin_notes = [] if form.is_submitted() else notes.list_blocking_notes(open_points)
+    if only_names_are_left or not form.parts:  # the page can send it; a name that has a field needs no note
+        questions = notes.list_agreement_notes(session, application, draft)
+        margin_notes += [note for note in questions if note.within not in form.parts]
     return form.render(
         "funding/agreements/agreement.html",
         doubts=list_doubts(db.session(), [application.id]),
@@ -225,7 +236,10 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         d=context,
         shown_version=editing.content_version(context),
         is_saved=row is not None,
-        open_points=[(find_part(point.field), format_error(point)) for point in open_points],
+        notes=margin_notes,
+        subject=notes.get_subject(application),
+        only_names_are_left=only_names_are_left,
+        is_ready=not (open_points or form.parts),
         conditions=drafts.get_conditions(session, application).blocks,
         decision=effect[0] if effect else None,
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
@@ -318,6 +332,28 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
     if action == "offer" and VersionForm(version=editing.content_version(_get_context_or_404(application))).is_stale():
         return routes.redirect_to_page("applications.agreement", application.id)
     return _take_step(application, action)
+
+
+@routes.application_view(f"{_AGREEMENT}/svar", HANDLE_APPLICATION, routes.POST)
+def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
+    """Store how the association pays, or add a day to the reporting plan, and return to the page that asked."""
+    actor = require_actor()
+    meeting_id = request.form.get("meeting", "")
+    meeting = db.session().get(Meeting, int(meeting_id)) if re.fullmatch("[0-9]{1,9}", meeting_id) else None
+    rhythm = request.form.get("rhythm", "")
+    if rhythm in PAYMENT_WORDS:
+        authorize(MANAGE_ASSOCIATION, None)
+        with db.transaction() as session:
+            services.choose_payment_rhythm(session, actor=actor, rhythm=PaymentRhythm(rhythm))
+        message = f"Förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}. Det kan ändras under Inställningar."
+    else:
+        day = db.or_404(try_parse_date(request.form.get("day", "")))
+        with db.transaction() as session:
+            services.add_report_day(session, actor=actor, application_id=application.id, day=day)
+        message = f"En rapport ska lämnas senast den {format_day(day)}."
+    if meeting:
+        return flash_and_redirect(message, "after.index", day=meeting.day)
+    return routes.redirect_to_page("applications.agreement", application.id, message)
 
 
 def _get_context_or_404(application: Application) -> documents.Context:

@@ -1,0 +1,154 @@
+"""The notes in the margin of a decision letter and of a draft agreement. Every page that sends one asks here."""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
+from app.association.organisation.queries import get_charter
+from app.documents.confirmations import queries as confirmations
+from app.documents.confirmations.domain import ASSOCIATION
+from app.funding.agreements import queries
+from app.funding.agreements.domain import Terms
+from app.funding.agreements.domain.named_days import find_named_days
+from app.funding.agreements.forms import find_part
+from app.funding.agreements.queries import drafts
+from app.funding.applications.documents import Context
+from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.changes import Topic
+from app.funding.applications.models import Application
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.money import format_kronor
+from app.kernel.text.notes import Answer, Note, NoteKind
+from app.kernel.text.swedish import format_day, join_words
+
+
+def get_subject(application: Application) -> str:
+    return f"agreement:{application.id}"
+
+
+def list_letter_notes(session: Session, kind: DecisionKind, context: Context) -> list[Note]:
+    """List what an unsent letter lacks. It assumes nothing: it prints the ruling, the application and the settings."""
+    notes = []
+    if context["overklagande"] and not get_charter(session).appeal_court:
+        answer = Answer("Ange förvaltningsrätten", url_for("association.settings", _anchor="appeal_court"))
+        text = "Den som vill överklaga får inte veta vart överklagandet ska skickas."
+        title = "Brevet anger ingen domstol"
+        notes.append(Note("appeal_court", NoteKind.WARNING, title, text, ("Hur man överklagar",), answers=(answer,)))
+    if kind is DecisionKind.REJECT and not context["skal"]:
+        notes.append(Note("reasons", NoteKind.WARNING, "Avslaget saknar skäl", "Ett avslag ska ha skäl."))
+    return notes
+
+
+def list_blocking_notes(open_points: Sequence[DomainError]) -> list[Note]:
+    title = "Återstår innan överenskommelsen kan skickas"
+    return [
+        Note(f"open_point:{index}", NoteKind.BLOCKING, title, format_error(point), within=find_part(point.field) or "")
+        for index, point in enumerate(open_points)
+    ]
+
+
+def list_agreement_notes(
+    session: Session, application: Application, terms: Terms, *, back: Mapping[str, str] | None = None
+) -> list[Note]:
+    """List what is assumed or doubtful in a draft, the answered notes too.
+
+    ``back`` names the meeting whose page an answer returns to, if it is not the agreement's own.
+    """
+    notes = [
+        *_note_period(application),
+        *_note_payments(session, application, terms, back or {}),
+        *_note_named_days(session, application, terms, back or {}),
+        *_note_signatory(session, application, terms),
+    ]
+    return confirmations.list_with_answers(session, get_subject(application), notes)
+
+
+def describe_payments(terms: Terms) -> str:
+    plan = join_words(f"{format_kronor(payment.ore)} den {format_day(payment.due_on)}" for payment in terms.payments)
+    return f"Medlen betalas ut med {plan}." if plan else "Inga medel betalas ut."
+
+
+def _press(label: str, application: Application, fields: Mapping[str, str]) -> Answer:
+    href = url_for("applications.answer_agreement_note", application_id=application.id)
+    return Answer(label, href, is_post=True, fields=fields)
+
+
+def _link(label: str, application: Application, part: str) -> Answer:
+    return Answer(label, url_for("applications.agreement", application_id=application.id, andra=part, _anchor=part))
+
+
+def _note_period(application: Application) -> Iterator[Note]:
+    if application.topic or (application.starts_on and application.ends_on):
+        return
+    starts_on, ends_on = drafts.get_period(application)
+    yield Note(
+        "period",
+        NoteKind.ASSUMED,
+        "Ansökan saknar period",
+        f"Datumen är räknade som om insatsen börjar den {format_day(starts_on)} och slutar den {format_day(ends_on)}.",
+        within="redovisning",
+        answers=(_link("Ändra rapportdatum", application, "redovisning"),),
+        confirm_label="Datumen stämmer",
+        value=f"{starts_on} {ends_on}",
+    )
+
+
+def _note_payments(session: Session, application: Application, terms: Terms, back: Mapping[str, str]) -> Iterator[Note]:
+    if not drafts.are_payments_assumed(session, application, terms):
+        return
+    presses = (_press(words, application, {"rhythm": rhythm, **back}) for rhythm, words in PAYMENT_WORDS.items())
+    yield Note(
+        "payment_rhythm",
+        NoteKind.ASSUMED,
+        "Hur betalar ni ut?",
+        "Ingen har valt, så planen utgår från förskott. Svaret gäller också kommande överenskommelser.",
+        passages=(*(payment.due_on.isoformat() for payment in terms.payments), "varje år i förskott"),
+        within="utbetalning",
+        answers=(*presses, _link("Egen plan för den här insatsen", application, "utbetalning")),
+    )
+
+
+def _note_named_days(session: Session, application: Application, terms: Terms, back: Mapping[str, str]) -> Iterator[Note]:
+    if application.topic is Topic.CANCEL:
+        return
+    starts_on, _ = drafts.get_period(application)
+    planned = {report.due_on for report in terms.reports}
+    conditions = drafts.get_conditions(session, application).sentences
+    for day, words in find_named_days(conditions, not_before=max(starts_on, application.decided_on or starts_on)).items():
+        if day in planned:
+            continue
+        add = _press(f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back})
+        is_plannable = day >= starts_on
+        remark = "Utan det påminner Klubba inte om någon rapport då." if is_plannable else "Det är innan insatsen börjar."
+        yield Note(
+            f"condition_day:{day.isoformat()}",
+            NoteKind.WARNING,
+            "Datumet saknas i planen",
+            f"Villkoren nämner den {format_day(day)}. {remark}",
+            passages=(words,),
+            within="villkor",
+            answers=(add,) if is_plannable else (),
+            confirm_label="Låt vara",
+            confirms_last=True,
+            value=day.isoformat(),
+        )
+
+
+def _note_signatory(session: Session, application: Application, terms: Terms) -> Iterator[Note]:
+    name = terms.our_signatory
+    if not name or terms.signatory_chosen or name in queries.list_accepted_signatories(session):
+        return
+    yield Note(
+        "our_signatory",
+        NoteKind.ASSUMED,
+        "Vem undertecknar för förbundet?",
+        f"Klubba föreslår {name}. Svaret gäller också kommande överenskommelser.",
+        passages=(name,),
+        within="underskrifter",
+        answers=(_link("Någon annan", application, "underskrifter"),),
+        confirm_label="Det stämmer",
+        value=name,
+        subject=ASSOCIATION,
+    )

@@ -1,0 +1,123 @@
+"""What an agreement assumes is marked and asked once, on every page that sends it."""
+
+from datetime import date
+
+import pytest
+
+from app.association.organisation.queries import get_charter
+from app.funding.agreements import queries
+from app.funding.agreements.queries import drafts
+from app.funding.agreements.domain.conditions import Conditions
+from tests.factories import board
+from tests.factories.people import create_applicant
+from tests.integration.decisions.after_meeting import test_press
+from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
+from tests.integration.decisions.after_meeting.test_press import PAGE, READY
+from tests.support.paper import map_notes
+
+world = test_press.world
+SETTINGS = "/forbundet/installningar"
+
+
+@pytest.fixture
+def granted(db_session, world):
+    application = board.create_ready_application(db_session, world, applicant=create_applicant(db_session))
+    return board.create_decided_application(db_session, world, application=application)
+
+
+@pytest.fixture
+def office(world, granted, as_user):
+    return as_user(world.director)
+
+
+@pytest.fixture
+def url(granted):
+    return f"/ansokningar/{granted.id}/overenskommelse"
+
+
+def answer(office, path, key, label):
+    action, fields = map_notes(office.get(path).text)[key].presses[label]
+    return office.post(action, data=fields, follow_redirects=True)
+
+
+def get_terms(session, application):
+    session.expire_all()
+    return drafts.get_draft_terms(session, application, queries.find_agreement(session, application.id))
+
+
+def is_ticked(page):
+    return any(choice.startswith("agreement") for choice in fill_press(page)["row"])
+
+
+def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_session, granted, office, url):
+    page, advance = office.get(PAGE), get_terms(db_session, granted).payments
+    assert list(map_notes(page.text)) == list(map_notes(office.get(url).text)) == ["payment_rhythm", "our_signatory"]
+    assert advance[0].due_on.isoformat() in map_notes(page.text)["payment_rhythm"].marked
+    assert (is_ticked(page), "Medlen betalas ut med" in map_rows(page, READY)[f"agreement-{granted.id}"]) == (False, True)
+
+    assert not is_ticked(answer(office, PAGE, "payment_rhythm", "Varje kvartal i efterskott"))
+    page = answer(office, PAGE, "our_signatory", "Det stämmer")
+    assert (page.request.path, map_notes(page.text), is_ticked(page)) == (PAGE, {}, True)
+    press(office, PAGE)
+
+    db_session.expire_all()
+    agreement = queries.find_agreement(db_session, granted.id)
+    assert len(agreement.payments) > len(advance)
+    assert sum(payment.ore for payment in agreement.payments) == 60_000_000
+    sentence = agreement.file_version.data["utbetalningsvillkor"]
+    assert sentence.startswith("Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren, till ")
+
+
+def test_a_saved_plan_is_no_assumption_and_only_a_proposed_one_follows_the_setting(db_session, granted, office, url):
+    def choose(rhythm):
+        office.post(SETTINGS, data=office.get(SETTINGS).form() | {"payment_rhythm": rhythm})
+        return get_terms(db_session, granted).payments
+
+    advance = get_terms(db_session, granted).payments
+    office.post(url, data=office.get(f"{url}?andra=underskrifter").form())
+    assert list(map_notes(office.get(url).text)) == ["payment_rhythm"]
+    assert choose("half_year_in_arrears") != advance == choose("")
+
+    office.post(url, data=office.get(f"{url}?andra=utbetalning").form())
+
+    assert map_notes(office.get(url).text) == {}
+    assert choose("quarter_in_arrears") == advance
+
+
+def test_a_draft_that_was_saved_before_the_answer_is_offered_with_the_new_plan(db_session, granted, office, url):
+    office.post(url, data=office.get(f"{url}?andra=underskrifter").form())
+    stale = map_notes(office.get(url).text)["payment_rhythm"].presses["Varje år i förskott"]
+    answer(office, url, "payment_rhythm", "Varje halvår i efterskott")
+    assert office.post(stale[0], data=stale[1]).status_code == 422
+    shown = get_terms(db_session, granted).payments
+
+    office.post(f"{url}/steg", data=office.get(url).form(f"{url}/steg"))
+
+    db_session.expire_all()
+    agreement = queries.find_agreement(db_session, granted.id)
+    assert (agreement.state, drafts.read_terms(agreement).payments) == ("offered", shown)
+
+
+def test_a_day_in_the_conditions_is_added_to_the_plan_or_left(db_session, granted, office, monkeypatch):
+    texts = ("delrapport lämnas senast den 31 oktober 2017", "lokalen är klar 2017-11-30")
+    monkeypatch.setattr(drafts, "get_conditions", lambda *_: Conditions(texts, "Styrelsens"))
+    assert map_notes(office.get(PAGE).text)["condition_day:2017-10-31"].marked == ("31 oktober 2017",)
+
+    answer(office, PAGE, "condition_day:2017-10-31", "Lägg till 31 oktober")
+    page = answer(office, PAGE, "condition_day:2017-11-30", "Låt vara")
+
+    days = {report.due_on for report in get_terms(db_session, granted).reports}
+    assert days & {date(2017, 10, 31), date(2017, 11, 30)} == {date(2017, 10, 31)}
+    assert list(map_notes(page.text)) == ["payment_rhythm", "our_signatory"]
+
+
+def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session, office):
+    chosen = {"payment_rhythm": "quarter_in_arrears", "report_dates": "09-01", "final_report_days": "30"}
+    for wrong in ({"report_dates": "02-30"}, {"final_report_days": ""}, {"payment_rhythm": "ofta"}):
+        assert office.post(SETTINGS, data=office.get(SETTINGS).form() | wrong).status_code == 422
+    office.post(SETTINGS, data=office.get(SETTINGS).form() | chosen)
+
+    older = {name: value for name, value in office.get(SETTINGS).form().items() if name not in chosen}
+    assert office.post(SETTINGS, data=older).status_code == 303
+
+    assert {name: str(getattr(get_charter(db_session), name)) for name in chosen} == chosen
