@@ -110,18 +110,24 @@ def _note_payments(session: Session, application: Application, terms: Terms, bac
     )
 
 
-def _note_named_days(session: Session, application: Application, terms: Terms, back: Mapping[str, str]) -> Iterator[Note]:
+def _note_named_days(
+    session: Session, application: Application, terms: Terms, back: Mapping[str, str]
+) -> Iterator[Note]:
     if application.topic is Topic.CANCEL:
         return
     starts_on, _ = drafts.get_period(application)
     planned = {report.due_on for report in terms.reports}
     conditions = drafts.get_conditions(session, application).sentences
-    for day, words in find_named_days(conditions, not_before=max(starts_on, application.decided_on or starts_on)).items():
+    for day, words in find_named_days(
+        conditions, not_before=max(starts_on, application.decided_on or starts_on)
+    ).items():
         if day in planned:
             continue
         add = _press(f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back})
         is_plannable = day >= starts_on
-        remark = "Utan det påminner Klubba inte om någon rapport då." if is_plannable else "Det är innan insatsen börjar."
+        remark = (
+            "Utan det påminner Klubba inte om någon rapport då." if is_plannable else "Det är innan insatsen börjar."
+        )
         yield Note(
             f"condition_day:{day.isoformat()}",
             NoteKind.WARNING,

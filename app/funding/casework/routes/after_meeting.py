@@ -64,7 +64,9 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
         return list(_iter_rows(session, meeting, actor, decisions))
 
 
-def _iter_rows(session: Session, meeting: Meeting, actor: Actor, decisions: Sequence[ApplicationDecision]) -> Iterator[Row]:
+def _iter_rows(
+    session: Session, meeting: Meeting, actor: Actor, decisions: Sequence[ApplicationDecision]
+) -> Iterator[Row]:
     for decision in decisions:
         application = decision.application
         if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
@@ -169,7 +171,9 @@ def _describe_offered(session: Session, row: Row, application: Application) -> R
     return deliveries.add_undelivered(offered, messages)
 
 
-def _build_agreement_row(session: Session, meeting: Meeting, actor: Actor, application: Application, letter: Row | None) -> Row | None:
+def _build_agreement_row(
+    session: Session, meeting: Meeting, actor: Actor, application: Application, letter: Row | None
+) -> Row | None:
     readiness = drafts.find_readiness(session, application)
     if readiness is None:
         return None

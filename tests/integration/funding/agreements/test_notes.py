@@ -6,8 +6,8 @@ import pytest
 
 from app.association.organisation.queries import get_charter
 from app.funding.agreements import queries
-from app.funding.agreements.queries import drafts
 from app.funding.agreements.domain.conditions import Conditions
+from app.funding.agreements.queries import drafts
 from tests.factories import board
 from tests.factories.people import create_applicant
 from tests.integration.decisions.after_meeting import test_press
@@ -53,7 +53,10 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
     page, advance = office.get(PAGE), get_terms(db_session, granted).payments
     assert list(map_notes(page.text)) == list(map_notes(office.get(url).text)) == ["payment_rhythm", "our_signatory"]
     assert advance[0].due_on.isoformat() in map_notes(page.text)["payment_rhythm"].marked
-    assert (is_ticked(page), "Medlen betalas ut med" in map_rows(page, READY)[f"agreement-{granted.id}"]) == (False, True)
+    assert (is_ticked(page), "Medlen betalas ut med" in map_rows(page, READY)[f"agreement-{granted.id}"]) == (
+        False,
+        True,
+    )
 
     assert not is_ticked(answer(office, PAGE, "payment_rhythm", "Varje kvartal i efterskott"))
     page = answer(office, PAGE, "our_signatory", "Det stämmer")
@@ -65,7 +68,9 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
     assert len(agreement.payments) > len(advance)
     assert sum(payment.ore for payment in agreement.payments) == 60_000_000
     sentence = agreement.file_version.data["utbetalningsvillkor"]
-    assert sentence.startswith("Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren, till ")
+    assert sentence.startswith(
+        "Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren, till "
+    )
 
 
 def test_a_saved_plan_is_no_assumption_and_only_a_proposed_one_follows_the_setting(db_session, granted, office, url):
