@@ -1,6 +1,7 @@
 """The form of the association's settings."""
 
 from dataclasses import replace
+from typing import Any
 
 from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, ValidationError
@@ -191,8 +192,14 @@ class SettingsForm(InlineConflictForm):
         _get_label("term_starts"), "Skriv månad och dag.", limit=30, description="Månad och dag, till exempel 04-01."
     )
 
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Keep the settings that the form of an earlier release does not post."""
+        for name in ("payment_rhythm", "report_dates", "final_report_days"):
+            if name in self and not self[name].raw_data:
+                self[name].data = self[name].object_data
+        return bool(super().validate(extra_validators))
+
     def validate_final_report_days(self, field: WholeNumberField) -> None:
-        """Refuse an emptied field. A post that lacks it keeps the stored number."""
         if field.data is None and not field.errors:
             raise ValidationError("Skriv ett antal dagar.")
 
