@@ -56,6 +56,7 @@ class Note:
     answers: tuple[Answer, ...] = ()
     confirm_label: str = ""
     value: str = ""
+    confirms_last: bool = False  # the confirmation follows the answers, since one of them is likelier
     subject: str = ""
     confirmed: Confirmed | None = None
 

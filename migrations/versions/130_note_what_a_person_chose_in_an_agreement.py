@@ -1,6 +1,6 @@
 """note what a person chose in an agreement.
 
-Revision: 129, after 128
+Revision: 130, after 129
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "129"
-down_revision = "128"
+revision = "130"
+down_revision = "129"
 branch_labels = None
 depends_on = None
 
