@@ -22,6 +22,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     attendance,
     cases,
     held,
+    locking,
     panel,
     quick_actions,
     reading,

@@ -12,7 +12,7 @@ from app.meetings.minutes.domain.presence import Attendee, Change, PresenceTable
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Run
 
 _MODES = {Mode.VIDEO: "deltar på distans med ljud och bild", Mode.AUDIO: "deltar på distans med enbart ljud"}
-OPENING = "Ordföranden hälsar välkommen och förklarar sammanträdet öppnat."
+OPENING = "Ordföranden förklarar sammanträdet öppnat."
 BY_THE_REGISTER = " enligt förbundets förteckning över uppdrag"
 APPROVE_AGENDA = "godkänna dagordningen"
 
@@ -251,7 +251,12 @@ def closing_sentence(at: time, day: date | None = None) -> str:
     ``day`` is the last one, of a meeting that is held for several.
     """
     when = f"den {format_day(day)} " if day else ""
-    return f"Ordföranden tackar för visat intresse och avslutar sammanträdet {when}kl. {format_time(at)}."
+    return f"Ordföranden avslutar sammanträdet {when}kl. {format_time(at)}."
+
+
+def list_closing_wordings(sentence: str) -> tuple[str, str]:
+    """Return a closing sentence, and the same as earlier releases wrote it into drafts."""
+    return sentence, sentence.replace("Ordföranden ", "Ordföranden tackar för visat intresse och ", 1)
 
 
 def agenda_clause(

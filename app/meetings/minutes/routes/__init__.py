@@ -84,6 +84,7 @@ def may_read_meeting_pages(meeting: Meeting) -> bool:
 # The query arguments that links from meeting mode and from the chair's page add.
 FROM_ROOM: dict[str, Any] = {"fran": "motet"}
 FROM_LEADING: dict[str, Any] = {"fran": "led"}
+FROM_LOCK: dict[str, Any] = {"till": "las"}  # an answer to a note returns to the page that locks
 _ORIGIN_ENDPOINTS = {"motet": "minutes.room", "led": "minutes.lead"}
 
 
@@ -91,6 +92,10 @@ def get_origin_args() -> dict[str, Any]:
     """Return the query argument that records which page the user came from, if any."""
     origin_key = request.args.get("fran", "")
     return {"fran": origin_key} if origin_key in _ORIGIN_ENDPOINTS else {}
+
+
+def is_from_lock() -> bool:
+    return request.args.get("till") == FROM_LOCK["till"]
 
 
 def build_editor_url(day: date, place: int | None, anchor: str | None = None) -> str:

@@ -173,6 +173,8 @@ def close_meeting(day: date) -> ViewResponse:
         with form.catch_domain_errors(), db.transaction() as session:
             session_services.close_meeting(session, actor=require_actor(), meeting=meeting, **form.service_kwargs)
             session_services.refuse_future_closing(session, meeting=meeting)
+        if not form.summary_errors and routes.is_from_lock():
+            return flash_and_redirect("Sammanträdet är avslutat.", "minutes.freeze", day=day)
         if not form.summary_errors:
             return flash_and_redirect(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day

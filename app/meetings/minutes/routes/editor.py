@@ -280,5 +280,7 @@ def remove_paragraph(day: date, place: int) -> ViewResponse:
     if request.method == "POST":
         routes.run_in_transaction(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         message = f"Paragrafen ”{paragraph.heading}” är borttagen."
+        if routes.is_from_lock():
+            return flash_and_redirect(message, "minutes.freeze", day=day)
         return flash_and_redirect(message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}")
     return render_in_paragraph("meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph)

@@ -25,13 +25,14 @@ from app.meetings.agenda.domain import Panel
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.freezing import filter_blocking
 from app.meetings.minutes.domain.immediate import list_paragraph_signers
-from app.meetings.minutes.domain.terms import Severity, format_label
+from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
 from app.meetings.minutes.routes import pages
-from app.meetings.minutes.routes.problems import list_problem_links
+from app.meetings.minutes.routes.notes import build_subject, list_notes
 from app.meetings.minutes.services import access, freezing
 
 if TYPE_CHECKING:
@@ -214,7 +215,7 @@ def _render_immediate_page(
         page_context = {
             "d": build_signed_context(version),
             "people": build_signer_rows(version),
-            "errors": [],
+            "notes": [],
             "form": None,
         }
     page = render_template(
@@ -248,8 +249,9 @@ def _build_draft_context(
     return {
         "d": context,
         "people": [{"name": s.name, "note": s.title} for s in list_paragraph_signers(facts, paragraph.place)],
-        "errors": list_problem_links(meeting.day, problems, Severity.ERROR),
-        "warnings": list_problem_links(meeting.day, problems, Severity.WARNING),
+        "is_blocked": bool(filter_blocking(problems)),
+        "notes": list_notes(db.session(), facts, problems, [paragraph]),
+        "subject": build_subject(facts),
         "form": form,
     }
 

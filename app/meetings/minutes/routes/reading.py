@@ -1,4 +1,4 @@
-"""Freezing the minutes, reading them as a page and as Word, extracts, the year's decisions."""
+"""Reading the minutes as a page and as Word, extracts, the year's decisions."""
 
 from __future__ import annotations
 
@@ -205,72 +205,6 @@ def shorten_clause(text: str) -> str:
     if len(text) <= _MAX_CLAUSE_CHARS:
         return text
     return text[:_MAX_CLAUSE_CHARS].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
-
-
-@routes.pages.get("/<day:day>/las")
-@requires(policies.FREEZE_MINUTES)
-def freeze(day: date) -> ViewResponse:
-    """Show the page for freezing the minutes: their problems, or the freeze button."""
-    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
-    if queries.find_current_version(db.session(), meeting.id) is not None:
-        return redirect_to("signing.attestation", day=day)
-    return _render_freeze_page(meeting, _build_freeze_form(meeting))
-
-
-@routes.pages.post("/<day:day>/las")
-@requires(policies.FREEZE_MINUTES)
-def do_freeze(day: date) -> ViewResponse:
-    """Freeze the minutes, closing a meeting still in session; safe to submit twice."""
-    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
-    form = _build_freeze_form(meeting)
-    service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
-    if form.run_on_submit(service, meeting=meeting):
-        return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
-    return _render_freeze_page(meeting, form)
-
-
-@routes.pages.post("/<day:day>/osparat/<int:number>")
-@requires(policies.FREEZE_MINUTES)
-def dismiss_unsaved(day: date, number: int) -> ViewResponse:
-    """Discard a text that could not be saved and is no longer needed."""
-    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
-    routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
-    return flash_and_redirect("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
-
-
-def _build_freeze_form(meeting: Meeting) -> FreezeForm:
-    """Return the freeze form; for a meeting in session it also asks for the closing time."""
-    if meeting.state is not MeetingState.IN_SESSION:
-        return FreezeForm()
-    facts = queries.load_minutes(db.session(), meeting.id)
-    return CloseAndFreezeForm(data=facts.suggest_closing(clock.local_now()))
-
-
-def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
-    session = db.session()
-    facts = queries.load_minutes(session, meeting.id)
-    _association = organisation.get_association(session)  # held, so that it is loaded once
-    problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
-    problems += freezing.warn_of_unseated(session, facts)
-    if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
-        problems = [problem for problem in problems if problem.place is not terms.FixLocation.CLOSING]
-    form.version.data = freezing.compute_fingerprint(session, facts)
-    return form.render(
-        "meetings/minutes/freeze.html",
-        meeting=meeting,
-        facts=facts,
-        errors=list_problem_links(meeting.day, problems, Severity.ERROR),
-        warnings=list_problem_links(meeting.day, problems, Severity.WARNING),
-        asks_about_link=is_link_unexplained(facts),
-        unsaved=queries.list_unsaved_texts(session, meeting.id),
-        left_out=freezing.list_texts_missing_from_word(session, facts),
-        signers=[{"name": signer.name, "note": signer.title} for signer in list_signers(facts)],
-        dates=compute_attestation_dates(facts),
-        open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
-        send_check=check_before_send(
-            session, (signer.person_id for signer in list_signers(facts)), with_entry_links=True
-        ),
-    )
 
 
 @routes.pages.get(_EXTRACTS)

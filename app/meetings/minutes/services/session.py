@@ -400,9 +400,10 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
 def _rewrite_closing(session: Session, meeting: Meeting, old_sentence: str, new_sentence: str) -> None:
     """Replace the closing sentence in every § that has it and is not frozen by itself."""
     for row in queries.list_paragraphs(session, meeting.id):
-        if old_sentence in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(session, row.id):
-            row.background = row.background.replace(old_sentence, new_sentence)
-            row.notes = row.notes.replace(old_sentence, new_sentence)
+        for wording in sentences.list_closing_wordings(old_sentence):
+            if wording in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(session, row.id):
+                row.background = row.background.replace(wording, new_sentence)
+                row.notes = row.notes.replace(wording, new_sentence)
 
 
 @contextmanager

@@ -134,6 +134,7 @@ def test_legacy_file_without_options_keeps_its_text_and_blocks_freezing(imported
     application = printed["Ansökan om Växthuset"]
 
     # The winning side of a ballot is quoted, and that rejection was typed by hand.
+    assert missing.pop() == "Ordföranden avslutar sammanträdet kl. 14.30."  # that release added the chair's thanks
     assert [line for line in missing if not line.startswith("Resultat")] == [
         "avslå förslaget",
         "motivera avslaget med att insatsen inte bygger på ett gemensamt behov",

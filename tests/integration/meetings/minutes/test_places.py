@@ -16,6 +16,7 @@ from app.meetings.minutes.routes import problems
 from app.meetings.minutes.services import freezing, session, writing
 from tests.factories import cycle
 from tests.factories import meetings as make
+from tests.support.paper import map_notes
 from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
@@ -148,11 +149,14 @@ def test_rule_k6_errors_and_warnings_are_shown_separately(db_session, world, as_
     draft_incomplete_minutes(db_session, world)
     office = as_user(world.director)
 
-    for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
-        words = office.get(path).words
-        assert "Att se över" in words
-        assert "Ingen är utsedd att justera." in words
-    assert "Inget saknas" not in office.get(f"{DAY}/protokoll/skriv?oppen=1").words
+    words = office.get(f"{DAY}/protokoll/skriv?oppen=1").words
+    notes = map_notes(office.get(f"{DAY}/las").text)
+
+    assert "Att se över" in words
+    assert "Ingen är utsedd att justera." in words
+    assert "Inget saknas" not in words
+    assert (notes["no_attester"].kind, notes["no_attestation_place"].kind) == ("blocking", "warning")
+    assert notes["no_attester"].text.startswith("Ingen är utsedd att justera.")
 
 
 def test_member_who_cannot_edit_sees_no_problems(db_session, world, as_user):

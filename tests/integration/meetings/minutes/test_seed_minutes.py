@@ -38,7 +38,7 @@ def test_paragraphs_57_to_70_hold_the_decisions_annexes_and_closing_time_of_the_
     assert annex_numbers == {59: [1], 61: [2], 67: [3], 68: [4]}
 
     assert facts.closed_at == seed.ENDS_AT
-    assert facts.at(14).notes == ("Ordföranden tackar för visat intresse och avslutar sammanträdet kl. 14.00.")
+    assert facts.at(14).notes == ("Ordföranden avslutar sammanträdet kl. 14.00.")
 
 
 def test_the_front_page_names_the_right_people_at_the_right_paragraphs(db_session: Session) -> None:

@@ -59,7 +59,7 @@ def list_headings(seed_meeting: SeedMeeting) -> list[str]:
 
 def test_the_paragraphs_come_from_the_agenda_with_standing_sentences(opened: SeedMeeting) -> None:
     facts = opened.facts
-    assert facts.at(1).background.startswith("Ordföranden hälsar välkommen")
+    assert facts.at(1).background == "Ordföranden förklarar sammanträdet öppnat."
     assert facts.at(2).clauses == ("godkänna dagordningen",)
     assert facts.at(3).standing is StandingPart.PREVIOUS_MINUTES
     assert facts.at(6).clauses == facts.at(6).proposal

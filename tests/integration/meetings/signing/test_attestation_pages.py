@@ -17,6 +17,7 @@ from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.session import open_meeting
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
+from tests.support.paper import map_notes
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import build_signing_credentials, enrol
 
@@ -52,9 +53,10 @@ def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world
     office = as_user(world.director)
 
     page = office.get(f"{DAY}/las")
-    links = {a.get("href").split("#")[0]: "".join(a.itertext()) for a in page.tree.iter("a")}
+    note = map_notes(page.text)[f"no_decision:{fifth.id}"]
 
-    assert links[f"{DAY}/protokoll/skriv?oppen=5"] == ("§ 5: beslutet saknas. Skriv minst en att-sats.")
+    assert (note.kind, note.text) == ("blocking", "§ 5: beslutet saknas. Skriv minst en att-sats.")
+    assert note.links == {"Rätta": f"{DAY}/protokoll/skriv?oppen=5#clauses"}
     assert "Lås protokollet och numrera" not in page.words
     refused = office.post(f"{DAY}/las", data={"version": "whatever"})
     assert refused.status_code == 422

@@ -190,7 +190,7 @@ FIRST = [
     Visit(CHAIR, meeting("minutes_drafting", "/granskning/utkast")),
     Visit(CHAIR, meeting("frozen", "/granskning")),
     Visit(OFFICE, meeting("frozen", "/justering"), press="Lås upp protokollet"),
-    Visit(OFFICE, CORRECTION, values={"was": "hälsar välkommen"}),
+    Visit(OFFICE, CORRECTION, values={"was": "förklarar sammanträdet"}),
     Visit(OFFICE, meeting("attested", "/efter")),
     Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
     Visit(OFFICE, meeting("posted", "/publicering")),

@@ -1,0 +1,54 @@
+"""What the minutes print although nobody has typed or confirmed it. Pure."""
+
+from dataclasses import replace
+from datetime import date, time
+
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.sentences import closing_sentence
+
+
+def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -> MinutesFacts:
+    """Return the minutes as they will read if the meeting is closed at this time."""
+    closed = replace(facts, closed_at=closed_at, closed_on=closed_on if closed_on != facts.held_on else None)
+    if facts.called_off or not facts.paragraphs:
+        return closed
+    sentence = closing_sentence(closed_at, closed.hours.other_day)
+    target = find_closing_paragraph(facts)
+    if target.standing is StandingPart.CLOSING and not target.background:
+        written = replace(target, background=sentence)
+    elif isinstance(target.notes, RichText):
+        written = replace(target, notes=target.notes.append({"stycke": sentence}))
+    else:
+        written = replace(target, notes=f"{target.notes}\n{sentence}".strip())
+    return replace(closed, paragraphs=tuple(written if each is target else each for each in facts.paragraphs))
+
+
+def find_closing_paragraph(facts: MinutesFacts) -> ParagraphFacts:
+    """Return the § that gets the closing sentence: an empty closing §, else the last one."""
+    empty = (each for each in facts.paragraphs if each.standing is StandingPart.CLOSING and not each.background)
+    return next(empty, facts.paragraphs[-1])
+
+
+def notes_nothing(paragraph: ParagraphFacts) -> bool:
+    """Return whether a § takes note of information without holding any."""
+    return (
+        paragraph.clauses == (NOTED_CLAUSE,)
+        and not (paragraph.background.strip() or paragraph.notes.strip() or paragraph.annexes)
+        and paragraph.deliberation == NO_DELIBERATION
+    )
+
+
+def is_opening_as_planned(facts: MinutesFacts) -> bool:
+    return facts.opened_at in {None, facts.starts_at}
+
+
+def summarize_roster(facts: MinutesFacts) -> str:
+    """Return what the opening of a meeting fills in: who attends and how, the chair, the secretary and the time."""
+    people = [
+        (person.person_id, person.present, person.replaces_id, str(person.mode), person.chairs, person.takes_minutes)
+        for person in facts.attendees
+    ]
+    return f"{people} {facts.hours.starts_at}"

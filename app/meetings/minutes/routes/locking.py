@@ -1,0 +1,101 @@
+"""The page that locks the minutes: their text, with Klubba's notes in the margin."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from app.association.accounts.services.send_check import check_before_send
+from app.association.organisation import queries as organisation
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http.authz import requires
+from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.minutes import policies, queries, routes
+from app.meetings.minutes.documents import compute_attestation_dates
+from app.meetings.minutes.domain.assumed import with_closing
+from app.meetings.minutes.domain.freezing import filter_blocking, list_signers
+from app.meetings.minutes.domain.terms import FixLocation
+from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
+from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes
+from app.meetings.minutes.services import access, freezing
+from app.meetings.minutes.services.closing import close_and_freeze
+from app.meetings.minutes.services.writing import dismiss_unsaved_text
+from app.meetings.review import queries as review
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+@routes.pages.get("/<day:day>/las")
+@requires(policies.FREEZE_MINUTES)
+def freeze(day: date) -> ViewResponse:
+    """Show the minutes as they would be locked, with their notes."""
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    if queries.find_current_version(db.session(), meeting.id) is not None:
+        return redirect_to("signing.attestation", day=day)
+    return _render_freeze_page(meeting, _build_freeze_form(meeting))
+
+
+@routes.pages.post("/<day:day>/las")
+@requires(policies.FREEZE_MINUTES)
+def do_freeze(day: date) -> ViewResponse:
+    """Freeze the minutes, closing a meeting still in session; safe to submit twice."""
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    form = _build_freeze_form(meeting)
+    service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
+    if form.run_on_submit(service, meeting=meeting):
+        return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
+    return _render_freeze_page(meeting, form)
+
+
+@routes.pages.post("/<day:day>/osparat/<int:number>")
+@requires(policies.FREEZE_MINUTES)
+def dismiss_unsaved(day: date, number: int) -> ViewResponse:
+    """Discard a text that could not be saved and is no longer needed."""
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
+    return flash_and_redirect("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
+
+
+def _build_freeze_form(meeting: Meeting) -> FreezeForm:
+    """Return the freeze form; for a meeting in session it also asks for the closing time."""
+    if meeting.state is not MeetingState.IN_SESSION:
+        return FreezeForm()
+    facts = queries.load_minutes(db.session(), meeting.id)
+    return CloseAndFreezeForm(data=facts.suggest_closing(clock.local_now()))
+
+
+def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
+    session = db.session()
+    facts = queries.load_minutes(session, meeting.id)
+    _association = organisation.get_association(session)  # held, so that it is loaded once
+    problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
+    problems += freezing.warn_of_unseated(session, facts)
+    if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
+        problems = [problem for problem in problems if problem.place is not FixLocation.CLOSING]
+    is_blocked = bool(filter_blocking(problems))
+    context = access.build_current_context(session, facts)
+    form.version.data = freezing.hash_context(context)
+    notes = list_notes(session, facts, problems, facts.paragraphs)
+    if isinstance(form, CloseAndFreezeForm) and form.closed_at.data and not form.errors and not is_blocked:
+        closed = with_closing(facts, form.closed_at.data, form.closed_on.data)
+        context = access.build_current_context(session, closed)
+        notes.append(build_closing_note(facts, closed, can_confirm=not form.opened_at.data))
+    signers = list_signers(facts)
+    return form.render(
+        "meetings/minutes/freeze.html",
+        meeting=meeting,
+        facts=facts,
+        d=context,
+        notes=notes,
+        subject=build_subject(facts),
+        is_blocked=is_blocked,
+        unsaved=queries.list_unsaved_texts(session, meeting.id),
+        left_out=freezing.list_texts_missing_from_word(session, facts),
+        signers=[{"name": signer.name, "note": signer.title} for signer in signers],
+        dates=compute_attestation_dates(facts),
+        open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
+        send_check=check_before_send(session, (signer.person_id for signer in signers), with_entry_links=True),
+    )

@@ -1,0 +1,202 @@
+"""The notes in the margin of minutes that are about to be locked (rule K6)."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.association.register.domain.wording import is_whole_sentence
+from app.association.register.services import map_recusal_hints
+from app.documents.confirmations.queries import list_with_answers
+from app.kernel.core import clock
+from app.kernel.text.notes import Answer, Note, NoteKind
+from app.kernel.text.swedish import capfirst, format_time
+from app.meetings.minutes.domain import assumed
+from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
+from app.meetings.minutes.domain.wall import is_unread
+from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
+from app.meetings.minutes.routes.problems import build_fix_url
+
+_CONFIRM = "Det stämmer"
+_KEEP = "Låt stå"
+_TITLES = {
+    "freeze.no_chair": "Ordförande saknas",
+    "freeze.no_secretary": "Sekreterare saknas",
+    "freeze.no_attester": "Justerare saknas",
+    "freeze.no_decision": "Beslutet saknas",
+    "freeze.no_quorum": "För få tjänstgör",
+    "freeze.empty": "Bara rubriken står kvar",
+    "freeze.untouched": "Förslaget står som beslut",
+    "freeze.item_left_out": "Ett ärende saknar paragraf",
+    "freeze.link_unused": "Deltog någon på distans?",
+    "freeze.earlier_not_frozen": "Ett tidigare protokoll är inte låst",
+    "freeze.earlier_not_held": "Ett tidigare sammanträde har inte hållits",
+}
+
+
+def build_subject(facts: MinutesFacts) -> str:
+    return f"minutes:{facts.meeting_id}"
+
+
+def list_notes(
+    session: Session, facts: MinutesFacts, problems: Sequence[Problem], paragraphs: Sequence[ParagraphFacts]
+) -> list[Note]:
+    """List the notes on the cover and on some §§, answered ones too. The statements do not grow with the §§."""
+    editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
+    hints_by_case = map_recusal_hints(session, {paragraph.case_id for paragraph in editable if paragraph.case_id})
+    notes = [*_list_problem_notes(facts, problems), _build_roster_note(facts)]
+    for paragraph in editable:
+        notes += [
+            _build_recusal_note(facts, paragraph, open_hint)
+            for open_hint in list_open_hints(facts, paragraph, hints_by_case)
+            if open_hint.replaces_recused or open_hint.hint.is_recorded
+        ]
+        notes += _list_sentence_notes(facts, paragraph)
+        if assumed.notes_nothing(paragraph):
+            notes.append(_build_empty_note(facts, paragraph))
+    return list_with_answers(session, build_subject(facts), notes)
+
+
+def _list_problem_notes(facts: MinutesFacts, problems: Sequence[Problem]) -> Iterator[Note]:
+    counts: Counter[str] = Counter()
+    for problem in problems:
+        note = _build_problem_note(facts, problem)
+        counts[note.key] += 1
+        yield replace(note, key=f"{note.key}:{counts[note.key]}") if counts[note.key] > 1 else note
+
+
+def _find_paragraph(facts: MinutesFacts, problem: Problem) -> ParagraphFacts | None:
+    """Return a problem's §. Some positions are those of the agenda, or of another meeting."""
+    if problem.held_on or problem.place is FixLocation.NEW_PARAGRAPH or problem.position not in facts.table.every:
+        return None
+    return facts.at(problem.position or 0)
+
+
+def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
+    paragraph = _find_paragraph(facts, problem)
+    is_blocking = problem.weight is Severity.ERROR
+    about = paragraph.id if paragraph else problem.held_on or problem.attendee_id or problem.position
+    name = problem.code.rpartition(".")[2]
+    where = paragraph.label if paragraph else "protokollet"
+    fix = Answer("Rätta" if is_blocking else "Ändra", build_fix_url(facts.held_on, problem))
+    note = Note(
+        key=f"{name}:{about}" if about else name,
+        kind=NoteKind.BLOCKING if is_blocking else NoteKind.WARNING,
+        title=_TITLES.get(problem.code, f"Rätta {where}" if is_blocking else f"Kontrollera {where}"),
+        text=problem.sentence,
+        within=label_to_anchor(paragraph.label) if paragraph else "",
+        answers=(fix,),
+        confirm_label="" if is_blocking else _KEEP,
+        value=f"{problem.sentence} {paragraph.clauses if paragraph else ()}",
+    )
+    if problem.code == "freeze.link_unused":
+        url = url_for("minutes.answer_link", day=facts.held_on)
+        nobody = Answer("Ange att ingen deltog på distans", url, is_post=True, fields={"remote": "none"})
+        everybody = Answer("Ange att alla deltog på distans", url, is_post=True, fields={"remote": "all"})
+        return replace(note, answers=(nobody, everybody, fix), confirm_label="")
+    if problem.code == "freeze.untouched":
+        unread = [each for each in facts.paragraphs if is_unread(facts, each)]
+        clauses = tuple(clause for each in unread for clause in each.clauses)
+        return replace(
+            note, kind=NoteKind.ASSUMED, passages=clauses, within="", confirm_label=_CONFIRM, value=str(clauses)
+        )
+    return note
+
+
+def _build_roster_note(facts: MinutesFacts) -> Note:
+    sentences = ["Klubba utgick från kallelsen och svaren på den."]
+    if facts.chair and facts.secretary:
+        sentences.append(f"{facts.chair.name} står som ordförande och {facts.secretary.name} som sekreterare.")
+    passages = [person.name for person in facts.attendees if person.seated or facts.table.ever_present(person)]
+    if assumed.is_opening_as_planned(facts):
+        opened = format_time(facts.starts_at)
+        sentences.append(f"Starttiden {opened} är kallelsens.")
+        passages.append(opened)
+    return Note(
+        key="attendance",
+        kind=NoteKind.ASSUMED,
+        title="Stämmer närvaron?",
+        text=" ".join(sentences),
+        passages=("Närvarande", *passages),
+        answers=(
+            Answer("Ändra närvaron", url_for("minutes.attendance", day=facts.held_on)),
+            Answer("Ändra uppdrag och tider", url_for("minutes.duties", day=facts.held_on)),
+        ),
+        confirm_label=_CONFIRM,
+        value=assumed.summarize_roster(facts),
+    )
+
+
+def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hint: OpenHint) -> Note:
+    person = open_hint.person
+    given_name = person.name.split()[0]
+    url = url_for("minutes.recusal", day=facts.held_on, person=person.id, paragraf=paragraph.id)
+    return Note(
+        key=f"recusal:{paragraph.id}:{person.id}",
+        kind=NoteKind.WARNING,
+        title=f"{'Även ' if open_hint.replaces_recused else ''}{given_name} kan vara jävig",
+        text=f"{capfirst(open_hint.hint.reason)}.",
+        passages=(f"{person.name} tjänstgör i ärendet.",),
+        within=label_to_anchor(paragraph.label),
+        answers=(Answer("Anteckna jäv", url),),
+        confirm_label=f"{given_name} är inte jävig",
+        value=f"{person.person_id} {open_hint.hint.reason}",
+    )
+
+
+def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
+    clauses = tuple(filter(is_whole_sentence, paragraph.clauses))
+    note = Note(
+        key=f"whole_sentence:{paragraph.id}",
+        kind=NoteKind.WARNING,
+        title="Går det att läsa efter ”att”?",
+        text="Att-satsen ser ut som en hel mening. Börja gärna med ett verb, till exempel ”anta planen”.",
+        passages=clauses,
+        within=label_to_anchor(paragraph.label),
+        answers=(Answer("Ändra", build_editor_url(facts.held_on, paragraph.place, "clauses")),),
+        confirm_label=_KEEP,
+        value=str(clauses),
+    )
+    return [note] if clauses else []
+
+
+def _build_empty_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
+    url = url_for("minutes.remove_paragraph", day=facts.held_on, place=paragraph.place, **FROM_LOCK)
+    remove = Answer("Ta bort paragrafen", url, is_post=True, fields={"paragraph": str(paragraph.id)})
+    write = Answer("Skriv", build_editor_url(facts.held_on, paragraph.place, "background"))
+    return Note(
+        key=f"nothing_noted:{paragraph.id}",
+        kind=NoteKind.ASSUMED,
+        title="Ingenting är antecknat",
+        text="Paragrafen säger inte vad som togs upp.",
+        passages=(NOTED_CLAUSE,),
+        within=label_to_anchor(paragraph.label),
+        answers=(write,) if paragraph.numbered else (remove, write),
+        confirm_label=_KEEP,
+        value=paragraph.heading,
+    )
+
+
+def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm: bool) -> Note:
+    """Ask about the closing time that ``closed`` previews. Confirming it closes the meeting, which stores the time."""
+    hours = closed.hours
+    closed_at = format_time(hours.ends_at)
+    now = clock.local_now()
+    is_now = (hours.last_day, closed_at) == (now.date(), format_time(now.time()))
+    url = url_for("minutes.close_meeting", day=facts.held_on, **FROM_LOCK)
+    fields = {"closed_at": closed_at, "closed_on": closed.closed_on.isoformat() if closed.closed_on else ""}
+    confirm = Answer(_CONFIRM, url, is_post=True, fields=fields)
+    return Note(
+        key="closed_at",
+        kind=NoteKind.ASSUMED,
+        title="Sluttiden är klockan just nu" if is_now else "Sluttiden är inte bekräftad",
+        text="Ändra den om mötet slutade en annan tid. När du svarar avslutas sammanträdet.",
+        passages=(closed_at,),
+        within=label_to_anchor(assumed.find_closing_paragraph(facts).label),
+        answers=(confirm, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
+    )

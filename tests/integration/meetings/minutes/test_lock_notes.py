@@ -1,0 +1,103 @@
+"""The lock page shows the minutes, and marks what Klubba filled in or wonders about."""
+
+import pytest
+from sqlalchemy import update
+
+from app.association.register.domain import RecusalHint
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.minutes.domain.terms import Capacity
+from app.meetings.minutes.models import Attendance, Paragraph
+from app.meetings.minutes.routes import notes, outcomes, sheet
+from app.meetings.minutes.services import writing
+from tests.factories import cycle
+from tests.factories.minutes import mark_present
+from tests.support.paper import map_notes
+
+pytestmark = pytest.mark.slow
+
+DAY = "/sammantraden/2016-11-18"
+LOCK = f"{DAY}/las"
+
+
+def press(office, note, label):
+    url, fields = note.presses[label]
+    return map_notes(office.post(url, data=fields, follow_redirects=True).text)
+
+
+def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_session, world, as_user, clock):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    cycle.open_with_duties(db_session, world, meeting)
+    cycle.read_every_decision(db_session, world, meeting)
+    clock.stop(f"2016-11-18T{meeting.starts_at:%H}:50")
+    closing = f"{meeting.starts_at:%H}.50"
+    office = as_user(world.director)
+
+    page = office.get(LOCK)
+    shown = {key: note for key, note in map_notes(page.text).items() if not key.startswith("nothing_noted")}
+
+    assert {key: note.kind for key, note in shown.items()} == {"attendance": "assumed", "closed_at": "assumed"}
+    assert {world.chair.person.name, f"{meeting.starts_at:%H.%M}"} <= set(shown["attendance"].marked)
+    assert (shown["closed_at"].title, shown["closed_at"].marked) == ("Sluttiden är klockan just nu", (closing,))
+    assert page.form()["closed_at"] == closing
+    assert "closed_at" not in press(office, shown["closed_at"], "Det stämmer")
+    assert f"Ordföranden avslutar sammanträdet kl. {closing}." in office.get(LOCK).words
+    assert "attendance" not in press(office, shown["attendance"], "Det stämmer")
+
+    db_session.execute(update(Attendance).where(Attendance.capacity == Capacity.REGULAR).values(present=False))
+    db_session.commit()
+    assert "attendance" in map_notes(office.get(LOCK).text)
+
+
+def test_a_note_about_nothing_and_a_whole_sentence_are_marked(db_session, world, as_user):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    worded = facts.at(5)
+    empty = next(each for each in facts.paragraphs[3:-1] if each is not worded and not each.annexes)
+    for paragraph, clause in ((worded, "Styrelsen antar planen."), (empty, NOTED_CLAUSE)):
+        writing.save_paragraph(
+            db_session,
+            actor=None,
+            meeting=meeting,
+            paragraph_id=paragraph.id,
+            version=paragraph.version,
+            heading=paragraph.heading,
+            clauses=[clause],
+        )
+    office = as_user(world.director)
+
+    shown = map_notes(office.get(LOCK).text)
+
+    assert shown[f"whole_sentence:{worded.id}"].marked[0].startswith("Styrelsen antar planen")
+    assert shown[f"nothing_noted:{empty.id}"].marked == (NOTED_CLAUSE,)
+    after = press(office, shown[f"nothing_noted:{empty.id}"], "Ta bort paragrafen")
+    assert f"whole_sentence:{worded.id}" in after
+    db_session.expire_all()
+    assert empty.id not in [row.id for row in queries.list_paragraphs(db_session, meeting.id)]
+
+
+def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sign_in, opened, monkeypatch):
+    mark_present(opened, "ulla", present=True)
+    paragraph_id = opened.paragraph(64)
+    case_id = opened.meeting.case_id
+    opened.session.execute(update(Paragraph).where(Paragraph.id == paragraph_id).values(case_id=case_id))
+    goran = opened.facts.attendee(opened.attendee("goran"))
+    ulla = opened.facts.attendee(opened.attendee("ulla"))
+    hints = tuple(RecusalHint(person.person_id, person.name, "arbetar hos sökanden") for person in (goran, ulla))
+    for module in (notes, sheet):
+        monkeypatch.setattr(module, "map_recusal_hints", lambda *_: {case_id: hints})
+    monkeypatch.setattr(outcomes, "list_recusal_hints", lambda *_: hints)
+    sign_in(client, opened.user("helena"))
+    url = f"{DAY}/narvaro/jav?person={goran.id}&paragraf={paragraph_id}"
+
+    assert "Kan vara jävig Göran Lidgren" in client.get(f"{DAY}/protokoll/skriv?oppen=1").words
+    page = client.get(url)
+    assert (page.form()["ground"], "arbetar hos sökanden" in page.words) == ("", True)
+    client.post(url, data=page.form() | {"substitute": ulla.id})
+
+    assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
+    key = f"recusal:{paragraph_id}:{ulla.id}"
+    note = map_notes(client.get(LOCK).text)[key]
+    assert note.title == "Även Ulla kan vara jävig"
+    assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
+    assert key not in press(client, note, "Ulla är inte jävig")
