@@ -66,10 +66,6 @@ function render(notice, unsent) {
   notice.hidden = !unsent.length;
   notice.replaceChildren(...(unsent.length ? [content] : []));
   for (const element of queryAll(document, "[data-unless-unsent]")) element.hidden = !notice.hidden;
-  for (const element of queryAll(document, "[data-if-unsent]")) {
-    element.dataset.otherwise ??= element.textContent;
-    element.textContent = notice.hidden ? element.dataset.otherwise : element.dataset.ifUnsent;
-  }
 }
 
 /** @param {HTMLElement} notice */

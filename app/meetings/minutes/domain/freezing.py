@@ -69,7 +69,7 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
         *warn_of_unused_link(facts),
         *(problem for paragraph in facts.paragraphs for problem in paragraph_problems(facts, paragraph)),
         *_check_attester_presence(facts),
-        *_warn_of_items_left_out(left_out),
+        *warn_of_items_left_out(left_out),
         *_check_unwritten_paragraphs(facts),
         *check_sittings(facts),
         *_check_closing_and_attestation(facts),
@@ -314,7 +314,7 @@ def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:
         )
 
 
-def _warn_of_items_left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
+def warn_of_items_left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
     for position, heading in items:
         yield Problem(
             "freeze.item_left_out",

@@ -210,7 +210,7 @@ def _render_immediate_page(
     is_office = actor.may(policies.FREEZE_MINUTES, meeting)
     is_signed = version is not None and not version.waiting
     if version is None:
-        page_context = _build_draft_context(meeting, facts, paragraph, refused_form)
+        page_context = _build_draft_context(facts, paragraph, refused_form)
     else:
         page_context = {
             "d": build_signed_context(version),
@@ -238,9 +238,7 @@ def _render_immediate_page(
     return page, 422 if refused_form is not None and refused_form.summary_errors else 200
 
 
-def _build_draft_context(
-    meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, refused_form: Form | None
-) -> dict[str, Any]:
+def _build_draft_context(facts: MinutesFacts, paragraph: ParagraphFacts, refused_form: Form | None) -> dict[str, Any]:
     """Build the page context for the § as it would be frozen now, with its problems."""
     context = freezing.build_current_immediate_context(db.session(), facts, paragraph)
     form = FreezeForm.submitted_or_blank(refused_form)

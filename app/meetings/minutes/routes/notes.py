@@ -10,15 +10,19 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.wording import is_whole_sentence
 from app.association.register.services import map_recusal_hints
 from app.documents.confirmations.queries import list_with_answers
+from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import capfirst, format_time
 from app.meetings.minutes.domain import assumed
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.freezing import warn_of_items_left_out
 from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
+from app.meetings.minutes.queries.frozen import list_items_left_out
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 from app.meetings.minutes.routes.problems import build_fix_url
 
@@ -60,6 +64,14 @@ def list_notes(
         if assumed.notes_nothing(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
+
+
+def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, removed: ParagraphFacts) -> None:
+    """Answer the warning about an item without a §, for somebody who has just removed that § in answer to a note."""
+    for problem in warn_of_items_left_out(list_items_left_out(session, facts.meeting_id)):
+        if problem.position == removed.agenda_position:
+            note = _build_problem_note(facts, problem)
+            confirm(session, actor=actor, subject=build_subject(facts), key=note.key, value=note.value)
 
 
 def _list_problem_notes(facts: MinutesFacts, problems: Sequence[Problem]) -> Iterator[Note]:
@@ -190,7 +202,7 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
     is_now = (hours.last_day, closed_at) == (now.date(), format_time(now.time()))
     url = url_for("minutes.close_meeting", day=facts.held_on, **FROM_LOCK)
     fields = {"closed_at": closed_at, "closed_on": closed.closed_on.isoformat() if closed.closed_on else ""}
-    confirm = Answer(_CONFIRM, url, is_post=True, fields=fields)
+    press = Answer(_CONFIRM, url, is_post=True, fields=fields)
     return Note(
         key="closed_at",
         kind=NoteKind.ASSUMED,
@@ -198,5 +210,5 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
         text="Ändra den om mötet slutade en annan tid. När du svarar avslutas sammanträdet.",
         passages=(closed_at,),
         within=label_to_anchor(assumed.find_closing_paragraph(facts).label),
-        answers=(confirm, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
+        answers=(press, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
     )

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from flask import render_template, url_for
 
-from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.documents.files import domain
@@ -19,26 +18,20 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
-from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect, redirect_to
-from app.meetings.agenda.domain import MeetingState
+from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
-from app.meetings.minutes.documents import Context, build_signed_context, compute_attestation_dates
+from app.meetings.minutes.documents import Context, build_signed_context
 from app.meetings.minutes.domain import outcomes, terms
-from app.meetings.minutes.domain.attending import is_link_unexplained
-from app.meetings.minutes.domain.freezing import UnlistedNumber, find_number_gaps, list_signers
-from app.meetings.minutes.domain.terms import ParagraphNote, Severity, format_label
-from app.meetings.minutes.forms import CloseAndFreezeForm, ExtractForm, FreezeForm
+from app.meetings.minutes.domain.freezing import UnlistedNumber, find_number_gaps
+from app.meetings.minutes.domain.terms import ParagraphNote, format_label
+from app.meetings.minutes.forms import ExtractForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
 from app.meetings.minutes.queries.treatments import list_confirmations
-from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import access, attestation, freezing
-from app.meetings.minutes.services.closing import close_and_freeze
-from app.meetings.minutes.services.writing import dismiss_unsaved_text
-from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

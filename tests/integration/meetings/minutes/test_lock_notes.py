@@ -72,6 +72,7 @@ def test_a_note_about_nothing_and_a_whole_sentence_are_marked(db_session, world,
     assert shown[f"nothing_noted:{empty.id}"].marked == (NOTED_CLAUSE,)
     after = press(office, shown[f"nothing_noted:{empty.id}"], "Ta bort paragrafen")
     assert f"whole_sentence:{worded.id}" in after
+    assert not any(key.startswith("item_left_out") for key in after)
     db_session.expire_all()
     assert empty.id not in [row.id for row in queries.list_paragraphs(db_session, meeting.id)]
 

@@ -17,8 +17,8 @@ from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.session import open_meeting
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
-from tests.support.paper import map_notes
 from tests.factories.people import PASSWORD
+from tests.support.paper import map_notes
 from tests.support.second_factor import build_signing_credentials, enrol
 
 DAY = "/sammantraden/2016-11-18"
