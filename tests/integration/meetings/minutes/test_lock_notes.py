@@ -34,7 +34,7 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     office = as_user(world.director)
 
     page = office.get(LOCK)
-    shown = {key: note for key, note in map_notes(page.text).items() if not key.startswith("nothing_noted")}
+    shown = {key: note for key, note in map_notes(page.text).items() if not key.startswith("empty")}
 
     assert {key: note.kind for key, note in shown.items()} == {"attendance": "assumed", "closed_at": "assumed"}
     assert {world.chair.person.name, f"{meeting.starts_at:%H.%M}"} <= set(shown["attendance"].marked)
