@@ -15,6 +15,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import policies, queries, routes
 from app.meetings.minutes.documents import compute_attestation_dates
 from app.meetings.minutes.domain.assumed import with_closing
+from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.freezing import filter_blocking, list_signers
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
 def freeze(day: date) -> ViewResponse:
     """Show the minutes as they would be locked, with their notes."""
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
-    if queries.find_current_version(db.session(), meeting.id) is not None:
+    if meeting.state not in WRITING_STATES and queries.find_current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
     return _render_freeze_page(meeting, _build_freeze_form(meeting))
 

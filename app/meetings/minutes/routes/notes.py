@@ -20,6 +20,7 @@ from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import warn_of_items_left_out
 from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
+from app.meetings.minutes.domain.roster import list_recusals_at
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
 from app.meetings.minutes.queries.frozen import list_items_left_out
@@ -50,15 +51,16 @@ def build_subject(facts: MinutesFacts) -> str:
 def list_notes(
     session: Session, facts: MinutesFacts, problems: Sequence[Problem], paragraphs: Sequence[ParagraphFacts]
 ) -> list[Note]:
-    """List the notes on the cover and on some §§, answered ones too. The statements do not grow with the §§."""
+    """List the notes on the cover and on some §§, answered ones too. The statements do not grow with them."""
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
-    hints_by_case = map_recusal_hints(session, {paragraph.case_id for paragraph in editable if paragraph.case_id})
+    case_ids = {each.case_id for each in editable if each.case_id and list_recusals_at(facts, each.place)}
+    hints_by_case = map_recusal_hints(session, case_ids)
     notes = [*_list_problem_notes(facts, problems), _build_roster_note(facts)]
     for paragraph in editable:
         notes += [
             _build_recusal_note(facts, paragraph, open_hint)
             for open_hint in list_open_hints(facts, paragraph, hints_by_case)
-            if open_hint.replaces_recused or open_hint.hint.is_recorded
+            if open_hint.replaces_recused
         ]
         notes += _list_sentence_notes(facts, paragraph)
         if assumed.notes_nothing(paragraph):
@@ -151,7 +153,7 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
     return Note(
         key=f"recusal:{paragraph.id}:{person.id}",
         kind=NoteKind.WARNING,
-        title=f"{'Även ' if open_hint.replaces_recused else ''}{given_name} kan vara jävig",
+        title=f"Även {given_name} kan vara jävig",
         text=f"{capfirst(open_hint.hint.reason)}.",
         passages=(f"{person.name} tjänstgör i ärendet.",),
         within=label_to_anchor(paragraph.label),
