@@ -69,7 +69,7 @@ HANDBOOK_PICTURES = (
     Shot("protokoll", "helena", "/sammantraden/2018-10-17/protokoll/skriv"),
     Shot("justering", "jonas", "/sammantraden/2018-10-05/justering"),
     Shot("anslag", "helena", "/sammantraden/2018-10-02/efter", scroll_to="#anslag"),
-    Shot("expediering", "helena", "/sammantraden/2016-11-18/efter"),
+    Shot("expediering", "helena", "/sammantraden/2018-10-02/efter"),
     Shot("diarium", "helena", "/diarium"),
     Shot("arende", "helena", "/diarium/9"),
     Shot("handlingar", "karin", "/sammantraden/2018-10-26/las-handlingar"),
