@@ -300,7 +300,7 @@ def test_todays_meeting_stands_above_the_first_steps_whose_done_rows_are_folded(
 
 
 def test_whoever_gives_herself_a_seat_is_named_once(db_session: Session, world: World) -> None:
-    actor = Actor(user_id=1, person_id=world.director.person_id, name="Maj Test", seats=frozenset())
+    actor = factory.actor_for(world.director)
     values = SeatValues(person_id=actor.person_id, role=Role.APPLICANT, valid_from=date(2017, 1, 2))
 
     add_seat(db_session, actor=actor, values=values)
