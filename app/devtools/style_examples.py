@@ -6,6 +6,7 @@ from typing import Any
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
 from app.kernel.core import money
 from app.kernel.database import outages
+from app.kernel.text.notes import Answer, Note, NoteKind
 
 CLAUSES = (
     (
@@ -254,5 +255,17 @@ CHAPTER = Chapter(
         "Förbundet använde **mer än årets bidrag**, som planerat.",
         _RESULT,
         Chart(_COSTS, (0, 1), "Ung kraft kostade mer än budgeterat, Vägen vidare mindre."),
+    ),
+)
+
+NOTES = (
+    Note("empty", NoteKind.BLOCKING, "Paragrafen är inte klar", within="exempelparagraf"),
+    Note(
+        "closed_at",
+        NoteKind.ASSUMED,
+        "Sluttiden är klockan just nu",
+        "Ändra den om sammanträdet slutade tidigare.",
+        passages=("11.50",),
+        answers=(Answer("Ändra sluttiden", "#innehall"),),
     ),
 )

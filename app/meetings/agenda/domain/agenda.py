@@ -167,6 +167,13 @@ def default_proposal(standing: StandingPart, previous_meeting: str) -> tuple[str
     return ()
 
 
+def is_default_proposal(standing: StandingPart, clause: str) -> bool:
+    """Return whether an att-sats of a standing item is worded as ``default_proposal`` words it."""
+    if standing is StandingPart.PREVIOUS_MINUTES:
+        return _PREVIOUS_MINUTES_CLAUSE.fullmatch(clause) is not None
+    return clause in default_proposal(standing, "")
+
+
 def strip_heading_number(heading: str) -> str:
     """Remove a typed leading number from a heading; items and §§ are numbered by position."""
     text = heading.strip()

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.documents.confirmations import queries as confirmations
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import Unscreened
@@ -21,6 +22,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.mail import statuses
 from app.kernel.mail.outbox import OutboxMessage, get_status
+from app.kernel.text.notes import Note
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, queries, services
 from app.meetings.agenda.domain import changes, journey, replying
@@ -35,7 +37,7 @@ from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_perso
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
 from app.meetings.agenda.queries.told import get_announced_time
-from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts
+from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts, summons_notes
 from app.meetings.agenda.services import by_link, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
@@ -198,15 +200,34 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     unscreened = [finding for finding in annex_findings if isinstance(finding, Unscreened)]
     form.unseen_files.data = " ".join(finding.sha256 for finding in unscreened)
     ids_with_login, link_reader_ids = (list_person_ids_with_login(session), list_link_reader_ids(session, meeting))
-    no_login = [
-        convenee for convenee in audience.to_email if convenee.email and convenee.person_id not in ids_with_login
-    ]
+    no_login = [person.name for person in audience.to_email if person.email and person.person_id not in ids_with_login]
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
     panels = services.workspace_panels(session, meeting, require_actor())
     panel_lacks = [lack for panel in panels for lack in panel.lacks]
     packet_obstacle = by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
+    in_annexes = [finding for finding in annex_findings if finding not in unscreened]
+    withdrawn = [annex for annex in whole.annexes if changed and annex.is_withdrawn]
+    notes: list[Note] = [
+        *summons_notes.list_panel_notes(panel_lacks),
+        *summons_notes.list_annex_notes(meeting, annex_pages.list_failed_conversions(whole.annexes), withdrawn),
+    ]
+    if changed:
+        notes += [*summons_notes.list_wording_notes(meeting, context), *summons_notes.list_lack_notes(meeting, facts)]
+        if summons_findings:
+            has_links = bool(link_reader_ids)
+            notes.append(summons_notes.build_withheld_note(summons_findings, has_links=has_links, no_login=no_login))
+        if in_annexes:
+            offers_packet = not packet_obstacle
+            notes.append(
+                summons_notes.build_annex_findings_note(in_annexes, whole.annexes, offers_packet=offers_packet)
+            )
+        if unscreened:
+            notes.append(summons_notes.build_unscreened_note(unscreened, whole.annexes))
+    subject = f"summons:{meeting.id}"
     return form.render(
         "meetings/agenda/summons.html",
+        subject=subject,
+        notes=confirmations.list_with_answers(session, subject, notes),
         meeting=meeting,
         agenda_rows=load_agenda(session, meeting.id, ()),
         packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
@@ -222,23 +243,17 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         else f"Registrera {document_name}",
         recipients=audience.to_email,
         removed=audience.removed,
-        missing=[*parts.add_fix_links(meeting, journey.check_before_sending(facts) if changed else []), *panel_lacks],
-        renumbered=parts.add_fix_links(meeting, journey.list_renumbered_references(facts)),
-        # Those without an address are already in the list of what is missing.
+        # Those without an address already have a note.
         send_check=check_before_send(
             session, (person.person_id for person in audience.to_email if person.email), with_own_link=link_reader_ids
         ),
-        inside=summons_findings,
-        in_annexes=[finding for finding in annex_findings if finding not in unscreened],
-        unscreened=unscreened,
-        unconverted=annex_pages.list_failed_conversions(whole.annexes),
-        no_login=[convenee.name for convenee in no_login],
-        linked=bool(link_reader_ids),
+        is_withheld=bool(summons_findings),
+        asks_reason=bool(summons_findings or in_annexes),
+        has_unscreened=bool(unscreened),
         offers_links=not organisation_queries.get_charter(session).papers_by_link
         and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=packet_obstacle and format_error(packet_obstacle),
         rows=rows,
-        withdrawn=[annex for annex in whole.annexes if annex.is_withdrawn],
         unreached=resending.list_unreached(session, meeting),
         read_by=f"{opened_count} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=build_reminder_context(meeting, is_to_be_sent=changed),

@@ -21,6 +21,7 @@ from app.meetings.agenda.services import agenda, replying, summoning
 from app.meetings.agenda.services.reminders import REMINDER_SUBJECT_TYPE, set_reminder
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
+from tests.support.paper import list_notes
 
 
 @pytest.fixture
@@ -148,18 +149,14 @@ class TestMissing:
 
         page = client.get(f"{DAY}/kallelse")
 
-        links = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
-        expected_links = {
-            "Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå": "#skicka",
-            "Ärende 9 nämner en bilaga, men ingen fil är tillagd": (
-                f"{DAY}/dagordning?oppen={item.id}#arende-{item.id}"
-            ),
-            f"{person.name} saknar e-postadress och får kallelsen på papper": (f"/forbundet/personer/{person.id}"),
+        notes = {note.title: note for note in list_notes(page.text)}
+        assert notes["Ärende 9 nämner en bilaga, men ingen fil är tillagd"].links == {
+            "Lägg till bilagan": f"{DAY}/dagordning?oppen={item.id}#arende-{item.id}"
         }
-        for text, href in expected_links.items():
-            actual_href = next((value for key, value in links.items() if text in key), None)
-            assert actual_href is not None, text
-            assert actual_href.endswith(href.rpartition("/")[2]), (text, actual_href)
+        on_paper = notes[f"{person.name} saknar e-postadress och får kallelsen på papper"]
+        assert on_paper.links == {"Ange e-postadress": f"/forbundet/personer/{person.id}"}
+        assert on_paper.marked == (person.name,)
+        assert "Kallelsen är sen Kallelsen ska skickas senast fre 17 feb 2017" in page.words
 
 
 class TestReminder:

@@ -1,0 +1,183 @@
+"""The notes in the margin of a summons that is about to be sent (ADR 77)."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from flask import url_for
+
+from app.documents.confirmations.domain import ASSOCIATION
+from app.kernel.text.notes import Answer, Note, NoteKind
+from app.kernel.text.sensitive import SensitiveFinding
+from app.meetings.agenda.domain import PanelLack, assumed, journey
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import AnnexRow
+from app.meetings.agenda.routes import parts
+
+_TIME_AND_PLACE = "tid-och-plats"
+_GIVE_REASON = Answer("Ange ett skäl", "#release_reason")
+_LINK_LABELS = {
+    "edit": "Fyll i",
+    "seats": "Visa uppdragen",
+    "agenda": "Lägg till ärenden",
+    "annexes": "Lägg till bilagan",
+    "person": "Ange e-postadress",
+}
+
+
+def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator[Note]:
+    """Yield a note for each value that Klubba may have filled in, and for each proposal that reads wrongly."""
+    convener = context["sammankallande"]
+    yield Note(
+        f"convener:{meeting.body_id}",
+        NoteKind.ASSUMED,
+        "Stämmer sammankallande?",
+        "Klubba föreslår den som planerar sammanträdet, eller förbundet. Svaret gäller också kommande kallelser.",
+        passages=(f"Sammankallande {convener}",),
+        within=_TIME_AND_PLACE,
+        answers=(Answer("Ändra sammankallande", url_for("meetings.edit", day=meeting.day, _anchor="convener_id")),),
+        confirm_label="Det stämmer",
+        value=convener,
+        subject=ASSOCIATION,
+    )
+    if clauses := assumed.list_standing_proposals(context["arenden"]):
+        yield Note(
+            "standing_proposals",
+            NoteKind.ASSUMED,
+            "Klubba har skrivit förslagen i de fasta ärendena",
+            "Svaret gäller också kommande kallelser.",
+            passages=tuple(f"att {clause}" for clause in clauses),
+            answers=(Answer("Ändra förslagen", url_for("meetings.agenda", day=meeting.day)),),
+            confirm_label="Använd förslagen",
+            value=assumed.STANDING_WORDINGS,
+            subject=ASSOCIATION,
+        )
+    for item, number, clause in assumed.list_whole_sentences(context["arenden"]):
+        yield Note(
+            f"sentence:{item['id']}:{number}",
+            NoteKind.WARNING,
+            f"Förslaget i ärende {item['nr']} är en hel mening",
+            "Det skrivs ut efter ordet ”att”. Börja hellre med ett verb, som i ”att anta planen”.",
+            passages=(f"att {clause}",),
+            within=f"arende-{item['id']}",
+            answers=(Answer("Skriv om förslaget", parts.item_url(meeting.day, item["id"])),),
+            confirm_label="Låt det stå",
+            value=clause,
+        )
+
+
+def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[Note]:
+    """Yield a note for each check before sending. That the summons is late is said in the form, which asks about it."""
+    lacks = [*journey.check_before_sending(facts), *journey.list_renumbered_references(facts)]
+    names = {f"person:{person_id}": name for person_id, name in facts.without_address}
+    count_by_place = Counter[str]()
+    for lack, link in zip(lacks, parts.add_fix_links(meeting, lacks), strict=True):
+        place, _, row_id = lack.place.partition(":")
+        if place == "send":
+            continue
+        count_by_place[lack.place] += 1
+        note = Note(
+            f"{lack.place}:{count_by_place[lack.place]}",
+            NoteKind.WARNING,
+            lack.text,
+            answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
+            confirm_label="" if lack.kind == "missing" else "Det stämmer",
+            value=lack.text,
+        )
+        if place == "person":
+            yield replace(note, passages=(names[lack.place],), within="sammankallade", subject=ASSOCIATION)
+        elif row_id:
+            yield replace(note, within=f"arende-{row_id}")
+        else:
+            yield replace(note, within={"edit": _TIME_AND_PLACE, "seats": "sammankallade"}.get(place, "dagordningen"))
+
+
+def list_panel_notes(lacks: Iterable[PanelLack]) -> Iterator[Note]:
+    """Yield what other packages say about the meeting. It concerns no passage."""
+    for number, lack in enumerate(lacks, start=1):
+        answers = (Answer("Åtgärda", lack.href),) if lack.href else ()
+        yield Note(f"meeting:{number}", NoteKind.WARNING, lack.text, answers=answers)
+
+
+def list_annex_notes(
+    meeting: Meeting, unconverted: Iterable[tuple[AnnexRow, str]], withdrawn: Iterable[AnnexRow]
+) -> Iterator[Note]:
+    """Yield a note for each annex that the recipients cannot read in Klubba."""
+    for annex, reason in unconverted:
+        advice = "De kallade kan bara hämta originalet. Öppna filen, spara den som PDF och lägg till den i stället."
+        text = f"{_name_annex(annex)}: {reason}\n{advice}"
+        note = _build_annex_note(meeting, annex, "unconverted", "Bilagan kan inte visas i Klubba", text)
+        yield replace(note, confirm_label="Behåll filen", value=annex.sha256)
+    for annex in withdrawn:
+        text = (
+            f"{_name_annex(annex)}\nKallelsen nämner titeln, men de kallade kan inte läsa bilagan. "
+            "Ta bort den från dagordningen, eller ångra återkallelsen."
+        )
+        yield _build_annex_note(meeting, annex, "withdrawn", "En återkallad bilaga står kvar på dagordningen", text)
+
+
+def _name_annex(annex: AnnexRow) -> str:
+    return f"Bilaga {annex.number}, {annex.title}"
+
+
+def _build_annex_note(meeting: Meeting, annex: AnnexRow, key: str, title: str, text: str) -> Note:
+    href = parts.item_url(meeting.day, annex.item_id) if annex.item_id else url_for("meetings.agenda", day=meeting.day)
+    answers = (Answer("Ändra bilagan", href),)
+    return Note(f"{key}:{annex.id}", NoteKind.WARNING, title, text, (_name_annex(annex),), answers=answers)
+
+
+def build_withheld_note(findings: Sequence[SensitiveFinding], *, has_links: bool, no_login: Sequence[str]) -> Note:
+    """Build the note on what keeps the summons itself out of the e-mail. It stands at the first such item."""
+    reading = (
+        "Länken i meddelandet visar allt annat. Det här läses efter inloggning."
+        if has_links
+        else "Meddelandet leder till kallelsen, som läses efter inloggning."
+    )
+    lines = [
+        f"Det här behöver prövas innan det skickas med vanlig e-post. {reading}",
+        *map(_describe_finding, findings),
+        "Du kan skicka kallelsen utan att ange skäl. Med ett skäl bifogas den i meddelandet.",
+    ]
+    if no_login:
+        missed = "det" if has_links else "kallelsen"
+        lines.append(f"Saknar konto och behöver få {missed} på annat sätt: {', '.join(no_login)}.")
+    places = (finding.place.partition(":") for finding in findings)
+    within = next((f"arende-{item_id}" for kind, _, item_id in places if kind == "agenda_item"), "")
+    title = "Kallelsen skickas utan bilaga"
+    return Note("withheld", NoteKind.WARNING, title, "\n".join(lines), within=within, answers=(_GIVE_REASON,))
+
+
+def build_annex_findings_note(
+    findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow], *, offers_packet: bool
+) -> Note:
+    """Build the note on what the scan has found in the annexes."""
+    advice = (
+        "Du kan skicka kallelsen utan att ange skäl. Just de här bilagorna läses då bara efter inloggning, och "
+        "andra än de kallade får begära ut dem. Anger du ett skäl när du skickar behandlas de som övriga bilagor."
+    )
+    if offers_packet:
+        advice += " Handlingspaketet kan bara bifogas om du anger ett skäl."
+    text = "\n".join([*map(_describe_finding, findings), advice])
+    passages = _list_annex_names(findings, annexes)
+    title = "Att kontrollera i bilagorna"
+    return Note("annex_findings", NoteKind.WARNING, title, text, passages, answers=(_GIVE_REASON,))
+
+
+def build_unscreened_note(findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow]) -> Note:
+    """Build the note on the annexes that have not been scanned yet."""
+    advice = (
+        "Du kan skicka kallelsen nu. Bilagorna läses då bara efter inloggning, tills Klubba har kontrollerat dem "
+        "utan att hitta något känsligt. Ladda om sidan om en stund för att se resultatet."
+    )
+    text = "\n".join([*(finding.where for finding in findings), advice])
+    title = "Bilagor som inte är kontrollerade ännu"
+    return Note("unscreened", NoteKind.WARNING, title, text, _list_annex_names(findings, annexes))
+
+
+def _describe_finding(finding: SensitiveFinding) -> str:
+    return f"{finding.description}\n{finding.why} {finding.remedy}"
+
+
+def _list_annex_names(findings: Sequence[SensitiveFinding], annexes: Iterable[AnnexRow]) -> tuple[str, ...]:
+    return tuple(_name_annex(annex) for annex in annexes if any(annex.sha256 in finding.place for finding in findings))
