@@ -79,7 +79,7 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
         count_by_place[lack.place] += 1
         note = Note(
             f"{lack.place}:{count_by_place[lack.place]}",
-            NoteKind.WARNING,
+            NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
             lack.text,
             answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
             confirm_label="" if lack.kind == "missing" else "Det stämmer",

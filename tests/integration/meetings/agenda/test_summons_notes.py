@@ -37,7 +37,7 @@ def test_what_klubba_filled_in_is_marked_and_asked_about_once_for_all_meetings(o
 
 def test_an_answer_holds_until_the_value_changes_or_it_is_taken_back(office, db_session, seed):
     item = list_item_entities(db_session, seed.id)[5]
-    item.clauses = ["Styrelsen antar planen."]
+    item.clauses[0].text = "Styrelsen antar planen."
     key = f"sentence:{item.id}:1"
     note = read_notes(office)[key]
     assert note.marked == ("att", "Styrelsen antar planen.")
@@ -51,7 +51,7 @@ def test_an_answer_holds_until_the_value_changes_or_it_is_taken_back(office, db_
     assert key in read_notes(office)
 
     press(office, note.presses["Låt det stå"])
-    list_item_entities(db_session, seed.id)[5].clauses = ["Styrelsen antar budgeten."]
+    list_item_entities(db_session, seed.id)[5].clauses[0].text = "Styrelsen antar budgeten."
     assert key in read_notes(office)
 
 
