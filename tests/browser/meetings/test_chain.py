@@ -181,6 +181,8 @@ def decide(helena, *, scripts):
 def add_other_question(helena):
     helena.page.get_by_label("Rubrik för en ny paragraf").fill(CONFERENCE)
     helena.page.get_by_label("Vad den nya paragrafen gäller").select_option(label="Information")
+    places = helena.page.get_by_label("Placering")
+    places.select_option(index=places.locator("option").count() - 1)  # under Övriga frågor
     helena.press("Lägg till paragrafen", "Protokoll")
     acts.fill_clauses(helena, ["anteckna informationen till protokollet"])
     helena.press("Spara")

@@ -209,7 +209,8 @@ def test_an_item_that_came_up_is_added_where_it_belongs_and_named_in_the_agenda(
     page = office.get(WRITE)
     assert office.post(f"{WRITE}/ny", data={"heading": ""}).status_code == 422
     form = page.form(f"{WRITE}/ny") | {"heading": "Studiebesök i Halmstad"}
-    response = office.post(f"{WRITE}/ny", data=form)
+    assert form["after"] == str(opened.facts.at(13).id)  # before Övriga frågor, unless it is raised there
+    response = office.post(f"{WRITE}/ny", data=form | {"after": str(opened.facts.at(14).id)})
     assert response.location.endswith("#rad-15")
     agenda = office.get(f"{WRITE}?oppen=2")
     assert "Skriv in tilläggen i beslutet" in agenda.words
