@@ -369,7 +369,7 @@ BESLUTSMEDDELANDE = DocumentKind(
         "belopp": Rows("Det beviljade beloppet per år.", BY_YEAR),
         "summa": optional("Det beviljade beloppet i allt: ”600 000 kr”."),
         "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
-        "skal": prose("Skälen, i ett stycke."),
+        "skal": prose("Skälen, i ett stycke. Tomt när de står i beslutet."),
         "nu": lines("Vad som händer nu, en mening per rad."),
         "overklagande": optional("Hur beslutet kan överklagas, en eller flera rader (regel A5)."),
         "underskrift": SIGNED_BY,

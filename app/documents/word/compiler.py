@@ -16,10 +16,17 @@ from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part
 from app.documents.word.prose import spans_xml, split_spans
 from app.documents.word.tables import prose_table_xml
 from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
+from app.kernel.text.clauses import is_labelled
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
 
 INSTRUCTION = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
+
+# The properties that come before a paragraph's numbering, and that numbering.
+_NUMBERING = re.compile(
+    r"(<w:pPr>(?:<w:(?:pStyle|keepNext|keepLines|pageBreakBefore|framePr|widowControl)\b[^>]*/>)*)"
+    r"(?:<w:numPr>.*?</w:numPr>)?"
+)
 
 
 Step = Callable[[RenderState], None]
@@ -148,10 +155,18 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
         state.out.append(exhibits.NEW_PAGE)
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
     for state.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
+        start = len(state.out)
         run_steps(steps, state)
+        if paths[0].keys[-1] not in vocabulary.BLOCK_KEYS and is_labelled(state.line or ""):
+            state.out[start:] = [_remove_numbering("".join(state.out[start:]))]
     state.line = None
     if exhibit:
         state.out.append(exhibits.exhibit_xml(exhibit, state))
+
+
+def _remove_numbering(paragraph: str) -> str:
+    """Turn off the "att" that a paragraph's style or list would put in front of it."""
+    return _NUMBERING.sub(r'\1<w:numPr><w:numId w:val="0"/></w:numPr>', paragraph, count=1)
 
 
 def _write_container(width: int, steps: list[Step], state: RenderState) -> None:

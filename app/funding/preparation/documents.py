@@ -193,7 +193,7 @@ def format_position_clause(preparation: Preparation, name: str) -> str:
         amount = f"{amount}, varav {_format_years(years)}" if divided else _format_years(years)
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
-        Stance.GRANT_IN_PART: (f"bevilja ansökan om medfinansiering av {name} till en del, med högst {amount}"),
+        Stance.GRANT_IN_PART: f"delvis bevilja ansökan om medfinansiering av {name}, med högst {amount}",
         Stance.REJECT: f"avslå ansökan om medfinansiering av {name}",
         Stance.REFER_BACK: f"återremittera ansökan om medfinansiering av {name}",
     }[preparation.position]

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import strip_abbreviation
+from app.association.register.domain.wording import states_reasons
 from app.decisions.matters.queries.appeals import is_record_annulled
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
@@ -100,6 +101,8 @@ def build_letter_context(
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     delegate = queries.find_delegate(session, paragraph.record_id)
     heading = f"Beslut om er ansökan, {application.name}"
+    clauses = queries.get_clauses(row, paragraph)
+    reasons = "" if states_reasons(clauses, ruling.reasons) else ruling.reasons
     return {
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
         "mottagare": {
@@ -110,11 +113,11 @@ def build_letter_context(
         "inledning": _format_opening(session, row, paragraph),
         "beslutet": decision_reference,
         "beslut_inledning": f"{delegate} beslutar" if delegate else charter.decision_words.strip().rstrip(":"),
-        "beslut": queries.get_clauses(row, paragraph),
+        "beslut": clauses,
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
         "andring": format_comparison(table),
-        "skal": [{"stycke": " ".join(ruling.reasons.split())}] if ruling.reasons else [],
+        "skal": [{"stycke": " ".join(reasons.split())}] if reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends) if row.kind in OUTCOMES else "",

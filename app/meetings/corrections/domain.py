@@ -9,7 +9,9 @@ from typing import Any, Self
 
 from app.association.register.domain.authority import CorrectorRole
 from app.association.register.domain.rulings import MatterRuling, RuledMatter
+from app.association.register.domain.wording import word_as_release_4
 from app.kernel.core.errors import DomainError
+from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import format_day, join_words
 
 # Only a model: 2 § of that law may exclude 36 § where decisions are appealed by laglighetsprövning.
@@ -156,8 +158,9 @@ def build_ruling_correction(
     """
     if correction.was or correction.should_be:
         raise DomainError("correction.text_and_ruling", field="was")
-    was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
-    if was == should_be:  # reasons that differ only in what an att-sats leaves out
+    was, should_be = (join_clauses(r.clauses) for r in (before, after))
+    if was == should_be or before.clauses == word_as_release_4(after.clauses):
+        # reasons that differ only in what an att-sats leaves out
         was, should_be = (f"Skäl: {_normalize_space(str(r.terms.get('reasons') or '–'))}" for r in (before, after))
     if was == should_be:
         raise DomainError("correction.same", field="ruling_verdict")

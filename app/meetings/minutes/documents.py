@@ -9,6 +9,7 @@ from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, sittings
+from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
 from app.meetings.minutes.models import MinutesVersion
@@ -220,10 +221,7 @@ def _build_extract_participants(
             else row
             for row, whole_numbers, parts in entries
         ]
-    # Anyone who served is listed only as deciding, as on the minutes' front page.
-    served = {(row["namn"], row["organisation"]) for row in lists[ROSTER_KEYS[0]]}
-    not_serving = [row for row in lists[ROSTER_KEYS[1]] if (row["namn"], row["organisation"]) not in served]
-    return {**lists, ROSTER_KEYS[1]: not_serving}
+    return dict(lists)
 
 
 def _is_same_person(row: Mapping[str, Any], other_row: Mapping[str, Any]) -> bool:
@@ -282,7 +280,13 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
         *outcomes.course_sentences(facts, place),
         *sentences.presence_sentences(facts, place),
         *outcomes.break_sentences(facts, place),
+        *_describe_presenter(facts.at(place)),
     ]
+
+
+def _describe_presenter(paragraph: ParagraphFacts) -> list[str]:
+    is_presented = paragraph.presented_by and paragraph.outcome not in UNDECIDED
+    return [f"Föredragande: {paragraph.presented_by.rstrip('.')}."] if is_presented else []
 
 
 def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:

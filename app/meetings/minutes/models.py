@@ -232,6 +232,11 @@ class Paragraph(Base):
     at_once: Mapped[bool] = mapped_column(default=False)  # attested at once (rule IMM)
     # Locked after 0.3.0, which called an amended proposal "förslaget" and named motions otherwise.
     names_sides: Mapped[bool] = mapped_column(default=False)
+    presented_by: Mapped[str] = mapped_column(
+        default="", server_default="", info=holds.minuted("Föredragande i en paragraf")
+    )
+    # Of an item with sub-items, or of one of them. The sub-items without a § are then part of the item's.
+    is_lettered: Mapped[bool] = mapped_column(default=False, server_default=false())
     from_proposal: Mapped[bool] = mapped_column(default=True)  # the decision is not yet touched
     # ``clauses``, ``ruling`` and the outcome are computed from the draft and the questions, and
     # written by ``services.decisions.store_decision`` alone. Without a draft the § is only text.
@@ -471,6 +476,7 @@ class Dissent(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"))
     motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))  # "till förmån för"
+    is_for_proposal: Mapped[bool] = mapped_column(default=False, server_default=false())  # instead of a motion
     notified_at: Mapped[time]
     # may come until attestation
     motivation: Mapped[str] = mapped_column(default="", info=holds.minuted("Reservation", personal=True))
@@ -702,7 +708,8 @@ secrecy.link(Paragraph.record_id, Paragraph.id, only_own_mark=True)
 _ABOVE = AgendaItem.__table__.alias("item_above")
 _LATER_ITEM = AgendaItem.__table__.alias("later_item")
 _OTHER = Paragraph.__table__.alias("other_paragraph")
-# Information under another item has no § of its own. It is part of the nearest § above it.
+# Information under another item has no § of its own. It is part of the nearest § above it,
+# other than the lettered § of another sub-item.
 secrecy.link(
     AgendaItem.id,
     Paragraph.id,
@@ -710,9 +717,11 @@ secrecy.link(
     _ABOVE.c.meeting_id == AgendaItem.meeting_id,
     _ABOVE.c.position < AgendaItem.position,
     Paragraph.agenda_item_id == _ABOVE.c.id,
+    ~(_ABOVE.c.subordinate & Paragraph.is_lettered),
     ~exists()
     .where(_LATER_ITEM.c.meeting_id == AgendaItem.meeting_id, _OTHER.c.agenda_item_id == _LATER_ITEM.c.id)
     .where(_LATER_ITEM.c.position > _ABOVE.c.position, _LATER_ITEM.c.position <= AgendaItem.position)
+    .where((_LATER_ITEM.c.id == AgendaItem.id) | ~(_LATER_ITEM.c.subordinate & _OTHER.c.is_lettered))
     .correlate_except(_LATER_ITEM, _OTHER),
 )
 secrecy.link(QuotedParagraph.paragraph_id, QuotedParagraph.quoted_in_id)

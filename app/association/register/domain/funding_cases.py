@@ -15,7 +15,7 @@ _DECIDING_VERB = re.compile(
     r"|stoppa|pausa|frysa|hålla inne|betala|utbetala|tilldela)\b",
     re.IGNORECASE,
 )
-_VERDICT = re.compile(r"(bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)
+_VERDICT = re.compile(r"((delvis )?bevilja|bifalla|avslå|godkänna ansökan)\b", re.IGNORECASE)
 _TAKING_NOTE = re.compile(
     r"(med godkännande )?lägga .+ till handlingarna|(anteckna|notera|ta del av|tacka för) (?!.*\batt\b).+",
     re.IGNORECASE,

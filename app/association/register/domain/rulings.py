@@ -5,13 +5,14 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, StrEnum, auto
 from typing import Any, Protocol, Self
 
+from app.association.register.domain.wording import word_as_release_4
 from app.kernel.core.actor import Actor
 
 Terms = Mapping[str, int | str | None]
 """The values of a ruling's fields by name: whole öre, text, or an ISO date."""
 
 CONDITIONS = "conditions"
-"""The term that holds a ruling's conditions, one on each line. Their att-satser come last."""
+"""The term that holds a ruling's conditions, one on each line. Their paragraphs come last."""
 
 
 class Verdict(StrEnum):
@@ -48,7 +49,12 @@ class MatterRuling:
         """Return the ruling with the conditions of another, except those that it has already."""
         own = str(self.terms.get(CONDITIONS) or "").splitlines()
         pairs = zip(str(added.terms[CONDITIONS]).splitlines(), added.clauses, strict=True)
-        new = {clause: condition for condition, clause in pairs if clause not in self.clauses and condition not in own}
+        worded = set(word_as_release_4(self.clauses))  # which ignores a capital and a full stop
+        new = {
+            clause: condition
+            for condition, clause in pairs
+            if worded.isdisjoint(word_as_release_4([clause])) and condition not in own
+        }
         terms = {**self.terms, CONDITIONS: "\n".join([*own, *new.values()])}
         return replace(self, terms=terms, clauses=(*self.clauses, *new))
 

@@ -1,17 +1,19 @@
-"""How typed words join a generated att-sats, now and in earlier releases. Pure."""
+"""How typed words stand in a generated decision, now and in earlier releases. Pure."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import groupby
 
+from app.kernel.text.clauses import CONDITION_LABEL, REASONS_LABEL, format_labelled, is_labelled
 from app.kernel.text.cleaning import BULLET
 from app.kernel.text.swedish import join_words
 
-CONDITION_LEAD = "ställa som villkor att "
+PARTIAL_GRANT_LEAD = "delvis bevilja ansökan från "
+REJECTION_LEAD = "avslå ansökan"
 _CONDITION_LEAD_IN_RELEASE_4 = "beslutet gäller på villkor att "
 _CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
 PARTIAL_REJECTIONS = ("och i övrigt avslå den", "i övrigt avslå ansökan")
-"""How a partial grant rejects the rest: of a new application, and of a change. The reasons follow."""
+"""How a partial grant rejects the rest: of a new application, and of a change."""
 
 ONLY_YEAR_LEAD = ", varav hela beloppet avser "
 _ONLY_YEAR = re.compile(rf"{ONLY_YEAR_LEAD}\d{{4}}(?=, {PARTIAL_REJECTIONS[0]}$)")
@@ -52,13 +54,26 @@ def is_whole_sentence(clause: str) -> bool:
     return text.endswith(".") and first_word not in _NO_SUBJECTS and bool(_STARTERS.fullmatch(first_word))
 
 
+def format_reasons_paragraph(reasons: str) -> str:
+    """Format free-text reasons as the decision's paragraph Skäl (rule A5). A single line is no list."""
+    return format_labelled(REASONS_LABEL, _run_together(reasons) if "\n" in reasons.strip() else reasons)
+
+
+def states_reasons(clauses: Iterable[str], reasons: str) -> bool:
+    """Tell whether a decision has its reasons, as their own paragraph or inside an att-sats."""
+    decided = " ".join(" ".join(clauses).split()).casefold()
+    return any(format_as_subclause(text).casefold() in decided for text in (reasons, _run_together(reasons)))
+
+
 def format_reasons_clause(reasons: str) -> str:
-    """Format free-text reasons as the ending of an att-sats (rule A5)."""
+    """Format free-text reasons as 1.0.0 ended an att-sats with them."""
+    return _format_verbatim_reasons(_run_together(reasons))
+
+
+def _run_together(reasons: str) -> str:
     lines = filter(None, map(str.strip, reasons.splitlines()))
     runs = groupby(lines, lambda line: bool(BULLET.match(line) or _NUMBERED.match(line)))
-    return _format_verbatim_reasons(
-        " ".join(_join_list(list(run)) if is_list else " ".join(run) for is_list, run in runs)
-    )
+    return " ".join(_join_list(list(run)) if is_list else " ".join(run) for is_list, run in runs)
 
 
 def _format_verbatim_reasons(reasons: str) -> str:
@@ -66,7 +81,7 @@ def _format_verbatim_reasons(reasons: str) -> str:
 
 
 def _join_list(lines: Sequence[str]) -> str:
-    """Run a list into a sentence, since an att-sats is one paragraph: "hyra, resor och mat."."""
+    """Run a list into a sentence, since the reasons are one paragraph: "hyra, resor och mat."."""
     items = [line[bullet.end() :] if (bullet := BULLET.match(line)) else line for line in lines]
     if all(item.endswith((".", "!", "?", ",", ";", ":", " och", " eller", " samt")) for item in items[:-1]):
         text = " ".join(items)  # the writer has joined them
@@ -78,7 +93,7 @@ def _join_list(lines: Sequence[str]) -> str:
 
 def format_advice(board: str, clauses: Sequence[str]) -> tuple[str, ...]:
     """Word att-satser as the advice of a body that only prepares."""
-    return tuple(f"föreslå {board} att {clause}" for clause in clauses)
+    return tuple(clause if is_labelled(clause) else f"föreslå {board} att {clause}" for clause in clauses)
 
 
 def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str, ...]]:
@@ -93,8 +108,21 @@ def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str
 
 
 def word_as_release_4(generated: Sequence[str]) -> tuple[str, ...]:
-    """Return generated att-satser as 1.0.0 worded them. A condition began with other words."""
-    return tuple(re.sub(f"^{CONDITION_LEAD}", _CONDITION_LEAD_IN_RELEASE_4, clause) for clause in generated)
+    """Return generated att-satser as 1.0.0 worded them.
+
+    Each condition was an att-sats, the reasons ended the one that rejects, and "delvis" was "till en del".
+    """
+    reasons = next((text.removeprefix(REASONS_LABEL) for text in generated if text.startswith(REASONS_LABEL)), "")
+    return tuple(_word_clause_as_release_4(text, reasons) for text in generated if not text.startswith(REASONS_LABEL))
+
+
+def _word_clause_as_release_4(clause: str, reasons: str) -> str:
+    if clause.startswith(CONDITION_LABEL):
+        return _CONDITION_LEAD_IN_RELEASE_4 + format_as_subclause(clause.removeprefix(CONDITION_LABEL))
+    if clause.startswith(PARTIAL_GRANT_LEAD):
+        clause = " till en del, med högst ".join(clause.removeprefix("delvis ").rsplit(", med högst ", 1))
+    is_rejection = clause.startswith(REJECTION_LEAD) or clause.endswith(PARTIAL_REJECTIONS)
+    return f"{clause} {format_reasons_clause(reasons)}" if reasons and is_rejection else clause
 
 
 def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:

@@ -20,6 +20,7 @@ from app.decisions.matters.queries import evidence
 from app.decisions.matters.services.legacy import Doubt
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import PROPOSAL, Recount, has_same_substance, list_conditions, recount
+from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.drafts import RULING_KEY
@@ -149,7 +150,7 @@ def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Ite
     is_registered = any(day == decision.decided_on for day, _ in matter.list_outside_adoptions())
     if was_decided or is_decided_anew or is_registered or (matter.stage is MatterStage.ENDED and not effects):
         return
-    said = "; ".join(f"att {text}" for text in decision.clauses)
+    said = join_clauses(decision.clauses)
     sentence = (
         f"{decision.label} den {format_day(decision.decided_on)} har inte fått någon verkan på {matter.title}. "
         f"{'Beslutet var' if decision.is_carried else 'Styrelsen avslog förslaget'} {said}."

@@ -14,11 +14,12 @@ from enum import StrEnum
 from types import MappingProxyType
 
 from app.association.register.domain.wording import (
-    CONDITION_LEAD,
     ONLY_YEAR_LEAD,
+    PARTIAL_GRANT_LEAD,
     PARTIAL_REJECTIONS,
+    REJECTION_LEAD,
     format_as_subclause,
-    format_reasons_clause,
+    format_reasons_paragraph,
 )
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, changes
@@ -27,6 +28,7 @@ from app.funding.applications.domain.changes import Change, Grant, Line, Topic
 from app.kernel.core import money
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
+from app.kernel.text.clauses import CONDITION_LABEL, format_labelled
 from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.swedish import format_day, join_words
 
@@ -402,12 +404,19 @@ def describe_unfunded_end(ruling: Ruling, matter: Matter, lines: Sequence[Applie
 
 
 def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
-    """Word a ruling as att-satser for the agenda and the minutes."""
+    """Word a ruling for the agenda and the minutes: its att-satser, then the paragraphs Skäl and Villkor."""
+    has_reasons = ruling.reasons.strip() and ruling.kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
+    reasons = [format_reasons_paragraph(ruling.reasons)] if has_reasons else []
+    conditions = [format_labelled(CONDITION_LABEL, text) for text in ruling.conditions if ruling.kind in GRANTING]
+    return (*_build_att_clauses(ruling, matter, lines), *reasons, *conditions)
+
+
+def _build_att_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> tuple[str, ...]:
     if matter.change and ruling.kind in GRANTING:
         after = compute_grant_after(matter.change, matter, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
-        rejection = [_add_reasons(PARTIAL_REJECTIONS[1], ruling)] if in_part else []
-        return (*_iter_change_clauses(matter.change, after, matter.name), *rejection, *_iter_condition_clauses(ruling))
+        rejection = [PARTIAL_REJECTIONS[1]] if in_part else []
+        return (*_iter_change_clauses(matter.change, after, matter.name), *rejection)
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
         DecisionKind.GRANT_IN_PART: _iter_partial_grant_clauses,
@@ -466,20 +475,19 @@ def _iter_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedL
             f"{_format_period(granted)}{_format_yearly_split(ruling)}"
         )
     yield from _iter_shortening_clauses(ruling, matter)
-    yield from _iter_allocation_and_conditions(ruling, lines)
+    yield from _iter_allocation(ruling, lines)
 
 
 def _iter_partial_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
     granted = _with_granted_end(matter, ruling)
     yield from _iter_extension_clauses(granted)
     yield (
-        f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
-        "till en del, med högst "
+        f"{PARTIAL_GRANT_LEAD}{matter.organisation} om medfinansiering av insatsen {matter.name}, med högst "
         f"{format_kronor(ruling.total)}{_format_period(granted)}{_format_yearly_split(ruling)}"
-        f"{_format_only_year(ruling, granted)}, {_add_reasons(PARTIAL_REJECTIONS[0], ruling)}"
+        f"{_format_only_year(ruling, granted)}, {PARTIAL_REJECTIONS[0]}"
     )
     yield from _iter_shortening_clauses(ruling, matter)
-    yield from _iter_allocation_and_conditions(ruling, lines)
+    yield from _iter_allocation(ruling, lines)
 
 
 def _with_granted_end(matter: Matter, ruling: Ruling) -> Matter:
@@ -502,10 +510,6 @@ def _format_only_year(ruling: Ruling, matter: Matter) -> str:
     return f"{ONLY_YEAR_LEAD}{years.pop()}" if len(years) == 1 and not is_said else ""
 
 
-def _add_reasons(rejection: str, ruling: Ruling) -> str:
-    return f"{rejection} {format_reasons_clause(ruling.reasons)}" if ruling.reasons else rejection
-
-
 def _iter_extension_clauses(matter: Matter) -> Iterable[str]:
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
         yield f"förlänga insatsen {matter.name} till och med den {format_day(matter.ends_on)}"
@@ -513,24 +517,17 @@ def _iter_extension_clauses(matter: Matter) -> Iterable[str]:
         yield f"godkänna den sökta ändringen av insatsen {matter.name}"
 
 
-def _iter_allocation_and_conditions(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_allocation(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     texts = {line.position: line.text for line in lines}
     shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
     if ruling.divides_amount:
         named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
-    yield from _iter_condition_clauses(ruling)
 
 
-def _iter_condition_clauses(ruling: Ruling) -> Iterable[str]:
-    for condition in ruling.conditions:
-        yield CONDITION_LEAD + format_as_subclause(condition)
-
-
-def _iter_reject_clauses(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_reject_clauses(_ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     subject_word = changes.get_subject_word(matter.change.topic if matter.change else None)
-    rejection = f"avslå ansökan från {matter.applicant} om {subject_word} av insatsen {matter.name}"
-    yield f"{rejection} {format_reasons_clause(ruling.reasons)}"
+    yield f"{REJECTION_LEAD} från {matter.applicant} om {subject_word} av insatsen {matter.name}"
 
 
 def _iter_refer_back_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:

@@ -5,7 +5,7 @@ from datetime import date
 
 from app.association.register.domain.amounts import list_named_amounts
 from app.association.register.domain.rulings import MatterRuling, TermField, Terms, TermType, Verdict
-from app.association.register.domain.wording import format_reasons_clause, word_as_release_3
+from app.association.register.domain.wording import states_reasons, word_as_release_3
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import domain
 from app.funding.rulings.domain import AppliedLine, Matter, Ruling
@@ -56,7 +56,7 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
             "Skäl",
             TermType.TEXT,
             (Verdict.ADOPT, Verdict.REJECT),
-            "Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet, också när mindre än det sökta beviljas.",
+            "Behövs vid avslag. Står i beslutet och i beslutsmeddelandet, också när mindre än det sökta beviljas.",
         ),
     )
 
@@ -118,7 +118,7 @@ def lacks_reasons(placed: MatterRuling) -> bool:
     """Return whether a ruling has reasons that its att-satser leave out, as 0.3.0 did for a partial grant."""
     reasons = str(placed.terms.get("reasons") or "")
     is_grant = placed.verdict is Verdict.ADOPT
-    return is_grant and bool(reasons) and not any(c.endswith(format_reasons_clause(reasons)) for c in placed.clauses)
+    return is_grant and bool(reasons) and not states_reasons(placed.clauses, reasons)
 
 
 def shows_amounts(stored: MatterRuling, effect: MatterRuling) -> bool:

@@ -8,7 +8,6 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing import services as outgoing
 from app.association.register.domain import RecordDirection
-from app.association.register.domain.wording import format_as_subclause
 from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
 from app.documents.files import services as files
@@ -50,13 +49,6 @@ def get_decision_and_letter(session: Session, application: Application) -> tuple
     return decision, context
 
 
-def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
-    """Return the reasons for the decision, or "" if its att-satser already quote them."""
-    decided = "\n".join(f"att {clause}" for clause in context["beslut"])
-    reasons = queries.read_ruling(row).reasons
-    return "" if format_as_subclause(reasons).casefold() in decided.casefold() else reasons
-
-
 def send_letter(session: Session, *, actor: Actor, application_id: int, own_lines: str = "") -> DecisionLetter:
     """Store, register and e-mail the decision letter; close a rejected application.
 
@@ -87,7 +79,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int, own_line
         "funding/rulings/email/decision.txt",
         application=application,
         decision=context,
-        grounds=_get_unquoted_reasons(context, decision),
+        grounds=decision.reasons if context["skal"] else "",
         appeal=appeal,
         attachments=attachments,
         link=notifications.build_application_url(application),

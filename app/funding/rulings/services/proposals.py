@@ -20,6 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
+from app.kernel.text.clauses import format_clause
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 
@@ -114,7 +115,7 @@ def write_ruling(
         session.add(row)
     elif (stored := queries.read_ruling(row)) != ruling:
         mine, theirs = (
-            "\n".join(f"att {clause}" for clause in compose_clauses(session, application, compared_ruling))
+            "\n".join(format_clause(clause) for clause in compose_clauses(session, application, compared_ruling))
             for compared_ruling in (ruling, stored)
         )
         fields = [("", "Förslag eller beslut", mine, theirs)]

@@ -267,6 +267,8 @@ SENTENCES = {
     "dissent.late": ("En reservation ska anmälas medan sammanträdet pågår, {when}. Ange klockslaget då den anmäldes."),
     "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
     "statement.text_missing": "Skriv yttrandet eller anteckningen.",
+    "minutes.no_sub_item": "Underpunkten hör inte längre till paragrafen.",
+    "minutes.subheading_gone": "Bakgrunden ska ha en enda mellanrubrik ”{heading}”. Rätta den, så följer texten med.",
     "minutes.has_files": "Filer har lagts till i paragrafen. Ta bort dem först.",
     "minutes.secret_is_quoted": (
         "Paragrafen kan omfattas av sekretess, och beslutet om dagordningen nämner dess rubrik. "

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import time
 from typing import Any
 
+from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import minutes_between
 from app.meetings.minutes.domain import ballots, counting, motions, options, questions
@@ -59,12 +60,12 @@ def _describe_changed_proposal(paragraph: ParagraphFacts) -> list[str]:
         typed = (clause.text for clause in draft.clauses if clause.key in draft.parts)
         fallen = (*(draft.ruling.clauses if draft.ruling else ()), *typed)
         if fallen and fallen != tuple(paragraph.proposal):
-            return [f"Förslaget lyder vid sammanträdet: {'; '.join(f'att {text}' for text in fallen)}."]
+            return [f"Förslaget lyder vid sammanträdet: {join_clauses(fallen)}."]
     if paragraph.summoned_proposal is None:
         return []
     if not paragraph.proposal:
         return ["Förslaget i kallelsen har dragits tillbaka före sammanträdet."]
-    clauses = "; ".join(f"att {text}" for text in paragraph.proposal)
+    clauses = join_clauses(paragraph.proposal)
     return [f"Förslaget har ändrats efter kallelsen och lyder vid sammanträdet: {clauses}."]
 
 
@@ -149,14 +150,18 @@ def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFac
 def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
     """Return whether two dissents can share a sentence: same motion, and no motivations."""
     return (
-        dissent.id != other.id and dissent.motion_id == other.motion_id and not (dissent.motivation or other.motivation)
+        dissent.id != other.id
+        and (dissent.motion_id, dissent.is_for_proposal) == (other.motion_id, other.is_for_proposal)
+        and not (dissent.motivation or other.motivation)
     )
 
 
 def _describe_favoured_motion(
     facts: MinutesFacts, place: int, dissent: DissentFacts, attendee_ids: Sequence[int]
 ) -> str:
-    """Return " till förmån för … yrkande", or "" if the dissent backs no standing motion."""
+    """Return " till förmån för … yrkande", or "" if the dissent backs neither the proposal nor a motion."""
+    if dissent.is_for_proposal:
+        return " till förmån för förslaget"
     standing_motions = facts.at(place).deliberation.standing_motions
     motion = next((motion for motion in standing_motions if motion.id == dissent.motion_id), None)
     if motion is None:
@@ -291,6 +296,19 @@ def check_deliberation(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
     yield from _check_non_participants(facts, paragraph)
     for dissent in paragraph.deliberation.dissents:
         yield from _check_dissent(facts, paragraph, dissent)
+
+
+def warn_of_missing_propositions(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Warn of a ballot on a question that the chair is not recorded to have put (rule K3)."""
+    if paragraph.immediate_version is not None:
+        return
+    deliberation = paragraph.deliberation
+    put = {questions.question_of(paragraph, proposition) for proposition in deliberation.propositions}
+    for question in dict.fromkeys(questions.question_of(paragraph, ballot) for ballot in deliberation.ballots):
+        if question and question not in put and question != options.POINT_OF_ORDER:
+            wording = options.word_question(facts, paragraph, question)
+            sentence = f"omröstningen saknar proposition. Lägg till propositionen på {wording}."
+            yield paragraph.warning("proposition_missing", sentence)
 
 
 def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:

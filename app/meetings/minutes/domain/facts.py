@@ -140,6 +140,7 @@ class DissentFacts:
     notified_at: time
     motion_id: int | None = None
     motivation: str = ""
+    is_for_proposal: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,6 +255,8 @@ class ParagraphFacts:
     ruling: MatterRuling | None = None  # what takes effect when the § is attested
     proposed_ruling: MatterRuling | None = None
     summoned_proposal: tuple[str, ...] | None = None  # when the proposal was changed after it
+    presented_by: str = ""  # printed; ``presenter`` is what the agenda planned
+    sub_items: tuple[tuple[int, str], ...] = ()  # (id, heading) of the agenda's sub-items that share it
 
     @cached_property
     def draft(self) -> Draft:

@@ -8,7 +8,7 @@ from typing import Any
 from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import MeetingState, StandingPart
-from app.meetings.minutes.domain.acts import check_deliberation
+from app.meetings.minutes.domain.acts import check_deliberation, warn_of_missing_propositions
 from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster, warn_of_unused_link
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
@@ -68,6 +68,7 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
         *check_roster(facts),
         *warn_of_unused_link(facts),
         *(problem for paragraph in facts.paragraphs for problem in paragraph_problems(facts, paragraph)),
+        *(problem for paragraph in facts.paragraphs for problem in warn_of_missing_propositions(facts, paragraph)),
         *_check_attester_presence(facts),
         *warn_of_items_left_out(left_out),
         *_check_unwritten_paragraphs(facts),

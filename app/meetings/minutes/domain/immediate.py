@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from app.kernel.text.swedish import format_time
+from app.meetings.minutes.domain.acts import warn_of_missing_propositions
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import (
     SignerFacts,
@@ -85,6 +86,7 @@ def immediate_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[P
         problems.append(Problem("immediate.no_attester", None, f"Ingen justerare är vald. {advice}"))
     signers = list_appointed_paragraph_signers(facts, paragraph.place)
     problems += check_paragraph_stand_ins(facts, signers, paragraph.place)
+    problems += warn_of_missing_propositions(facts, paragraph)
     return [*problems, *warn_of_changed_duties(facts), *paragraph_problems(facts, paragraph)]
 
 

@@ -9,6 +9,7 @@ from datetime import date
 
 from app.association.organisation.domain import format_mid_sentence
 from app.kernel.core.errors import DomainError
+from app.kernel.text.clauses import is_labelled
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.minutes.domain import endings
 from app.meetings.minutes.domain.endings import Ending
@@ -129,14 +130,22 @@ def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: Motio
     if motion.kind in TAKES_SIDES:
         return _format_side(facts, paragraph, motion, parts)
     if motion.kind is MotionKind.ADDITION:
+        if any(map(is_labelled, _ruling_clauses(motion))):
+            return _append_paragraphs("ett tillägg till beslutet", motion)
         return f"som tillägg att {' och att '.join(_ruling_clauses(motion)) or motion.text}"
     if motion.kind in POSTPONING:
         return f"att {motion.text or _format_postponement(motion)}{endings.format_parts(parts)}"
     if motion.ruling is None:
         return f"att {motion.text}"
-    *first, last = (f"att {clause}" for clause in motion.ruling.clauses)
+    *first, last = (f"att {clause}" for clause in motion.ruling.clauses if not is_labelled(clause))
     ruled = f"{'; '.join(first)}; samt {last}" if first else last
-    return f"att {motion.text}. Yrkandet innebär {ruled}" if motion.text else ruled
+    return _append_paragraphs(f"att {motion.text}. Yrkandet innebär {ruled}" if motion.text else ruled, motion)
+
+
+def _append_paragraphs(words: str, motion: MotionFacts) -> str:
+    """Add the moved Skäl and Villkor on lines of their own. The caller adds the last full stop."""
+    paragraphs = "\n".join(filter(is_labelled, _ruling_clauses(motion)))
+    return f"{words}.\n{paragraphs.removesuffix('.')}" if paragraphs else words
 
 
 def _format_postponement(motion: MotionFacts) -> str:

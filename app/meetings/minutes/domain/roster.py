@@ -36,7 +36,7 @@ class RosterLine:
 
 @dataclass(frozen=True, slots=True)
 class Roster:
-    """The attendance lists of the front page; each person is in exactly one."""
+    """The attendance lists of the front page; a substitute who served in part of the time is in two."""
 
     deciding: tuple[RosterLine, ...]
     not_serving: tuple[RosterLine, ...]
@@ -49,12 +49,12 @@ def build_roster(facts: MinutesFacts) -> Roster:
     present = sorted((person for person in facts.attendees if facts.table.ever_present(person)), key=_roster_sort_key)
     absent = sorted((p for p in facts.attendees if p.seated and p not in present), key=_roster_sort_key)
     deciding = [p for p in present if facts.table.places_served(p)]
-    not_serving = [p for p in present if p.substitute and p not in deciding]
+    not_serving = [p for p in present if p.substitute and (p not in deciding or any(_list_idle_presences(facts, p)))]
     others = [p for p in present if p not in deciding and p not in not_serving]
     return Roster(
         tuple(_build_deciding_line(facts, person) for person in deciding),
         tuple(
-            RosterLine(p, _format_role_with_duties(facts, p, _format_role(p)), format_presence_spans(facts, p))
+            RosterLine(p, _format_role_with_duties(facts, p, _format_role(p)), _format_idle_spans(facts, p))
             for p in not_serving
         ),
         tuple(
@@ -132,6 +132,22 @@ def describe_quorum(table: PresenceTable, place: int) -> str:
 def format_presence_spans(facts: MinutesFacts, person: Attendee) -> str:
     """Return the §§ a person attended: "§§ 61–70", "del av § 63"; empty if all of them."""
     presences = [facts.table.overall_presence(person, place) for place in facts.table.every]
+    return _format_presences(facts, presences)
+
+
+def _list_idle_presences(facts: MinutesFacts, person: Attendee) -> list[Presence]:
+    """Return a substitute's presence at each §, with the §§ where they served left out as away."""
+    served = {place for place, _ in facts.table.places_served(person)}
+    return [
+        Presence.AWAY if place in served else facts.table.overall_presence(person, place) for place in facts.table.every
+    ]
+
+
+def _format_idle_spans(facts: MinutesFacts, person: Attendee) -> str:
+    return _format_presences(facts, _list_idle_presences(facts, person))
+
+
+def _format_presences(facts: MinutesFacts, presences: Sequence[Presence]) -> str:
     whole_places = [place for place, presence in enumerate(presences, 1) if presence is Presence.WHOLE]
     partial_places = [place for place, presence in enumerate(presences, 1) if presence is Presence.PARTLY]
     return _format_spans(facts, whole_places, partial_places)

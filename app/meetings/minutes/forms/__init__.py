@@ -89,6 +89,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     dispatch_to = forms.LongTextField(
         "Expedieras till", plain="list", limit=2000, description="En mottagare på varje rad."
     )
+    presented_by = forms.TextField("Föredragande")
     kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.")
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
@@ -96,7 +97,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, **kwargs: Any) -> Self:
         """Return the form filled from a §, with the ruling's fields if it can rule on a matter."""
         decision = compute_decision(facts, paragraph)
-        copied_fields = ("heading", "background", "notes", "dispatch_to", "kind", "version")
+        copied_fields = ("heading", "background", "notes", "dispatch_to", "presented_by", "kind", "version")
         data = {name: getattr(paragraph, name) for name in copied_fields} | {
             "paragraph": paragraph.id,
             "clauses": [_with_key(clause.text, clause.key) for clause in decision.typed],
@@ -128,6 +129,8 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
         ruling_fields = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
         return self.service_kwargs_except("paragraph", *ruling_fields) | {
             "clauses": [str(text) for text in self.clause_texts],
+            # A page without the field leaves it as it is.
+            "presented_by": (self.presented_by.data or "") if self.presented_by.raw_data else None,
             "keys": [getattr(text, "key", None) for text in self.clauses.data],
         }
 

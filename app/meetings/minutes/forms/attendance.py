@@ -176,6 +176,15 @@ class GuestForm(SpanForm):
         form.from_paragraph.validators = [Optional()]
         return form
 
+    def suggest_presenter(self, paragraph: ParagraphFacts, people: Sequence[PersonRow]) -> None:
+        """Fill in the presenter of a §: somebody in the register, or else the name as it is typed."""
+        name = paragraph.presented_by.partition(",")[0].strip()
+        namesakes = [row for row in people if f"{row.given_name} {row.family_name}" == name]
+        if len(namesakes) == 1:
+            self.person.data = namesakes[0].id
+        else:
+            self.given_name.data, _, self.family_name.data = name.rpartition(" ")
+
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values as keyword arguments for the service."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from copy import copy
 from dataclasses import asdict
 from datetime import date
 from types import MappingProxyType
@@ -245,12 +246,19 @@ class PropositionForm(ActForm):
         return PropositionFacts(proposition_id, question_text, finding_text, winner, question.opposite(winner))
 
 
+_FOR_PROPOSAL = -1  # no motion has this id
+
+
+def _coerce_favoured(value: Any) -> int:
+    return _FOR_PROPOSAL if str(value) == str(_FOR_PROPOSAL) else forms.coerce_id(value)
+
+
 class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
     text_owner = "dissent"
     person = RadioField("Reservanter", [InputRequired("Välj vem som reserverar sig.")], coerce=forms.coerce_id)
-    motion = SelectField("Till förmån för", [Optional()], coerce=forms.coerce_id)
+    motion = SelectField("Till förmån för", [Optional()], coerce=_coerce_favoured)
     notified_at = TimeField(
         "Anmäldes kl.",
         "Skriv när reservationen anmäldes.",
@@ -267,10 +275,12 @@ class DissentForm(ActForm):
             now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
             form = cls.filled(paragraph, None, notified_at=now)
         else:
-            motion_id = dissent.motion_id or NOBODY
+            motion_id = _FOR_PROPOSAL if dissent.is_for_proposal else dissent.motion_id or NOBODY
             form = cls.filled(paragraph, dissent, person=dissent.attendee_id, motion=motion_id)
         form.person.choices = build_person_choices(acts.list_possible_dissenters(facts, paragraph.place))
-        form.motion.choices = {str(NOBODY): "Inget yrkande"} | {
+        has_proposal = paragraph.proposal or paragraph.draft.parts or (dissent and dissent.is_for_proposal)
+        proposal = {str(_FOR_PROPOSAL): "Förslaget"} if has_proposal else {}
+        form.motion.choices = {str(NOBODY): "Inget yrkande", **proposal} | {
             str(standing_motion.id): motion_sentence(facts, paragraph.place, standing_motion)
             for standing_motion in paragraph.deliberation.standing_motions
         }
@@ -282,7 +292,8 @@ class DissentForm(ActForm):
             id=dissent_id,
             attendee_id=self.person.data,
             notified_at=self.notified_at.data,
-            motion_id=self.motion.data or None,
+            motion_id=None if self.motion.data == _FOR_PROPOSAL else self.motion.data or None,
+            is_for_proposal=self.motion.data == _FOR_PROPOSAL,
             motivation=self.motivation.data or "",
         )
 
@@ -404,6 +415,8 @@ class BallotForm(ActForm):
     inseparable = True
     pairs: Mapping[str, Sides] = MappingProxyType({})
 
+    side_words: Mapping[str, str] = MappingProxyType({})
+
     sides = RadioField("Vad omröstningen gäller", validate_choice=False)
     yes_means = TextField("Ja-röst innebär", limit=500)
     no_means = TextField("Nej-röst innebär", limit=500)
@@ -443,8 +456,21 @@ class BallotForm(ActForm):
         form = cls.filled(paragraph, stored, **values)
         form.way, form.question = get_ballot_method(ballot), ballot.question
         form.pairs = _map_sides_by_token(facts, paragraph, stored)
-        form.sides.choices = {token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()}
+        form.side_words = {token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()}
+        form.sides.choices = dict(form.side_words)
         return form
+
+    def split_sides(self) -> tuple[RadioField, RadioField]:
+        """Return the field in two parts: the two ways round of the chosen question, and the other questions."""
+        chosen = self.pairs.get(self.sides.data or "") or next(iter(self.pairs.values()))
+        tokens = {token for token, (question, _) in self.pairs.items() if question == chosen[0]}
+        likely = copy(self.sides)
+        likely.choices = {token: words for token, words in self.side_words.items() if token in tokens}
+        others = copy(self.sides)
+        others.choices = {token: words for token, words in self.side_words.items() if token not in tokens}
+        others.id = "other-sides"
+        others.errors = []
+        return likely, others
 
     def set_all_yes(self) -> None:
         """Set every vote to yes, so that only the other votes need marking."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
 from typing import Any
@@ -13,6 +13,7 @@ from wtforms import RadioField
 from wtforms.validators import Optional
 
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling, RuledMatter, TermField, TermType, Verdict
+from app.association.register.domain.wording import word_as_release_4
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
@@ -145,7 +146,12 @@ class RulingFields:
             ending = Ending(outcome, values.get("reason") or "", values.get("until"))
             return ending.to_ruling(self.matter.version)
         terms = {name: value.isoformat() if isinstance(value, date) else value for name, value in values.items()}
-        return self.matter.build_ruling(verdict, terms)
+        return self._keep_wording(self.matter.build_ruling(verdict, terms))
+
+    def _keep_wording(self, ruling: MatterRuling) -> MatterRuling:
+        """Return the proposal as 1.0.0 worded it if nothing is changed, so that it is still decided as proposed."""
+        former = replace(ruling, clauses=word_as_release_4(ruling.clauses))
+        return former if former in (self.proposed, self.initial) else ruling
 
     @property
     def takes_conditions(self) -> bool:

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date
+from itertools import zip_longest
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, case, extract, false, func, or_, select, true
@@ -239,17 +240,18 @@ def list_unnumbered_paragraphs(session: Session, meeting_id: int) -> Sequence[Pa
 def list_items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     """Return (position, heading) of the items on the agenda that no § is about."""
     rows = session.execute(
-        select(AgendaItem.position, AgendaItem.heading)
+        select(AgendaItem.position, AgendaItem.heading, AgendaItem.subordinate, AgendaItem.kind, Paragraph.is_lettered)
         .outerjoin(Paragraph, Paragraph.agenda_item_id == AgendaItem.id)
-        .where(
-            AgendaItem.meeting_id == meeting_id,
-            Paragraph.id.is_(None),
-            # Information under another item is part of that item's §.
-            or_(AgendaItem.subordinate.is_(False), AgendaItem.kind != ItemKind.INFORMATION),
-        )
+        .where(AgendaItem.meeting_id == meeting_id)
         .order_by(AgendaItem.position, AgendaItem.id)
-    )
-    return [(position, heading) for position, heading in rows]
+    ).all()
+    left_out = []
+    for row, following in zip_longest(rows, rows[1:]):
+        is_part = row.subordinate and row.kind is ItemKind.INFORMATION  # of its item's §
+        is_heading = not row.subordinate and following and following.subordinate and following.is_lettered
+        if row.is_lettered is None and not (is_part or is_heading):
+            left_out.append((row.position, row.heading))
+    return left_out
 
 
 def list_extracts(session: Session, meeting_id: int) -> Sequence[Extract]:

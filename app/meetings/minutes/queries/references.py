@@ -30,11 +30,12 @@ def _get_wording(paragraph: ParagraphFacts) -> Wording:
 def _iter_source_items(facts: MinutesFacts, paragraph: ParagraphFacts, items: Sequence[ItemRow]) -> Iterator[ItemRow]:
     """Yield the §'s item, and those under it that became part of its text."""
     with_paragraph = {other.agenda_item_id for other in facts.paragraphs}
+    parents = {item_id: other.agenda_item_id for other in facts.paragraphs for item_id, _ in other.sub_items}
     owner_id = 0
     for item in items:
         if item.id in with_paragraph or not item.subordinate:
             owner_id = item.id
-        if owner_id == paragraph.agenda_item_id:
+        if parents.get(item.id, owner_id) == paragraph.agenda_item_id:
             yield item
 
 

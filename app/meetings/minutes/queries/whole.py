@@ -18,7 +18,7 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db
 from app.kernel.database.audit_log import StateChange
-from app.meetings.agenda.domain import MeetingEvent
+from app.meetings.agenda.domain import ItemKind, MeetingEvent
 from app.meetings.agenda.domain.agenda import compute_item_labels
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.meetings.minutes import models
@@ -358,6 +358,10 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
     paragraphs = [row.Paragraph for row in rows]
     decisions, proposals = _load_clause_texts(session, meeting.id)
     annexes = _load_annexes(session, meeting.id)
+    sub_items = _map_sub_items(session, meeting.id, paragraphs)
+    for item_id, parts in sub_items.items():
+        own = annexes.setdefault(_build_annex_key(item_id, None), [])
+        own += [annex for part_id, _ in parts for annex in annexes.get(_build_annex_key(part_id, None), ())]
     deliberations_by_id = load_deliberations(session, meeting.id)
     immediate_by_id = map_immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
     numbers = _fill_preliminary_numbers(session, series, [row.number for row in paragraphs])
@@ -378,6 +382,7 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
             clauses=tuple(decisions.get(row.id, ())),
             proposal=tuple(proposals.get(row.agenda_item_id, ())),
             presenter=joined.presenter or "",
+            sub_items=tuple(sub_items.get(row.agenda_item_id, ())),
             annexes=tuple(annexes.get(_build_annex_key(row.agenda_item_id, row.id), ())),
             immediate_version=immediate_by_id.get(row.id),
             proposed_ruling=MatterRuling.from_json(joined.proposed_ruling),
@@ -386,6 +391,29 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
         )
         for place, (row, joined, number) in enumerate(zip(paragraphs, rows, numbers, strict=True), start=1)
     )
+
+
+def _map_sub_items(
+    session: Session, meeting_id: int, paragraphs: Sequence[models.Paragraph]
+) -> dict[int | None, list[tuple[int, str]]]:
+    """Map the item of each lettered § to the (id, heading) of its sub-items that have no § of their own."""
+    lettered_ids = {row.agenda_item_id for row in paragraphs if row.is_lettered}
+    if not lettered_ids:
+        return {}
+    own_ids = {row.agenda_item_id for row in paragraphs}
+    items = session.execute(
+        select(AgendaItem.id, AgendaItem.subordinate, AgendaItem.kind, AgendaItem.heading)
+        .where(AgendaItem.meeting_id == meeting_id)
+        .order_by(AgendaItem.position, AgendaItem.id)
+    )
+    sub_items: dict[int | None, list[tuple[int, str]]] = {}
+    parent_id = 0
+    for item in items:
+        if not item.subordinate:
+            parent_id = item.id
+        elif parent_id in lettered_ids and item.id not in own_ids and item.kind is ItemKind.INFORMATION:
+            sub_items.setdefault(parent_id, []).append((item.id, item.heading))
+    return sub_items
 
 
 def _convert_written(row: models.Paragraph) -> dict[str, Any]:
@@ -399,7 +427,7 @@ def _convert_written(row: models.Paragraph) -> dict[str, Any]:
 
 
 _EDITABLE_FIELDS = (
-    *("heading", "kind", "background", "notes", "dispatch_to", "from_proposal"),
+    *("heading", "kind", "background", "notes", "dispatch_to", "presented_by", "from_proposal"),
     *("outcome", "outcome_reason", "tabled_until"),
 )
 

@@ -189,10 +189,13 @@ def close_meeting(day: date) -> ViewResponse:
 def add_person(day: date) -> ViewResponse:
     """Put somebody from outside the board on the roster."""
     meeting, facts = routes.load_for_writer(day)
-    form = forms.GuestForm.of(facts, accounts_queries.list_people(db.session()))
+    people = accounts_queries.list_people(db.session())
+    form = forms.GuestForm.of(facts, people)
     linked_paragraph = facts.paragraph(request.args.get("paragraf", type=int) or 0)
     if linked_paragraph is not None and not form.is_submitted():
         form.from_paragraph.data = linked_paragraph.id
+        if "foredragande" in request.args:
+            form.suggest_presenter(linked_paragraph, people)
     if form.run_on_submit(attendance_services.add_person, meeting=meeting):
         return flash_and_redirect("Personen är med i närvaron.", "minutes.attendance", day=day)
     return form.render("meetings/minutes/attendance_guest.html", meeting=meeting)

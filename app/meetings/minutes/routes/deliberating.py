@@ -23,6 +23,7 @@ from app.meetings.minutes.domain.acts import (
     describe_act,
     describe_tie_action,
     list_acts,
+    warn_of_missing_propositions,
 )
 from app.meetings.minutes.domain.ballots import OPEN_VOTE_RULE, compute_result
 from app.meetings.minutes.domain.counting import list_ballot_voters
@@ -243,7 +244,7 @@ def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -
     """Build the editor's section on a §'s acts: their rows, problems and add links."""
     url_values: dict[str, Any] = {"day": facts.held_on, "place": paragraph.place}
     act_problems = (problem for problem in decision_problems(facts, paragraph) if not problem.field)
-    problems = [*check_deliberation(facts, paragraph), *act_problems]
+    problems = [*check_deliberation(facts, paragraph), *act_problems, *warn_of_missing_propositions(facts, paragraph)]
     return {
         "id": routes.ACTS_ANCHOR,
         "acts": [_build_act_row(paragraph, act, url_values) for act in list_acts(facts, paragraph.place)],

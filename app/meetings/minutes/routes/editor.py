@@ -33,7 +33,7 @@ from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.routes import decisions, deliberating, immediate, outcomes
 from app.meetings.minutes.routes.notes import confirm_left_out
 from app.meetings.minutes.routes.sheet import load_hints, render_in_paragraph, render_sheet
-from app.meetings.minutes.services import writing
+from app.meetings.minutes.services import sub_items, writing
 from app.meetings.minutes.services.access import paragraph_autosaved
 from app.meetings.minutes.services.decisions import LockedMinutes, lock_and_read
 
@@ -195,6 +195,8 @@ def _render_editor(
         following=facts.beside(paragraph, 1),
         happened=deliberating.build_deliberation_section(facts, paragraph),
         beside=case_context,
+        is_presenter_missing=bool(paragraph.presented_by)
+        and not any(person.name in paragraph.presented_by for person in facts.table.present(paragraph.place)),
         recusals=outcomes.build_recusal_panel(facts, paragraph.place, case_context.hints),
         additions=_suggest_agenda_clause(facts, paragraph),
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
@@ -267,6 +269,18 @@ def move_paragraph(day: date, place: int) -> ViewResponse:
     routes.run_in_transaction(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     moved_paragraph = queries.load_minutes(db.session(), meeting.id).paragraph(paragraph.id)
     return routes.see_other(routes.build_editor_url(day, moved_paragraph.place if moved_paragraph else place))
+
+
+@routes.pages.post(f"{routes.PARAGRAPH_PATH}/egen-paragraf")
+@requires(WRITE_MINUTES)
+def separate_sub_item(day: date, place: int) -> ViewResponse:
+    """Give a sub-item a § of its own."""
+    meeting, facts = routes.load_for_writer(day)
+    paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
+    item_id = request.form.get("do", 0, type=int)
+    routes.run_in_transaction(sub_items.separate_sub_item, meeting, paragraph_id=paragraph.id, item_id=item_id)
+    flash("Underpunkten har fått en egen paragraf.", "success")
+    return routes.see_other(routes.build_editor_url(day, paragraph.place))
 
 
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/ta-bort", methods=GET_POST)

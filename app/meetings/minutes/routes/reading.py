@@ -19,6 +19,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
+from app.kernel.text.clauses import format_clause
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
@@ -172,7 +173,7 @@ def _build_decision_list(
         href = f"{minutes_urls[row.held_on]}#{terms.label_to_anchor(paragraph_label)}"
         if row.immediate:
             href = url_for("minutes.immediate", day=row.held_on, number=row.number)
-        clauses = [f"att {shorten_clause(clause)}" for clause in row.clauses]
+        clauses = [format_clause(shorten_clause(clause)) for clause in row.clauses]
         list_row = _DecisionListRow(paragraph_label, row, href, clauses, notes.get(row.paragraph_id, ()))
         keyed_rows.append(((row.body_id, row.number), list_row))
     for imported_row in imported_rows:  # their clauses have their own att

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
+from app.kernel.text.clauses import join_clauses
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Problem
@@ -24,7 +25,7 @@ def warn_of_changed_proposal(session: Session, facts: MinutesFacts, paragraph: P
     matter = find_matter(session, facts.body_id, paragraph.case_id) if is_open else None
     changed = matter.find_changed_proposal() if matter else None
     if changed and not changed.has_same_effect(paragraph.ruling):
-        clauses = "; ".join(f"att {text.removesuffix('.')}" for text in changed.clauses)
+        clauses = join_clauses(text.removesuffix(".") for text in changed.clauses)
         sentence = (
             f"kansliet har ändrat sitt förslag efter kallelsen och föreslår nu {clauses}. "
             "Paragrafen utgår från förslaget på dagordningen. Kontrollera vad som beslutades."

@@ -600,6 +600,7 @@ def save_dissent(
 
     def write(row: models.Dissent) -> None:
         row.attendance_id, row.motion_id = cleaned.attendee_id, cleaned.motion_id
+        row.is_for_proposal = cleaned.is_for_proposal and cleaned.motion_id is None
         row.notified_at, row.motivation = cleaned.notified_at, cleaned.motivation
 
     return locked.save(session, actor, cleaned, version, write)

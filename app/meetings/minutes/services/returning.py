@@ -55,6 +55,7 @@ def queue_untreated(session: Session, facts: MinutesFacts) -> None:
         return
     meeting = agenda_queries.get_meeting(session, facts.meeting_id)
     outcomes = {paragraph.agenda_item_id: paragraph.outcome for paragraph in facts.paragraphs}
+    outcomes |= {item_id: paragraph.outcome for paragraph in facts.paragraphs for item_id, _ in paragraph.sub_items}
     item_ids = set()
     outcome = Outcome.NONE
     for item in list_item_entities(session, meeting.id):  # an item under another may be part of that one's §

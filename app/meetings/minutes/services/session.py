@@ -29,6 +29,7 @@ from app.meetings.minutes.domain.facts import NO_DELIBERATION, Break, MinutesFac
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import frozen, writing
+from app.meetings.minutes.services import sub_items
 from app.meetings.minutes.services.access import (
     audit_roster_change,
     get_editable_paragraph,
@@ -250,24 +251,37 @@ def _chairing_priority(person: Attendance) -> tuple[bool, int]:
 
 
 def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
-    """Make a § for each item. Information under another item becomes part of that §, unless it alone is secret."""
+    """Make a § for each item, which its sub-items share. An item that is only a heading above other §§ gets none."""
     paragraphs: list[Paragraph] = []
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     summoned_clauses = {
         sent_item["id"]: sent_item["att"] for sent_item in (summons.data.get("arenden", ()) if summons else ())
     }
     secret = secrecy.map_grounds(session, "agenda_item")
-    can_take_text = False  # the last § is not itself such a sub-item
-    for item in sorted(writing.list_agenda_items(session, meeting.id), key=lambda item: item.is_close):
+    items = writing.list_agenda_items(session, meeting.id)
+    labels = agenda.compute_item_labels([item.subordinate for item in items], [item.sent_as for item in items])
+    labels_by_id = {item.id: label for item, label in zip(items, labels, strict=True)}
+    groups: list[list[AgendaItem]] = []
+    for item in items:
         _link_proposal(session, meeting, item)
-        is_part = _merges_into_previous(item)
-        if is_part and can_take_text and (item.id not in secret or paragraphs[-1].agenda_item_id in secret):
-            above = paragraphs[-1]
-            heading = {"mellanrubrik": item.heading}
-            above.background = above.background.append(heading, *item.background.blocks)
+        if item.subordinate and groups:
+            groups[-1].append(item)
         else:
-            paragraphs.append(_build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id)))
-            can_take_text = not is_part or len(paragraphs) == 1
+            groups.append([item])
+    annexed_ids = {annex.agenda_item_id for annex in meeting.annexes} if len(groups) < len(items) else set()
+    for parent, *under in groups:
+        parts = [item for item in under if sub_items.shares_paragraph(item, parent, secret)]
+        is_heading = bool(under) and not parts and sub_items.is_only_heading(parent, annexed_ids)
+        for item in under if is_heading else [parent, *(other for other in under if other not in parts)]:
+            paragraph = _build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id))
+            paragraph.is_lettered = bool(under)
+            if is_heading:
+                paragraph.heading = f"{parent.heading}: {item.heading}"
+                paragraph.presented_by = item.presenter or parent.presenter
+            for part in parts if item is parent else ():
+                heading = {"mellanrubrik": sub_items.format_subheading(part, labels_by_id[part.id])}
+                paragraph.background = paragraph.background.append(heading, *part.background.blocks)
+            paragraphs.append(paragraph)
     return paragraphs
 
 
@@ -278,10 +292,6 @@ def _link_proposal(session: Session, meeting: Meeting, item: AgendaItem) -> None
     matter = find_matter(session, meeting.body_id, item.case_id)
     if matter and matter.stage is MatterStage.ON_AGENDA:
         item.ruling = ruling_to_json(matter.find_worded_ruling([c.text for c in item.clauses]))
-
-
-def _merges_into_previous(item: AgendaItem) -> bool:
-    return item.subordinate and item.kind is ItemKind.INFORMATION and not item.clauses
 
 
 def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str] | None) -> Paragraph:
@@ -296,6 +306,7 @@ def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str
         standing=StandingPart.CLOSING if item.is_close and not ruling else item.standing,
         heading=item.heading,
         case_id=item.case_id,
+        presented_by=item.presenter,
         background=sentences.OPENING if needs_opening_text else item.background,
         from_proposal=True,
         draft=draft_from_proposal(proposal, ruling).to_json() if ruling else None,

@@ -15,6 +15,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing, secrecy
+from app.kernel.text.clauses import format_clause
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
@@ -59,6 +60,7 @@ def save_paragraph(
     keys: Iterable[int | None] = (),
     notes: str = "",
     dispatch_to: str = "",
+    presented_by: str | None = None,
     kind: ItemKind | None = None,
     confirmed: bool = False,
     ruling: MatterRuling | None = None,
@@ -87,6 +89,7 @@ def save_paragraph(
         "background": background.strip(),
         "notes": notes.strip(),
         "dispatch_to": dispatch_to.strip(),
+        "presented_by": row.presented_by if presented_by is None else presented_by.strip(),
         "kind": kind or row.kind,
     }
     decision, typed_clauses = compute_decision(facts, stored), _split_pasted_clauses(clauses, keys)
@@ -118,7 +121,7 @@ def _split_pasted_clauses(texts: Iterable[str], keys: Iterable[int | None]) -> l
 
 
 def _format_ruling(ruling: MatterRuling | None) -> str:
-    return "\n".join(f"att {text}" for text in (ruling.clauses if ruling else ()))
+    return "\n".join(format_clause(text) for text in (ruling.clauses if ruling else ()))
 
 
 _LABELS = {
@@ -126,6 +129,7 @@ _LABELS = {
     "background": "Bakgrund",
     "notes": "Anteckningar efter beslutet",
     "dispatch_to": "Expedieras till",
+    "presented_by": "Föredragande",
 }
 
 
@@ -274,6 +278,7 @@ def log_removed_paragraph(
         agenda_item_id=paragraph.agenda_item_id,
         case_id=paragraph.case_id,
         behind_closed_doors=paragraph.behind_closed_doors,
+        is_lettered=paragraph.is_lettered,
         marked_up=paragraph.marked_up,
         notes_marked_up=paragraph.notes_marked_up,
         background_blocks=paragraph.background_blocks,
@@ -301,12 +306,13 @@ def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: a
     kind = ItemKind(details.get("kind", ItemKind.DECISION))
     paragraph = add_paragraph(session, actor=actor, meeting=meeting, heading=details["heading"], kind=kind)
     for name in _LABELS:
-        setattr(paragraph, name, details[name])
+        setattr(paragraph, name, details.get(name, ""))
     write_clauses(paragraph, details["clauses"])
     paragraph.marked_up = details.get("marked_up", False)
     paragraph.notes_marked_up = details.get("notes_marked_up", False)
     paragraph.background_blocks = details.get("background_blocks")
     paragraph.notes_blocks = details.get("notes_blocks")
+    paragraph.is_lettered = details.get("is_lettered", False)
     paragraph.case_id = details.get("case_id")
     paragraph.behind_closed_doors = details.get("behind_closed_doors", False)
     used_item_ids = {row.agenda_item_id for row in queries.list_paragraphs(session, meeting.id)}

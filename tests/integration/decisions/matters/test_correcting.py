@@ -153,7 +153,7 @@ def test_two_people_correct_the_reasons_of_a_partial_grant(db_session, world, si
     countersign_as_both(sitting, as_user, sha256)
 
     was, should_be = db_session.execute(select(Correction.was, Correction.should_be)).one()
-    assert was.endswith("avslå den med följande motivering: Ramen reker inte")
+    assert was.endswith("avslå den. Skäl:\xa0Ramen reker inte")
     assert should_be == was.replace("reker inte", "räcker inte till mer")
     assert find_matter(db_session, application.case_id).find_latest_ruling().terms["reasons"].startswith("Ramen räcker")
     assert list_amounts(db_session, application) == [400_000, 400_000]

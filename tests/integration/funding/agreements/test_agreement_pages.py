@@ -446,4 +446,5 @@ def test_reasons_that_begin_with_a_minus_are_no_list_in_the_letter(db_session, w
     reasons = "- 120 000 kr i underskott"
     board.create_decided_application(db_session, world, DecisionKind.REJECT, application=application, reasons=reasons)
 
-    assert letters.get_decision_and_letter(db_session, application)[1]["skal"] == [{"stycke": reasons}]
+    letter = letters.get_decision_and_letter(db_session, application)[1]
+    assert (letter["beslut"][1:], letter["skal"]) == ([f"Skäl:\xa0{reasons}."], [])

@@ -166,7 +166,7 @@ def test_report_lists_attendees_and_group_position(db_session, world, meeting):
         "1. Vägen vidare",
         "Norrsele kommun har anmält jäv.",
         "LSG föreslår styrelsen:",
-        "till en del, med högst 450 000 kr",
+        "delvis bevilja ansökan om medfinansiering av Vägen vidare, med högst 450 000 kr",
         "Behovet är stort",
         "Nästa möte är i april.",
     ):

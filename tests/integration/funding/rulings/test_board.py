@@ -133,7 +133,8 @@ def test_the_stated_decision_is_worded_in_the_open_paragraph(db_session, world, 
     meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     board.enter_ruling(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     (clause,) = board.get_case_clauses(db_session, meeting, application.case_id)
-    assert "till en del, med högst 300\xa0000\xa0kr" in clause
+    assert clause.startswith("delvis bevilja ansökan")
+    assert ", med högst 300\xa0000\xa0kr" in clause
     assert application.state is ApplicationState.ON_AGENDA
 
 

@@ -174,13 +174,13 @@ def test_the_board_decides_what_was_sent_with_its_reason_and_year(db_session, wo
 
     board.close_and_attest(db_session, world, meeting)
 
-    (clause,) = board.get_case_clauses(db_session, meeting, application.case_id)
+    clause, reasons = board.get_case_clauses(db_session, meeting, application.case_id)
+    assert reasons == "Skäl:\xa0Ramen räcker inte till mer."
     assert clause.replace("\xa0", " ").endswith(
-        "med högst 140 000 kr under perioden 2017–2020, varav hela beloppet avser 2017, och i övrigt avslå den "
-        "med följande motivering: Ramen räcker inte till mer"
+        "med högst 140 000 kr under perioden 2017–2020, varav hela beloppet avser 2017, och i övrigt avslå den"
     )
     assert application.granted_ore == 140_000 * KR
-    assert letters.get_decision_and_letter(db_session, application)[1]["beslut"] == [clause]
+    assert letters.get_decision_and_letter(db_session, application)[1]["beslut"] == [clause, reasons]
 
 
 def test_a_ruling_in_the_words_of_release_3_is_signed_and_read_as_it_was(db_session, world):

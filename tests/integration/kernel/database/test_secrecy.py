@@ -283,8 +283,8 @@ def test_a_secret_sub_item_has_its_own_paragraph_or_makes_the_shared_one_secret(
 
     secret = [db_session.get_one(Paragraph, key).agenda_item_id for key in secrecy.map_grounds(db_session, Paragraph)]
     assert secret == [item.id if is_marked_first else above.id]
-    headings = db_session.scalars(select(Paragraph.heading)).all()
-    assert ("Kurser" in headings) is is_marked_first  # and never under the secret heading
+    holders = [row.agenda_item_id for row in db_session.scalars(select(Paragraph)) if "Kurser" in row.background]
+    assert holders == [above.id]  # and never under the secret heading
 
 
 def test_an_items_mark_covers_its_sub_items_and_no_others(db_session, world, do, mark_item):

@@ -16,6 +16,7 @@ from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Minutes, Paragraph
 from app.meetings.minutes.services import changes, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting
+from app.meetings.minutes.services.sub_items import separate_sub_item
 from tests.factories.minutes import SeedMeeting, seed_minutes_summoned
 
 
@@ -82,11 +83,23 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
     open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
     assert len(seed_meeting.facts.paragraphs) == 14
     assert seed_meeting.facts.at(14).background.blocks[-4:] == [
-        {"mellanrubrik": "Rapport från Timrå"},
+        {"mellanrubrik": "a) Rapport från Timrå"},
         {"stycke": "Så var det."},
-        {"mellanrubrik": "Rapport från Sollefteå"},
+        {"mellanrubrik": "b) Rapport från Sollefteå"},
         {"stycke": "Så var det."},
     ]
+
+    shared = seed_meeting.facts.at(14)
+    item_id = shared.sub_items[0][0]
+    separate_sub_item(
+        db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, paragraph_id=shared.id, item_id=item_id
+    )
+    db_session.flush()
+
+    own = seed_meeting.facts.at(15)
+    assert (own.heading, own.background, own.agenda_item_id) == ("Rapport från Timrå", "Så var det.", item_id)
+    assert "Timrå" not in seed_meeting.facts.at(14).background
+    assert [heading for _, heading in seed_meeting.facts.at(14).sub_items] == ["Rapport från Sollefteå"]
 
 
 def test_paragraphs_move_up_and_down_but_not_out(opened: SeedMeeting) -> None:

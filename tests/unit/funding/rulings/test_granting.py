@@ -8,7 +8,7 @@ import pytest
 
 from app.association.register.domain.wording import (
     format_as_subclause,
-    format_reasons_clause,
+    format_reasons_paragraph,
     list_wordings,
     word_as_release_2,
 )
@@ -152,7 +152,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             WHOLE,
             [
                 "bevilja A medfinansiering med högst 1\xa0kr för insatsen B under 2017",
-                "ställa som villkor att insatsen redovisar",
+                "Villkor:\xa0Att insatsen redovisar.",
             ],
         ),
         (
@@ -161,7 +161,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             TWO,
             [
                 (
-                    "bevilja ansökan från A om medfinansiering av insatsen B till en del, med "
+                    "delvis bevilja ansökan från A om medfinansiering av insatsen B, med "
                     "högst 3\xa0kr, varav hela beloppet avser 2017, och i övrigt avslå den"
                 ),
                 "fördela beloppet på Personal med 1\xa0kr och Lokaler med 2\xa0kr",
@@ -183,12 +183,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             Ruling(DecisionKind.REJECT, reasons="Insatsen ryms inte i ramen."),
             Matter("A", "B"),
             (),
-            [
-                (
-                    "avslå ansökan från A om medfinansiering av insatsen B med följande "
-                    "motivering: Insatsen ryms inte i ramen"
-                )
-            ],
+            ["avslå ansökan från A om medfinansiering av insatsen B", "Skäl:\xa0Insatsen ryms inte i ramen."],
         ),
         (
             Ruling(DecisionKind.REFER_BACK, refer_to="att beskriva målgruppen."),
@@ -230,7 +225,8 @@ def test_rule_a5_reasons_are_quoted_and_the_former_wording_is_known(reasons, quo
     start = "avslå ansökan från A om medfinansiering av insatsen B"
     generated = build_clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Matter("A", "B"))
 
-    assert generated == (f"{start} med följande motivering: {quoted}",)
+    assert generated == (start, f"Skäl:\xa0{quoted}.")
+    assert list_wordings(generated, reasons)[1] == (f"{start} med följande motivering: {quoted}",)
     assert word_as_release_2(generated, reasons) == (f"{start} {in_release_2}",)
 
 
@@ -271,7 +267,7 @@ def test_a_change_of_content_without_money_is_asked_for_as_a_change():
 
 
 def test_conditions_are_still_recognised_as_release_2_worded_them():
-    clauses = ("bevilja medel", "ställa som villkor att insatsen redovisar")
+    clauses = ("bevilja medel", "Villkor:\xa0Insatsen redovisar.")
 
     assert word_as_release_2(clauses) == ("bevilja medel", "som villkor ange att insatsen redovisar")
     assert ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar") in list_wordings(clauses)
@@ -292,6 +288,22 @@ def test_conditions_are_still_recognised_as_release_2_worded_them():
 )
 def test_a_list_of_reasons_becomes_a_sentence_and_its_signed_wording_is_still_known(reasons, worded, in_release_3):
     lead = "avslå ansökan med följande motivering: "
-    clause = f"avslå ansökan {format_reasons_clause(reasons)}"
+    clauses = ("avslå ansökan", format_reasons_paragraph(reasons))
 
-    assert list_wordings([clause], reasons) == [(lead + worded,), (lead + in_release_3,)]
+    assert clauses[1] == f"Skäl:\xa0{worded}."
+    assert list_wordings(clauses, reasons) == [clauses, (lead + worded,), (lead + in_release_3,)]
+
+
+def test_a_partial_grant_is_still_recognised_as_release_4_worded_it():
+    ruling = Ruling(DecisionKind.GRANT_IN_PART, {(2017, 1): 100, (2017, 2): 200}, ("Projektet rapporterar",), "Dyrt.")
+    clauses = build_clauses(ruling, Matter("A", "B"), TWO)
+
+    assert clauses[2:] == ("Skäl:\xa0Dyrt.", "Villkor:\xa0Projektet rapporterar.")
+    assert list_wordings(clauses, "Dyrt.")[1] == (
+        (
+            "bevilja ansökan från A om medfinansiering av insatsen B till en del, med högst 3\xa0kr, varav hela "
+            "beloppet avser 2017, och i övrigt avslå den med följande motivering: Dyrt"
+        ),
+        clauses[1],
+        "beslutet gäller på villkor att Projektet rapporterar",
+    )

@@ -243,15 +243,21 @@ def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(facts: 
     table = facts.table
     lists = build_roster(facts)
     printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
-    assert sorted(printed) == sorted(p.id for p in facts.attendees if table.ever_present(p))
+    assert set(printed) == {p.id for p in facts.attendees if table.ever_present(p)}
     for entry in lists.deciding:
         served = [place for place, _ in table.places_served(entry.person)]
         assert entry.person.seated or entry.person.substitute
         assert entry.spans == ("" if len(served) == PLACES else facts.spans(served))
         assert bool(entry.replaces) <= entry.person.substitute
     for entry in (*lists.not_serving, *lists.others):
-        assert not table.places_served(entry.person)
-        assert entry.spans == format_presence_spans(facts, entry.person)
+        served = {place for place, _ in table.places_served(entry.person)}
+        assert printed.count(entry.person.id) == 1 + bool(served)
+        if served:
+            assert entry in lists.not_serving
+            assert entry.spans
+            assert any(entry.person in table.present(place) for place in set(ALL_PLACES) - served)
+        else:
+            assert entry.spans == format_presence_spans(facts, entry.person)
 
 
 @many

@@ -1,0 +1,43 @@
+"""How the parts of a decision read: att-satser, and the paragraphs Villkor and Skäl. Pure.
+
+Such a paragraph is stored among the att-satser, so whatever prints, searches, masks or erases those has it too.
+Its label ends with a no-break space, which tells it from an att-sats that somebody began with the same word.
+"""
+
+from collections.abc import Iterable
+
+CONDITION_LABEL = "Villkor:\N{NO-BREAK SPACE}"
+REASONS_LABEL = "Skäl:\N{NO-BREAK SPACE}"
+
+
+def format_labelled(label: str, text: str) -> str:
+    """Return typed text as a paragraph of its own."""
+    words = " ".join(text.split())
+    return f"{label}{words}" if words.endswith((".", "!", "?")) else f"{label}{words}."
+
+
+def is_labelled(clause: str) -> bool:
+    """Tell whether a part of a decision is a paragraph of its own, which is printed without "att"."""
+    return clause.startswith((CONDITION_LABEL, REASONS_LABEL))
+
+
+def get_att_word(clause: str) -> str:
+    return "" if is_labelled(clause) else "att"
+
+
+def format_clause(clause: str) -> str:
+    return clause if is_labelled(clause) else f"att {clause}"
+
+
+def join_clauses(clauses: Iterable[str], separator: str = " ") -> str:
+    """Run att-satser together, without a last full stop. ``separator`` comes before and after a paragraph."""
+    text = ""
+    follows_paragraph = False
+    for clause in clauses:
+        if text and follows_paragraph:
+            text += separator
+        elif text:
+            text += f".{separator}" if is_labelled(clause) else "; "
+        text += format_clause(clause)
+        follows_paragraph = is_labelled(clause)
+    return text.removesuffix(".") if follows_paragraph else text

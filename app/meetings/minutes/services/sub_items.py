@@ -1,0 +1,85 @@
+"""An agenda item with sub-items: which of them share its §, and giving one a § of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Sequence
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.models import AgendaItem
+from app.meetings.minutes import queries
+from app.meetings.minutes.services.access import get_editable_paragraph, require_writable
+from app.meetings.minutes.services.writing import add_paragraph
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.models import Paragraph
+
+
+def shares_paragraph(item: AgendaItem, parent: AgendaItem, secret_ids: Container[int]) -> bool:
+    """Tell whether a sub-item has no decision, case or secrecy of its own, and so is part of its item's §."""
+    return (
+        item.kind is ItemKind.INFORMATION
+        and not item.clauses
+        and item.case_id in {None, parent.case_id}
+        and (item.id not in secret_ids or parent.id in secret_ids)
+    )
+
+
+def is_only_heading(item: AgendaItem, annexed_ids: Container[int | None]) -> bool:
+    has_content = item.background or item.clauses or item.case_id or item.id in annexed_ids
+    return item.standing is StandingPart.NONE and not has_content
+
+
+def format_subheading(item: AgendaItem, label: str) -> str:
+    """Return "a) Rapport från Timrå" for the item "7 a", with its presenter."""
+    letter = label.partition(" ")[2]
+    heading = f"{letter}) {item.heading}" if letter else item.heading
+    return f"{heading} (föredragande: {item.presenter})" if item.presenter else heading
+
+
+def separate_sub_item(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, item_id: int
+) -> Paragraph:
+    """Move a sub-item, with what is written under its subheading, to a § of its own.
+
+    Raises:
+        DomainError: ``minutes.no_sub_item``, ``minutes.subheading_gone``; ``minutes.not_open``.
+    """
+    require_writable(session, meeting)
+    shared = get_editable_paragraph(session, meeting, paragraph_id)
+    facts = queries.load_minutes(session, meeting.id)
+    paragraph = facts.by_id(shared.id)
+    if item_id not in dict(paragraph.sub_items):
+        raise DomainError("minutes.no_sub_item")
+    item = session.get_one(AgendaItem, item_id)
+    blocks = shared.background.blocks
+    subheadings = [block.get("mellanrubrik", "") for block in blocks]
+    starts = [index for index, text in enumerate(subheadings) if _names(text, [item.heading])]
+    if len(starts) != 1:
+        raise DomainError("minutes.subheading_gone", heading=item.heading)
+    start = starts[0]
+    headings = [heading for _, heading in paragraph.sub_items]
+    end = next((index for index in range(start + 1, len(blocks)) if _names(subheadings[index], headings)), len(blocks))
+    first_position = paragraph.agenda_position or 0
+    earlier = [other for other in facts.paragraphs if first_position <= (other.agenda_position or -1) < item.position]
+    after_id = (earlier or [paragraph])[-1].id
+    own = add_paragraph(session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id)
+    own.agenda_item_id = item.id
+    own.case_id = item.case_id
+    own.presented_by = item.presenter
+    own.is_lettered = True
+    own.behind_closed_doors = shared.behind_closed_doors
+    own.background = RichText.from_blocks(blocks[start + 1 : end])
+    shared.background = RichText.from_blocks([*blocks[:start], *blocks[end:]])
+    return own
+
+
+def _names(subheading: str, headings: Sequence[str]) -> bool:
+    words = subheading.partition(" (föredragande: ")[0]
+    return words in headings or words.partition(") ")[2] in headings
