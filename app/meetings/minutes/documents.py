@@ -221,7 +221,11 @@ def _build_extract_participants(
             else row
             for row, whole_numbers, parts in entries
         ]
-    return dict(lists)
+    # Anyone who served is in both lists only if the minutes' front page has them so, which those of 1.0.0 have not.
+    served = {(row["namn"], row["organisation"]) for row in lists[ROSTER_KEYS[0]]}
+    served -= {(row["namn"], row["organisation"]) for row in frozen[ROSTER_KEYS[1]]}
+    not_serving = [row for row in lists[ROSTER_KEYS[1]] if (row["namn"], row["organisation"]) not in served]
+    return {**lists, ROSTER_KEYS[1]: not_serving}
 
 
 def _is_same_person(row: Mapping[str, Any], other_row: Mapping[str, Any]) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from copy import copy
 from dataclasses import asdict
 from datetime import date
 from types import MappingProxyType
@@ -464,13 +463,15 @@ class BallotForm(ActForm):
         """Return the field in two parts: the two ways round of the chosen question, and the other questions."""
         chosen = self.pairs.get(self.sides.data or "") or next(iter(self.pairs.values()))
         tokens = {token for token, (question, _) in self.pairs.items() if question == chosen[0]}
-        likely = copy(self.sides)
-        likely.choices = {token: words for token, words in self.side_words.items() if token in tokens}
-        others = copy(self.sides)
-        others.choices = {token: words for token, words in self.side_words.items() if token not in tokens}
-        others.id = "other-sides"
-        others.errors = []
-        return likely, others
+        likely = self._build_part_of_sides(self.sides.id, tokens)
+        likely.errors = self.sides.errors
+        return likely, self._build_part_of_sides("other-sides", self.pairs.keys() - tokens)
+
+    def _build_part_of_sides(self, field_id: str, tokens: set[str]) -> RadioField:
+        part = RadioField(self.sides.label.text, id=field_id, name=self.sides.name, _form=self)
+        part.choices = {token: words for token, words in self.side_words.items() if token in tokens}
+        part.data = self.sides.data
+        return part
 
     def set_all_yes(self) -> None:
         """Set every vote to yes, so that only the other votes need marking."""

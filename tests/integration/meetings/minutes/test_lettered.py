@@ -14,10 +14,11 @@ def test_a_heading_above_decisions_gets_no_paragraph_and_lends_them_its_presente
     seeded = seed_minutes_summoned(db_session)
     common = {"actor": seeded.actor, "meeting": seeded.meeting}
     parent = agenda.add_item(db_session, **common, heading="Avtal", kind=ItemKind.INFORMATION, presenter="Ada Ek")
-    parent.position = 100
-    for position, heading in enumerate(("Hyra", "Städning"), start=101):
-        item = agenda.add_item(db_session, **common, heading=heading, clauses=["teckna avtalet"], subordinate=True)
-        parent.position = 100
+    under = [
+        agenda.add_item(db_session, **common, heading=heading, clauses=["teckna avtalet"], subordinate=True)
+        for heading in ("Hyra", "Städning")
+    ]
+    for position, item in enumerate([parent, *under], start=100):
         item.position = position
     db_session.flush()
 

@@ -152,14 +152,14 @@ def test_extract_has_one_row_for_a_member_recused_from_one_question():
     assert len(rows) == len(people)
 
 
-def test_substitute_serving_in_one_question_is_listed_once_in_an_extract():
+def test_substitute_serving_in_one_question_is_listed_as_present_for_the_rest_in_an_extract():
     serves = change(ChangeKind.SERVING, 2, 2, replaces_id=KARIN, question="lokalen")
     absence = change(ChangeKind.ABSENT, 2, 2, question="lokalen")
 
     extract_data = build_extract(board(person(KARIN, absence), person(ULLA, serves), person(CHAIR, attests=True)))
 
     ulla = [row["paragrafer"] for row in extract_data["beslutande"] if row["namn"] == "Ulla Marklén"]
-    assert (ulla, extract_data["ej_tjanstgorande"]) == (["del av § 58"], [])
+    assert (ulla, [row["paragrafer"] for row in extract_data["ej_tjanstgorande"]]) == (["del av § 58"], ["§ 57"])
 
 
 def test_departure_after_a_paragraph_is_noted_after_its_text():
