@@ -98,7 +98,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
         doubts=list_doubts(db.session(), [application.id]),
         application=application,
         d=context,
-        notes=[] if sent_letter else notes.list_letter_notes(session, decision.kind, context),
+        notes=[] if sent_letter else notes.list_letter_notes(session, decision, context),
         subject=f"letter:{application.id}",
         sent=sent_letter,
         kept_as_file=MailState.KEPT in states,

@@ -18,6 +18,7 @@ from app.funding.applications.documents import Context
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
+from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.text.notes import Answer, Note, NoteKind
@@ -28,7 +29,7 @@ def get_subject(application: Application) -> str:
     return f"agreement:{application.id}"
 
 
-def list_letter_notes(session: Session, kind: DecisionKind, context: Context) -> list[Note]:
+def list_letter_notes(session: Session, decision: ApplicationDecision, context: Context) -> list[Note]:
     """List what an unsent letter lacks. It assumes nothing: it prints the ruling, the application and the settings."""
     notes = []
     if context["overklagande"] and not get_charter(session).appeal_court:
@@ -36,7 +37,7 @@ def list_letter_notes(session: Session, kind: DecisionKind, context: Context) ->
         text = "Den som vill överklaga får inte veta vart överklagandet ska skickas."
         title = "Brevet anger ingen domstol"
         notes.append(Note("appeal_court", NoteKind.WARNING, title, text, ("Hur man överklagar",), answers=(answer,)))
-    if kind is DecisionKind.REJECT and not context["skal"]:
+    if decision.kind is DecisionKind.REJECT and not decision.reasons:
         notes.append(Note("reasons", NoteKind.WARNING, "Avslaget saknar skäl", "Ett avslag ska ha skäl."))
     return notes
 

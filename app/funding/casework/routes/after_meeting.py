@@ -128,7 +128,7 @@ def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) ->
 
 
 def _find_letter_obstacle(session: Session, decision: ApplicationDecision, context: Context) -> str:
-    return " ".join(f"{note.title}." for note in notes.list_letter_notes(session, decision.kind, context))
+    return " ".join(f"{note.title}." for note in notes.list_letter_notes(session, decision, context))
 
 
 def _find_obstacle(session: Session, application: Application, context: Context) -> str:
