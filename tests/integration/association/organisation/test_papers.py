@@ -139,7 +139,7 @@ def test_template_in_the_folder_is_used_until_the_office_removes_it(world, clien
 def test_only_the_office_changes_the_look(world, client, sign_in):
     sign_in(client, world.auditor)
 
-    assert "Logotyp och brevmall" not in client.get("/forbundet").words
+    assert "Logotyp och brevmall" not in client.get("/forbundet").text
     assert upload(client, logotype=LOGOTYPE).status_code == 403
 
 
