@@ -182,8 +182,9 @@ def _change_comment_state(
 def _get_version_or_404(day: date, version_id: int, permission: Permission) -> MinutesVersion:
     """Return a version of the day's meeting; 404 without the permission (rule O5)."""
     session = db.session()
+    meeting = agenda_queries.get_meeting_on(session, day)
     version = minutes.get_version(session, version_id)
-    if version.meeting.day != day or not require_actor().may(permission, version):
+    if version.meeting is not meeting or not require_actor().may(permission, version):
         raise NotFound
     return version
 
