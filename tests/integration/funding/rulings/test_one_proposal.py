@@ -192,6 +192,7 @@ def test_a_ruling_in_the_words_of_release_3_is_signed_and_read_as_it_was(db_sess
     assert former.clauses[0].endswith("140\xa0000\xa0kr under perioden 2017–2020, och i övrigt avslå den")
     item = get_item(db_session, application)
     item.ruling, item.clauses[0].text = former.to_json(), former.clauses[0]
+    del item.clauses[1:]  # the paragraph Skäl
     assert not find_difference(db_session, application).can_be_restored  # the office is asked to add the reason
 
     board.close_and_attest(db_session, world, board.summon_and_open(db_session, world, meeting))
