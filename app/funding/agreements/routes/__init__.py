@@ -53,7 +53,7 @@ from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
 from app.kernel.text.search_terms import try_parse_date
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import get_meeting
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision
@@ -339,7 +339,7 @@ def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
     """Store how the association pays, or add a day to the reporting plan, and return to the page that asked."""
     actor = require_actor()
     meeting_id = request.form.get("meeting", "")
-    meeting = db.session().get(Meeting, int(meeting_id)) if re.fullmatch("[0-9]{1,9}", meeting_id) else None
+    meeting = get_meeting(db.session(), int(meeting_id)) if re.fullmatch("[0-9]{1,9}", meeting_id) else None
     rhythm = request.form.get("rhythm", "")
     if rhythm in PAYMENT_WORDS:
         authorize(MANAGE_ASSOCIATION, None)

@@ -24,6 +24,9 @@ from app.kernel.core.money import format_kronor
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, join_words
 
+LETTER_TEMPLATE = "funding/agreements/_letter_document.html"
+AGREEMENT_TEMPLATE = "funding/agreements/_agreement_document.html"
+
 
 def get_subject(application: Application) -> str:
     return f"agreement:{application.id}"

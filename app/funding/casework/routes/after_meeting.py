@@ -100,7 +100,7 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     return replace(
         row,
         note=note,
-        preview=Preview("Läs beslutsmeddelandet", "funding/agreements/_letter_document.html", context),
+        preview=Preview("Läs beslutsmeddelandet", notes.LETTER_TEMPLATE, context),
         run=send,
         question=Question.OWN_LINES,
         # Without the last day to appeal, which a notice adds in an earlier turn of the same press.
@@ -208,8 +208,7 @@ def _build_agreement_row(
     # The notes are left out, since sending another agreement can answer them. What they are about is in the context.
     version = editing.content_version([context, note])
     margin = notes.list_agreement_notes(session, application, terms, back={"meeting": str(meeting.id)})
-    template = "funding/agreements/_agreement_document.html"
-    preview = Preview("Läs överenskommelsen", template, context, margin, notes.get_subject(application))
+    preview = Preview("Läs överenskommelsen", notes.AGREEMENT_TEMPLATE, context, margin, notes.get_subject(application))
     if preview.has_open_notes:
         note = f"Har obesvarade frågor. {notes.describe_payments(terms)} {note}"
     return replace(
