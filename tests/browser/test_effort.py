@@ -345,6 +345,7 @@ def lock_minutes(director):
 
 
 def sign(signer, klubba):
+    signer.page.locator("summary", has_text="Använd en autentiseringsapp").click()
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
     signer.fill("Kod från autentiseringsappen", strong.compute_totp_code(secret, compute_totp_counter(klubba.now())))
     signer.press("Justera protokollet §§ 1–13", "reservkoder")

@@ -106,6 +106,7 @@ def test_the_first_signature_of_all_is_three_pages_and_ends_at_the_minutes(walke
     page, history = walker(load_frozen_minutes, "Kent")
     page.goto(f"/sammantraden/{cycle.HELD}/justering")
     expect(page.get_by_role("heading", level=1)).to_contain_text("Justering av protokollet")
+    page.locator("summary", has_text="Använd en autentiseringsapp").click()
     fill_authenticator_code(page, page.locator(".secret-key code").inner_text().replace(" ", ""))
     page.get_by_role("button", name=re.compile("^Justera protokollet")).click()
     expect(page.get_by_text("Du har justerat protokollet.")).to_be_visible()

@@ -34,12 +34,13 @@ def replace_token(body: str, token: str) -> str:
     return re.sub(r"(?<=/inbjudan/)[\w-]+", token, body)
 
 
-def queue_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:
+def queue_invitation(session: Session, invitation: Invitation, *, link: str, by: str, offers_factor: bool) -> None:
     """Queue the invitation e-mail, which holds the only copy of the link."""
     email = render_email(
         "association/accounts/email/invitation.txt",
         association=queries.get_sender_name(session),
         inviter=by,
+        offers_factor=offers_factor,
         providers=queries.describe_password_alternatives(invitation.user),
         link=link,
         last_day=clock.local_date(invitation.expires_at),

@@ -79,6 +79,7 @@ class MemberBoard(NamedTuple):
     needs_board: bool
     board_id: int | None
     registrar_email: str | None
+    email: str
 
     @property
     def lacks_board(self) -> bool:
@@ -429,6 +430,7 @@ def _select_member_boards(*, day: date) -> Statement:
             has_board_duty(day).label("needs_board"),
             NoticeBoard.id.label("board_id"),
             NoticeBoard.registrar_email,
+            MemberOrganisation.email,
         )
         .outerjoin(NoticeBoard, in_force)
         .where(_not_ended_before(MemberOrganisation.left_on, day))

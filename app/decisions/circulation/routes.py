@@ -120,8 +120,5 @@ def _list_unreachable_members(minutes: SignedMinutes) -> Iterator[Row]:
             f"Protokollet till {join_words(member.name for member in members)}",
             "E-postadress saknas.",
             "Inte skickat",
-            actions=[
-                Action(f"Ange adress till {row.name}", url_for("association.edit_member", member_id=row.member_id))
-                for row in members
-            ],
+            actions=[Action("Ange medlemmarnas adresser", url_for("association.member_addresses"))],
         )

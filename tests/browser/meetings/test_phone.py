@@ -1,4 +1,4 @@
-"""On a phone the agenda, sending and signing come before any whole document."""
+"""On a phone the agenda and sending come before any whole document, and signing after it."""
 
 from dataclasses import replace
 from urllib.parse import urlsplit
@@ -87,17 +87,15 @@ def test_the_summons_is_sent_above_its_text(live_server, clock, open_page, enter
         expect(page.locator(".site-places [aria-current]")).to_be_in_viewport(ratio=0.98)
 
 
-def test_the_minutes_are_signed_above_their_text(live_server, clock, app, open_page, enter):
+def test_the_minutes_are_signed_below_their_text(live_server, clock, app, open_page, enter):
     page = open_page(live_server(load_frozen_minutes))
     enter(page, get_user(app, "Kent"))
 
     for screen in SCREENS:
         open_on(page, screen, f"/sammantraden/{cycle.HELD}/justering")
-        assert measure(page.locator("#justera"))[0] < 700
-        _, button_ends = measure(page.get_by_role("button", name="Justera protokollet"))
-        assert button_ends < min(measure(page.locator("#lydelsen"))[0], 1700)
+        text_begins, text_ends = measure(page.locator("article.document"))
+        assert text_begins < 700
+        assert text_ends < measure(page.locator("#justera"))[0]
         assert_all_steps_are_in_one_row(page)
-    page.get_by_role("link", name="Läs protokollet först").click()
-    expect(page.locator("#lydelsen")).to_be_in_viewport()
     page.get_by_role("link", name="Gå till justeringen").click()
     expect(page.locator("#justera")).to_be_in_viewport()

@@ -70,10 +70,10 @@ def import_people(director: Person) -> None:
 def enter_addresses(director: Person) -> None:
     director.start("Förbundet", "Ändra uppgifterna")
     director.press("Spara uppgifterna", postal_address="Box 1, 931 00 Älvsta", email="kansli@alvsta.example")
-    for member, address in REGISTRARS.items():
-        director.start("Förbundet", f"{member}s anslagstavla").press("Spara anslagstavlan", registrar_email=address)
-    for member, address in MEMBER_ADDRESSES.items():
-        director.start("Förbundet", f"{member}$").press("Spara medlemmen", email=address)
+    director.start("Förbundet", "Ändra adresser och registratorer")
+    registrars = {director.find_field(f"Registrator hos {name}"): address for name, address in REGISTRARS.items()}
+    emails = {director.find_field(f"E-postadress till {name}"): address for name, address in MEMBER_ADDRESSES.items()}
+    director.press("Spara adresserna", registrars | emails)
 
 
 def accept_invitation(person: Person) -> None:

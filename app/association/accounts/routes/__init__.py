@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import cast
 
 import flask
-from flask import Blueprint, Response, flash, render_template, request
+from flask import Blueprint, Response, flash, render_template, request, url_for
 from flask_login import login_user, logout_user
 from itsdangerous import BadSignature, URLSafeSerializer
 from sqlalchemy.exc import OperationalError
@@ -391,8 +391,12 @@ def _render_invitation(token: str, form: InvitationForm) -> ViewResponse:
         return render_template("association/accounts/invitation_lapsed.html", reason=format_error(error)), 410
     user = invitation.user
     link = {"kind": "invitation", "token": token, "next": request.args.get("next")}
+    next_url = link["next"]
+    if not next_url and services.is_offered_second_factor(db.session(), user):
+        next_url = url_for("accounts.second_factors", next=HOME)
     return form.render(
         "association/accounts/invitation.html",
+        action=url_for("accounts.use_invitation_post", token=token, next=next_url),
         name=user.person.name,
         email=user.email,
         link=link,

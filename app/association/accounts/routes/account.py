@@ -97,7 +97,13 @@ def second_factors() -> ViewResponse:
         factors=queries.load_second_factors(session, require_actor().user_id),
         asked_at_login=organisation.get_login_factor(session),
         limited=g.get("limited_login", False),
+        onward=_get_onward_url(),
     )
+
+
+def _get_onward_url() -> str:
+    """Return the page within the site that the user is on her way to, or ""."""
+    return domain.sanitize_redirect_url(request.args.get("next"), "")
 
 
 @pages.route(f"{_BASE}/kodapp/ny", methods=GET_POST)
@@ -195,7 +201,7 @@ def add_passkey() -> ViewResponse:
         codes = form.run_for_result(factors.add_passkey, actor=require_actor(), **form.service_kwargs)
         if codes is not None:
             return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
-    return form.render("association/accounts/passkey_add.html")
+    return form.render("association/accounts/passkey_add.html", onward=_get_onward_url())
 
 
 @pages.post(f"{_BASE}/passnyckel/fraga")

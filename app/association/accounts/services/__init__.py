@@ -19,8 +19,9 @@ from app.association.accounts.services.sessions import (
     record_audit,
     revoke_all_sessions,
 )
+from app.association.organisation import queries as organisation
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor
+from app.kernel.core.actor import BOARD_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.database.db import Base
@@ -154,10 +155,20 @@ def invite(
     link = build_link(token)
     actor_name = actor.name if actor else ""
     if send_email:
-        notifications.queue_invitation(session, invitation, link=link, by=actor_name)
+        offers_factor = is_offered_second_factor(session, user)
+        notifications.queue_invitation(session, invitation, link=link, by=actor_name, offers_factor=offers_factor)
     action = "invite_again" if is_reinvitation else "invite"
     record_audit(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
     return link
+
+
+def is_offered_second_factor(session: Session, user: User) -> bool:
+    """Return whether an invitation leads on to a passkey or an app: a new board member may soon have to sign."""
+    if user.is_activated:
+        return False
+    actor = organisation.load_seats(session, build_actor(user), clock.today())
+    is_board_member = bool(actor.coming_seats) or any(role in BOARD_ROLES for role, _ in actor.seats)
+    return is_board_member and not queries.has_second_factor(session, user.id)
 
 
 def invite_all(session: Session, *, actor: Actor, person_ids: Sequence[int]) -> list[tuple[str, str]]:

@@ -26,8 +26,10 @@ from app.association.organisation.domain.seats import (
 )
 from app.association.organisation.domain.settings import CHOICE_WORDS, SETTINGS, group_shown_settings
 from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
+from app.association.organisation.forms.addresses import AddressRow, create_address_fields, read_addresses
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.forms.settings import SettingsForm
+from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.features import choose_features
 from app.association.organisation.services.stepping_in import list_offers
 from app.config import COMMAND
@@ -121,12 +123,12 @@ def _list_unfilled_links(
             lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
         if not has_boards:
             lines.append(("Ingen anslagstavla är registrerad.", "#anslagstavlor"))
-        lines += _list_notice_board_gaps(members)
+        lines += _list_address_gaps(members)
     return [PanelLink(text, href, kind="coming") for text, href in lines]
 
 
-def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
-    """List the members that lack a notice board or a registrar's address, with where to add it."""
+def _list_address_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
+    """List the members that lack a notice board or an address, with where to add it."""
     gaps = []
     for row in members:
         if row.lacks_board:
@@ -134,7 +136,10 @@ def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tupl
             href = url_if_allowed("association.member_board", member_id=row.member_id)
         elif row.needs_board and not row.registrar_email:
             text = f"Registratorns e-postadress saknas för {row.member_name}."
-            href = url_if_allowed("association.edit_notice_board", board_id=row.board_id)
+            href = url_if_allowed("association.member_addresses")
+        elif not (row.email or row.registrar_email):
+            text = f"E-postadress saknas för {row.member_name}."
+            href = url_if_allowed("association.member_addresses")
         else:
             continue
         gaps.append((text, href or "#anslagstavlor"))
@@ -343,14 +348,18 @@ def _load_step_form(form: type[F], name: str) -> F:
 @pages.route("/kom-igang/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
 def set_up_check() -> ViewResponse:
-    """Show all set-up answers, ask for a password, and create the association."""
+    """Show all set-up answers, ask for the members' addresses and a password, and create the association."""
     _require_not_set_up()
     if not _may_set_up():
         return redirect_to("association.set_up")
     if any(step.name not in _get_saved_answers() for step in _STEPS):
         return _redirect_to_next_step()
-    form = forms.SetUpPasswordForm()
-    if form.validate_on_submit() and (login := form.run_for_result(_create_association, form)):
+    address_rows = [
+        AddressRow(position, name, party in domain.PARTIES_WITH_BOARD)
+        for position, (name, party) in enumerate(_collect_answers()["members"])
+    ]
+    form = forms.SetUpPasswordForm.with_fields(create_address_fields(address_rows))
+    if form.validate_on_submit() and (login := form.run_for_result(_create_association, form, address_rows)):
         start_session(login)  # also forgets the answers and the code
         return flash_and_redirect("Förbundet är skapat och du är inloggad.", "overview.index")
     features_form = _load_step_form(FeaturesForm, "delar")
@@ -363,6 +372,7 @@ def set_up_check() -> ViewResponse:
     return form.render(
         "association/organisation/set_up_check.html",
         steps=steps,
+        address_rows=address_rows,
         missing=missing,
         numbered=Numbered,
         used=list_labels(features),
@@ -383,18 +393,20 @@ def _collect_answers() -> dict[str, Any]:
     }
 
 
-def _create_association(session: Session, form: forms.SetUpPasswordForm) -> sessions.SignedInAs:
+def _create_association(
+    session: Session, form: forms.SetUpPasswordForm, address_rows: Sequence[AddressRow]
+) -> sessions.SignedInAs:
     """Create the association from the saved answers, set features, log in the director."""
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
     answers, features_form = _collect_answers(), _load_step_form(FeaturesForm, "delar")
     services.set_up(session, password=form.password.data or "", **answers)
     user = db.or_404(accounts.find_user_by_email(session, answers["director"].email))
+    actor = sessions.build_actor(user)
+    members = zip(queries.list_members(session), address_rows, strict=True)
+    save_addresses(session, actor=actor, addresses={member.id: read_addresses(form, row) for member, row in members})
     choose_features(
-        session,
-        actor=sessions.build_actor(user),
-        features=features_form.to_features(),
-        group_name=features_form.group_name.data or "",
+        session, actor=actor, features=features_form.to_features(), group_name=features_form.group_name.data or ""
     )
     return sessions.open_session(session, user, user_agent=request.user_agent.string)
 
@@ -470,11 +482,11 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
         text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
         tasks.append(Task(text=text, href=url_for("association.index")))
-    if (gaps := _list_notice_board_gaps(members)) and has_meetings:
+    if has_meetings and _list_address_gaps(members):
         tasks.append(
             Task(
-                text="Ange medlemmarnas anslagstavlor och registratorer",
-                href=gaps[0][1] if len(gaps) == 1 else url_for("association.index"),
+                text="Ange medlemmarnas adresser och registratorer",
+                href=url_for("association.member_addresses"),
                 rule="justeringen anslås hos varje kommun och region",
             )
         )

@@ -12,6 +12,12 @@ from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.seats import find_next_vacancy
+from app.association.organisation.forms.addresses import (
+    AddressesForm,
+    AddressRow,
+    create_address_fields,
+    read_addresses,
+)
 from app.association.organisation.forms.leaving import (
     create_later_seats_field,
     create_stepping_in_field,
@@ -22,6 +28,7 @@ from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
 from app.association.organisation.services import duties, leaving
+from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.stepping_in import propose_substitute_for_leaver
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -66,6 +73,23 @@ def _warn_of_remaining_seats(member_id: int, left_on: date | None) -> None:
     if names := sorted({seat.name for seat in remaining if seat.member_organisation_id == member_id}):
         text = f"{join_words(names)} har uppdrag för medlemmen efter {left_on}. Välj Någon slutar på personens sida."
         flash(text, "warning")
+
+
+@pages.route("/forbundet/medlemmar/adresser", methods=GET_POST)
+@requires(MANAGE_ASSOCIATION)
+def member_addresses() -> ViewResponse:
+    """Enter every member's address and registrar in one table."""
+    members = {member.member_id: member for member in queries.list_member_boards(db.session(), clock.today())}
+    rows = [AddressRow(key, member.member_name, member.board_id is not None) for key, member in members.items()]
+    emails = {row.email_field: members[row.key].email for row in rows}
+    registrars = {row.registrar_field: members[row.key].registrar_email for row in rows if row.has_registrar}
+    form = AddressesForm.with_fields(create_address_fields(rows), data=emails | registrars)
+    if form.validate_on_submit() and form.run_service(
+        save_addresses, actor=require_actor(), addresses={row.key: read_addresses(form, row) for row in rows}
+    ):
+        return flash_and_redirect("Adresserna är sparade.", "association.index")
+    without_board = {key for key, member in members.items() if member.lacks_board}
+    return form.render("association/organisation/addresses.html", rows=rows, without_board=without_board)
 
 
 @pages.post("/forbundet/medlemmar")

@@ -343,49 +343,10 @@ def record_signer_reading(session: Session, version: MinutesVersion, actor: Acto
         services.record_reading_separately(session, version=version, person_id=actor.person_id)
 
 
-def link_to_changes(session: Session, version: MinutesVersion, actor: Actor) -> PanelLink | None:
-    """Return a link saying what changed since the version that a signer last read, or None."""
+def find_version_read_before(session: Session, version: MinutesVersion, actor: Actor) -> MinutesVersion | None:
+    """Return the earlier version that a signer read last, if she has read any."""
     readings = queries.list_readings(session, version) if version.number > 1 else []
-    earlier = _find_last_read_version(readings, version, actor.person_id)
-    if earlier is None:
-        return None
-    changed = domain.describe_changed_places(domain.compute_fingerprints(earlier.data), version.data)
-    href = url_for("review.review", day=version.meeting.day, version_id=version.id)
-    return PanelLink(f"Du läste version {earlier.number}, och {changed}.", href)
-
-
-def list_own_comments(session: Session, version: MinutesVersion, actor: Actor) -> list[PanelLink]:
-    """Return links to the user's review comments on a version, with the replies to them."""
-    all_comments = queries.list_comments(session, version)
-    own_comments = [row for row in all_comments if row.person_id == actor.person_id]
-    if not own_comments:
-        return []
-    places = {
-        paragraph_id: number for number, paragraph_id in queries.map_paragraph_ids(session, version.meeting_id).items()
-    }
-    labels = {**domain.map_labels_by_place(version.data), domain.FRONT: "första sidan"}
-    links = []
-    for row in own_comments:
-        place = places.get(row.paragraph_id or 0, domain.FRONT)
-        later_comments = [
-            other for other in all_comments if other.id > row.id and other.paragraph_id == row.paragraph_id
-        ]
-        answers = [f"{other.written_by}: ”{other.text}”" for other in later_comments if other not in own_comments]
-        url_values: dict[str, Any] = {
-            "day": version.meeting.day,
-            "version_id": version.id,
-            "_anchor": f"granska-{place}",
-        }
-        links.append(
-            PanelLink(
-                f"Din kommentar om {labels.get(place, '')}",
-                url_for("review.review", **url_values),
-                note=" ".join([f"Du: ”{row.text}”", *answers]),
-                state="Inte avslutad" if row.open else "Avslutad",
-                kind="warning" if row.open else "done",
-            )
-        )
-    return links
+    return _find_last_read_version(readings, version, actor.person_id)
 
 
 def build_review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:

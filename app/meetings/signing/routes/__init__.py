@@ -31,6 +31,7 @@ from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
 from app.meetings.signing.forms import ApproveForm, FirstApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
 from app.meetings.signing.routes import new_app
+from app.meetings.signing.routes.notes import list_signer_notes
 from app.meetings.signing.services import methods
 
 if TYPE_CHECKING:
@@ -38,7 +39,7 @@ if TYPE_CHECKING:
 
     from app.documents.sealing.models import PdfExport
     from app.meetings.agenda.models import Meeting
-    from app.meetings.minutes.models import MinutesVersion
+    from app.meetings.minutes.models import MinutesVersion, UnsavedText
 
 pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
 
@@ -125,8 +126,9 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
     may_register = bool(waiting) and is_office
     document = queries.find_attested_document(session, version.id) if not waiting else None
     invalid_form = refused if refused and refused.summary_errors else None
+    unsaved = minutes.list_unsaved_texts(session, meeting.id) if is_office and is_whole_minutes else []
     html = render_template(
-        "meetings/signing/attestation.html",
+        "meetings/signing/sign.html" if version.waits_for(actor.person_id) else "meetings/signing/attestation.html",
         meeting=meeting,
         office=is_office,
         may_replace=bool(waiting) and actor.may(RELOCK_MINUTES, meeting),
@@ -145,16 +147,16 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         today=clock.today(),
         **_build_external_context(version, office=is_office),
         signed=version.signature_of(actor.person_id) is not None,
-        paper=_build_paper_form(refused, version) if may_register else None,
+        paper_form=_build_paper_form(refused, version) if may_register else None,
         printed=sealing.find_export(session, version.file_version_id, sealed=False) if may_register else None,
         returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
         again=UnlockForm.submitted_or_blank(refused, "las-upp-") if may_register and is_whole_minutes else None,
         document=document,
         sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
         invalid_form=invalid_form,
-        unsaved=minutes.list_unsaved_texts(session, meeting.id) if is_office and is_whole_minutes else [],
+        unsaved=unsaved,
         voided=minutes.list_voided_versions(session, meeting.id) if is_office and is_whole_minutes else [],
-        **_build_signer_context(version, refused),
+        **_build_signer_context(version, refused, unsaved),
     )
     return html, 422 if invalid_form else 200
 
@@ -184,7 +186,9 @@ def _build_external_context(version: MinutesVersion, *, office: bool) -> dict[st
     }
 
 
-def _build_signer_context(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
+def _build_signer_context(
+    version: MinutesVersion, refused: Form | None, unsaved: Sequence[UnsavedText]
+) -> dict[str, Any]:
     """Build the signing form's context for an awaited signer, and record their reading."""
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
@@ -203,8 +207,7 @@ def _build_signer_context(version: MinutesVersion, refused: Form | None) -> dict
         "sign": form,
         "factors": factors,
         "key": None if factors.can_sign else new_app.offer_key(),
-        "own_comments": review_routes.list_own_comments(session, version, actor),
-        "since": review_routes.link_to_changes(session, version, actor),
+        "notes": list_signer_notes(session, version, actor, unsaved),
         "d": build_signed_context(version),
     }
 

@@ -87,6 +87,7 @@ PAGE_SECTIONS = {
     "association.features": "kom-igang#kontrollera-inställningarna",
     "association.hand_over": "andringar#någon-slutar",
     "association.last_day": "andringar#någon-slutar",
+    "association.member_addresses": "kom-igang#ange-anslagstavlorna",
     "association.member_board": "kom-igang#ange-anslagstavlorna",
     "association.new_notice_board": "kom-igang#ange-anslagstavlorna",
     "association.board_size": "kom-igang#bekräfta-antalet-platser",

@@ -50,6 +50,29 @@ def test_invitation_is_emailed_and_its_link_shown_without_a_mail_server(
     assert "En inbjudan är skapad" in client.get(f"{REGISTER}/{bo.id}").words
 
 
+def test_a_board_member_is_offered_a_passkey_or_an_app_with_her_invitation(
+    client: HtmlClient, new_client: NewClient, db_session: Session, office: Actor, world: factory.World, outbox: Outbox
+) -> None:
+    member = factory.create_person(db_session, "Eva Ek")
+    factory.create_seat(db_session, member, Role.SUBSTITUTE, body=world.board)
+    landings = []
+    for person in (factory.create_person(db_session, "Ulf Ek"), member):
+        link = extract_link_path(invite(client, person, f"ek{person.id}@alvbygden.example"))
+        browser = new_client()
+        [action] = browser.get(link).tree.xpath("//main//form/@action")
+        passwords = {"password": NEW_PASSWORD, "again": NEW_PASSWORD}
+        landings.append(browser.post(action, data=passwords, follow_redirects=True))
+
+    assert ["en passnyckel eller en autentiseringsapp" in " ".join(mail.body.split()) for mail in outbox()] == [
+        False,
+        True,
+    ]
+    assert [page.request.path for page in landings] == ["/oversikt", "/mitt-konto/tvasteg"]
+    offer = landings[1]
+    assert offer.words.index("Lägg till en passnyckel") < offer.words.index("Lägg till en autentiseringsapp")
+    assert offer.tree.xpath("//a[normalize-space()='Senare']/@href") == ["/oversikt"]
+
+
 def test_with_a_mail_server_the_link_is_in_the_mail_only(make_app: Callable[..., Flask]) -> None:
     app = make_app(smtp_host="127.0.0.1", base_url="https://klubba.alvbygden.example/")
     with app.app_context():

@@ -30,6 +30,9 @@ def test_a_whole_association_shows_its_parts_and_lacks_nothing(
     assert "Dataskyddsombudets kontaktuppgifter saknas" in before
     assert "Förvaltningsrätten som beslut överklagas till saknas" in before
     assert "Anslagstavla saknas för Norrsele kommun" in before
+    assert "E-postadress saknas för Arbetsförmedlingen" in before
+    for member in world.members[:2]:
+        member.email = "kontor@myndighet.example"
     factory.create_member_boards(db_session, world)
     form = client.get("/forbundet/installningar").form() | {
         "data_protection_officer": "Siv Ek",

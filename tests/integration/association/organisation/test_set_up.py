@@ -52,6 +52,22 @@ def submit_all_steps(client: HtmlClient) -> None:
     submit_step(client, "du", **DIRECTOR)
 
 
+def test_the_members_addresses_are_asked_for_in_the_set_up(client: HtmlClient, db_session: Session) -> None:
+    submit_all_steps(client)
+    typed = {"email_0": "af@myndighet.example", "registrar_3": "registrator@alvby.example"}
+
+    submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD, **typed)
+
+    members = queries.list_member_boards(db_session, date.max)
+    assert [(member.email, member.registrar_email) for member in members] == [
+        ("af@myndighet.example", None),
+        ("", None),
+        ("", ""),
+        ("", "registrator@alvby.example"),
+        ("", ""),
+    ]
+
+
 @pytest.mark.parametrize("typed", ["Älvby kommun, Norrsele kommun", "- Älvby kommun;\n2. Norrsele kommun"])
 def test_member_list_is_split_on_common_separators(client: HtmlClient, typed: str) -> None:
     submit_step(client, "forbundet", **FACTS)

@@ -232,11 +232,13 @@ def test_rule_o3_sensitive_minutes_are_linked_to_and_members_wait_for_the_masked
 
 def test_a_member_whose_address_comes_later_gets_the_minutes_alone(db_session, world, as_user, outbox):
     cycle.create_attested_minutes(db_session, world, date(2017, 2, 24))
-    office, member_page = as_user(world.director), f"/forbundet/medlemmar/{world.members[0].id}"
+    office, member_page = as_user(world.director), "/forbundet/medlemmar/adresser"
     assert member_page in press(office, PAGE).text
     earlier = len(outbox())
 
-    office.post(member_page, data=office.get(member_page).form() | {"email": "kontor@myndighet.example"})
+    office.post(
+        member_page, data=office.get(member_page).form() | {f"email_{world.members[0].id}": "kontor@myndighet.example"}
+    )
     press(office, PAGE)
 
     assert [message.recipient for message in outbox()[earlier:]] == ["kontor@myndighet.example"]

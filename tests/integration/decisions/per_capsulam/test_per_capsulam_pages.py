@@ -81,7 +81,7 @@ def test_rule_pc_from_the_question_to_the_decision(office, new_client, sign_in, 
         assert "Svara på frågan per capsulam" in voter_browser.get("/oversikt").words
         assert "Vad de andra har svarat visas när" in voter_browser.get(question_url).words
         answer = voter_browser.get(f"{question_url}/svara")
-        assert "Lägg till en autentiseringsapp eller en passnyckel" in answer.words
+        assert "Lägg till en passnyckel eller en autentiseringsapp" in answer.words
         code = code_for(db_session, user)
         values = {"form": "yes", "matter": "yes", "password": PASSWORD, "code": code}
         if number == 0:

@@ -12,6 +12,7 @@ from app.meetings.minutes.services import freezing
 from app.meetings.review import queries
 from tests.factories import cycle
 from tests.integration.meetings.review.test_round import add_comment, build_actor, change_background, send_back
+from tests.support.paper import map_notes
 
 PAGE = "/sammantraden/2016-11-18/granskning"
 
@@ -208,20 +209,30 @@ def test_signing_page_shows_the_status_of_the_signers_comments(db_session, world
     _meeting, version, page = freeze_minutes(db_session, world)
     sign = "/sammantraden/2016-11-18/justering"
     chair, office = as_user(world.chair), as_user(world.director)
-    assert "Dina kommentarer" not in chair.get(sign).text
+    assert map_notes(chair.get(sign).text) == {}
     chair.post(f"{page}/kommentera", data={"place": "5", "text": "Beloppet är fel."})
     chair.post(f"{page}/kommentera", data={"place": "0", "text": "Vi började kl. 10."})
     office.post(f"{page}/kommentera", data={"place": "5", "text": "Det står så i beslutet."})
     resolved = queries.list_comments(db_session, version)[1]
     office.post(f"{PAGE}/kommentar/{resolved.id}/atgardad")
 
-    words = chair.get(sign).words
+    notes = map_notes(chair.get(sign).text)
 
-    comment_text = "Din kommentar om § 5 Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
-    assert comment_text + "Inte avslutad" in words
-    assert "Din kommentar om första sidan Du: ”Vi började kl. 10.” Avslutad" in words
-    assert "Justerar du nu gäller den som den står." in words
-    assert "Dina kommentarer" not in as_user(world.board_users[2]).get(sign).text
+    assert [(note.title, note.text) for note in notes.values()] == [
+        ("Din kommentar om första sidan", "Du: ”Vi började kl. 10.” Avslutad."),
+        (
+            "Din kommentar om § 5",
+            (
+                "Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
+                "Inte avslutad. Justerar du nu gäller texten som den står."
+            ),
+        ),
+    ]
+    assert notes["comments:5"].links == {"Svara på kommentaren": f"{page}#granska-5"}
+    assert [note.title for note in map_notes(office.get(sign).text).values()] == ["Din kommentar om § 5"]
+    assert [note.title for note in map_notes(as_user(world.board_users[2]).get(sign).text).values()] == [
+        "Kommentar om § 5"
+    ]
 
 
 def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(db_session, world, as_user):

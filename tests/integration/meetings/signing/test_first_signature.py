@@ -77,6 +77,23 @@ def test_three_pages_and_one_password_lead_from_the_email_to_a_signature(db_sess
     assert get_signature(db_session, chair_id).assurance == "login_totp"
 
 
+def test_the_signer_reads_first_and_is_offered_the_passkey_before_the_app(client, chair_id, newest_link):
+    page = choose_password(client, newest_link(chair_id))
+
+    order = ["Justering och anslag", "Något är fel i protokollet", "Använd en passnyckel", "Kod från autent"]
+    positions = [page.words.rindex(words) for words in order]
+    assert positions == sorted(positions)
+    assert page.tree.xpath("//article/following-sibling::*[@id='justera']//details[not(@open)]//img[@class='qr']")
+    [passkey_url] = page.tree.xpath("//a[.='Använd en passnyckel']/@href")
+    assert client.get(passkey_url).tree.xpath("//a[normalize-space()='Avbryt']/@href") == [f"{PAGE}#justera"]
+    assert sign(client, page, code="abcdef").tree.xpath("//details[@open]//img[@class='qr']")
+
+    sign(client, page)
+
+    for path in (PAGE, "/sammantraden/2016-11-18/protokoll"):
+        assert "Gå till justeringen" not in client.get(path).words
+
+
 def test_the_link_and_a_password_sign_nothing_without_the_right_code(db_session, client, chair_id, newest_link):
     page = choose_password(client, newest_link(chair_id))
 

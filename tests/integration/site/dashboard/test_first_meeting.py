@@ -162,7 +162,7 @@ def test_a_new_association_meets_no_false_alarm(new_client, db_session, clock, o
     }
     assert tasks == {
         "Maja": [
-            "Ange medlemmarnas anslagstavlor och registratorer",
+            "Ange medlemmarnas adresser och registratorer",
             "Bekräfta antalet ordinarie platser i styrelsen",
             "Skicka kallelsen till sammanträdet ons 24 feb 2027",
             "Svara på kallelsen till sammanträdet ons 24 feb 2027",

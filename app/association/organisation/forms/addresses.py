@@ -1,0 +1,40 @@
+"""The table of the members' addresses, on its own page and in the set-up."""
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from app.association.organisation.services.addresses import Addresses
+from app.kernel.http.forms import EmailField, Form, InlineConflictForm
+
+
+class AddressRow(NamedTuple):
+    """A member in the table. ``key`` is its id, or its position while the association is set up."""
+
+    key: int
+    name: str
+    has_registrar: bool
+
+    @property
+    def email_field(self) -> str:
+        return f"email_{self.key}"
+
+    @property
+    def registrar_field(self) -> str:
+        return f"registrar_{self.key}"
+
+
+class AddressesForm(InlineConflictForm):
+    """Every member's addresses; the fields come from ``create_address_fields``."""
+
+    has_independent_values = True
+
+
+def create_address_fields(rows: Sequence[AddressRow]) -> dict[str, Any]:
+    emails = {row.email_field: EmailField(f"E-postadress till {row.name}") for row in rows}
+    registrars = {row.registrar_field: EmailField(f"Registrator hos {row.name}") for row in rows if row.has_registrar}
+    return emails | registrars
+
+
+def read_addresses(form: Form, row: AddressRow) -> Addresses:
+    registrar_email = (form[row.registrar_field].data or "") if row.has_registrar else None
+    return Addresses(form[row.email_field].data or "", registrar_email)

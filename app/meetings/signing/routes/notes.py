@@ -1,0 +1,95 @@
+"""What a signer is told in the margin: changes since she read, comments, and what the office has left or confirmed."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.text.notes import Answer, Note, NoteKind
+from app.meetings.minutes.models import MinutesVersion, UnsavedText
+from app.meetings.minutes.queries.treatments import list_confirmations
+from app.meetings.review import domain as review
+from app.meetings.review import queries as review_queries
+from app.meetings.review.models import ReviewComment
+from app.meetings.review.routes import find_version_read_before
+
+
+def list_signer_notes(
+    session: Session, version: MinutesVersion, actor: Actor, unsaved: Sequence[UnsavedText]
+) -> list[Note]:
+    """List the notes beside a frozen version. None of them refuses a signature."""
+    return [
+        *_list_changes(session, version, actor),
+        *_list_comments(session, version, actor),
+        *_list_confirmed_wordings(session, version),
+        *(_build_unsaved_note(version, draft) for draft in unsaved),
+    ]
+
+
+def _build_note(version: MinutesVersion, topic: str, place: int, title: str, text: str, link: str = "") -> Note:
+    """Build a note at a §, or above the document for the front page. ``link`` leads to that place in the review."""
+    number = review.map_labels_by_place(version.data).get(place, "").replace("§", "").strip()
+    within = "" if place == review.FRONT else "p" + number.replace(" ", "-").replace("/", "-")
+    href = url_for("review.review", day=version.meeting.day, version_id=version.id, _anchor=f"granska-{place}")
+    answers = (Answer(link, href),) if link else ()
+    return Note(f"{topic}:{place}", NoteKind.WARNING, title, text, within=within, answers=answers)
+
+
+def _format_place(version: MinutesVersion, place: int) -> str:
+    return review.map_labels_by_place(version.data).get(place, review.FRONT_WORDS).lower()
+
+
+def _list_changes(session: Session, version: MinutesVersion, actor: Actor) -> Iterator[Note]:
+    earlier = find_version_read_before(session, version, actor)
+    if earlier is None:
+        return
+    places = review.list_changed_places(review.compute_fingerprints(earlier.data), version.data)
+    if not places:
+        text = f"Du läste version {earlier.number}, och inget har ändrats sedan dess."
+        yield _build_note(version, "unchanged", review.FRONT, "Texten är densamma", text)
+    for place in places:
+        text = f"Du läste version {earlier.number}, och {_format_place(version, place)} har ändrats sedan dess."
+        yield _build_note(
+            version, "changed", place, f"Ändring i {_format_place(version, place)}", text, "Jämför lydelserna"
+        )
+
+
+def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> Iterator[Note]:
+    """Yield the comments at each place where one is open, or where the signer has written."""
+    comments = review_queries.list_comments(session, version)
+    if not comments:
+        return
+    paragraph_ids = review_queries.map_paragraph_ids(session, version.meeting_id)
+    places = {paragraph_id: number for number, paragraph_id in paragraph_ids.items()}
+    threads: dict[int, list[ReviewComment]] = defaultdict(list)
+    for comment in comments:
+        threads[places.get(comment.paragraph_id or 0, review.FRONT)].append(comment)
+    for place, thread in threads.items():
+        has_written = any(comment.person_id == actor.person_id for comment in thread)
+        is_open = any(comment.open for comment in thread)
+        if not (has_written or is_open):
+            continue
+        title = f"{'Din kommentar' if has_written else 'Kommentar'} om {_format_place(version, place)}"
+        lines = [f"{'Du' if row.person_id == actor.person_id else row.written_by}: ”{row.text}”" for row in thread]
+        lines.append("Inte avslutad. Justerar du nu gäller texten som den står." if is_open else "Avslutad.")
+        yield _build_note(version, "comments", place, title, "\n".join(lines), "Svara på kommentaren")
+
+
+def _list_confirmed_wordings(session: Session, version: MinutesVersion) -> Iterator[Note]:
+    labels = review.map_labels_by_place(version.data)
+    for place, sentence in list_confirmations(session, version.meeting_id).items():
+        if place in labels:
+            yield _build_note(version, "confirmed", place, f"Bekräftat om {labels[place]}", sentence)
+
+
+def _build_unsaved_note(version: MinutesVersion, draft: UnsavedText) -> Note:
+    dismiss_url = url_for("minutes.dismiss_unsaved", day=version.meeting.day, number=draft.id)
+    return Note(
+        f"unsaved:{draft.id}",
+        NoteKind.WARNING,
+        f"{draft.written_by} har skrivit text som inte är sparad",
+        f"I ”{draft.paragraph.heading}”. Texten är inte med i protokollet:\n{draft.text}",
+        answers=(Answer("Ta bort texten", dismiss_url, is_post=True),),
+    )
