@@ -1,19 +1,24 @@
 """What a signer is told in the margin: changes since she read, comments, and what the office has left or confirmed."""
 
+from __future__ import annotations
+
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.meetings.minutes.models import MinutesVersion, UnsavedText
 from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
-from app.meetings.review.models import ReviewComment
 from app.meetings.review.routes import find_version_read_before
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import MinutesVersion, UnsavedText
+    from app.meetings.review.models import ReviewComment
 
 
 def list_signer_notes(

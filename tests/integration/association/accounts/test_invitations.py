@@ -51,8 +51,14 @@ def test_invitation_is_emailed_and_its_link_shown_without_a_mail_server(
 
 
 def test_a_board_member_is_offered_a_passkey_or_an_app_with_her_invitation(
-    client: HtmlClient, new_client: NewClient, db_session: Session, office: Actor, world: factory.World, outbox: Outbox
+    client: HtmlClient,
+    new_client: NewClient,
+    db_session: Session,
+    sign_in: Callable[..., object],
+    world: factory.World,
+    outbox: Outbox,
 ) -> None:
+    sign_in(client, world.director)
     member = factory.create_person(db_session, "Eva Ek")
     factory.create_seat(db_session, member, Role.SUBSTITUTE, body=world.board)
     landings = []
