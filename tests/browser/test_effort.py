@@ -253,8 +253,8 @@ def submit_application(applicant, klubba):
 
 def ask_for_opinions(director):
     director.menu("Översikt")
-    director.link(f"Registrera ansökan {INITIATIVE}")
-    director.press("Registrera och välj beredning")
+    director.link(f"Gå igenom ansökan {INITIATIVE}")
+    director.press("Gå vidare till beredning")
     director.fill("Gruppens möte", "2027-02-10")
     director.press("Be gruppen bereda ansökan")
 

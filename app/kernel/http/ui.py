@@ -21,6 +21,7 @@ from app.kernel.http import editor_library, moved_scripts
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentContext, ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
+from app.kernel.text import link_acts
 from app.kernel.text.clauses import get_att_word
 from app.kernel.text.note_placement import annotate
 from app.kernel.text.notes import format_notes_heading
@@ -101,15 +102,16 @@ def nowrap_dates(text: object) -> Markup:
 
 def event_rows(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
     """Convert audit log entries for the ``event_list`` macro, with the texts they replaced."""
+    wordings = ((entry, *link_acts.shorten(entry.actor_name, entry.sentence)) for entry in entries)
     return [
         {
             "when": date_and_time(entry.at),
             "iso": entry.at.isoformat(),
-            "who": entry.actor_name,
-            "text": entry.sentence,
+            "who": who,
+            "text": sentence,
             "replaced": entry.details.get("replaced", ()),
         }
-        for entry in entries
+        for entry, who, sentence in wordings
     ]
 
 

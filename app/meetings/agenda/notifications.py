@@ -179,6 +179,7 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
         summons=mailing.context,
         kind=SUMMONS_WORDS[mailing.kind],
         body_genitive=format_genitive(meeting.body.name),
+        body_in_sentence=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_time(meeting),
         is_new_time=_is_new_time(meeting, mailing),
         is_revised=mailing.kind is SummonsKind.REVISED,

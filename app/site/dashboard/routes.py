@@ -33,6 +33,7 @@ from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.reader import queries as reader
 from app.site.dashboard import domain, queries
+from app.site.dashboard.domain import effects
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -72,7 +73,8 @@ def index() -> ViewResponse:
         "site/dashboard/index.html",
         stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
         faults=startup.find_problems(settings()) if _can_check_installation() else [],
-        mail_fault=_find_mail_fault() if _can_check_installation() else "",
+        mail_fault=_find_mail_fault() if _can_check_installation() else None,
+        describe_effect=effects.describe_effect,
         can_check_installation=_can_check_installation(),
         steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
@@ -99,11 +101,11 @@ def index() -> ViewResponse:
     )
 
 
-def _find_mail_fault() -> str:
+def _find_mail_fault() -> effects.MailFault | None:
     """Say what keeps e-mail from working. This is the one warning of it; a page that sends only states the effect."""
     if not settings().smtp_host:
-        return "Ingen e-postserver är inställd"
-    return "" if has_public_address() else "Klubba har ingen publik adress"
+        return effects.NO_MAIL_SERVER
+    return None if has_public_address() else effects.NO_PUBLIC_ADDRESS
 
 
 def _list_first_steps(session: Session) -> list[dict[str, Any]]:
@@ -261,7 +263,8 @@ def _format_group_heading(group: domain.TaskGroup, next_meeting_on: date | None)
 @requires(domain.CHECK_INSTALLATION)
 def installation() -> ViewResponse:
     """Show the result of the last installation health check."""
-    return render_template("site/dashboard/installation.html", report=heartbeat.load_report(db.session()))
+    report = heartbeat.load_report(db.session())
+    return render_template("site/dashboard/installation.html", report=report, describe_effect=effects.describe_effect)
 
 
 @pages.post("/oversikt/kontroll")

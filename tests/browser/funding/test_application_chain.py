@@ -203,7 +203,7 @@ def register(helena):
     helena.link("Granska kompletteringen", "")
     helena.expect_text("En extern utvärderare följer insatsen från start.")
     open_application(helena)
-    helena.press("Registrera ansökan", NAME)
+    helena.press("Markera som komplett", NAME)
 
 
 def give_to_the_group(helena):

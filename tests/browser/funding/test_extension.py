@@ -105,7 +105,7 @@ def apply_for_extension(fatima):
 
 def propose(helena):
     open_the_change(helena)
-    helena.press("Registrera ansökan", NAME)
+    helena.press("Markera som komplett", NAME)
     helena.link("Lämna till beredning", "Lämna till beredning")
     helena.link("Till styrelsen utan beredning", "Till styrelsen utan beredning")
     helena.fill("Skäl", "Inga nya medel söks.")

@@ -58,6 +58,8 @@ def test_dashboard_shows_overdue_tasks_and_failed_health_checks(
     enter(page, Role.DIRECTOR)
 
     page.goto("/oversikt")
+    expect(page.get_by_text("Klubba kan inte göra PDF:er.")).to_be_visible()
+    page.get_by_text("Teknisk information").first.click()
     expect(page.get_by_text("LibreOffice saknas: inga PDF:er kan göras.")).to_be_visible()
     looks_with_scripts(page)
     page.get_by_role("link", name="Visa driftstatus").click()

@@ -66,8 +66,8 @@ def apply(applicant: Person, call: str, application: Application) -> None:
 def ask_the_group(director: Person, applications: list[Application], meets_on: str) -> None:
     first, *others = applications
     for application in others:
-        director.start(f"Registrera ansökan {application.name}").press("Registrera ansökan")
-    director.start(f"Registrera ansökan {first.name}").press("Registrera och välj beredning")
+        director.start(f"Gå igenom ansökan {application.name}").press("Markera som komplett")
+    director.start(f"Gå igenom ansökan {first.name}").press("Gå vidare till beredning")
     also = {"others": [application.name for application in others]} if others else {}
     director.press("Be gruppen bereda ansökan", also, meets_on=meets_on)
 

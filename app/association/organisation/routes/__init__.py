@@ -510,4 +510,4 @@ def _describe_ending_seats(names: list[str], last_day: date, seats: Sequence[que
             place = "ersättare" if ending.role is Role.SUBSTITUTE else "ledamot"
             return f"Begär att {ending.member_organisation} utser en ny {place} i styrelsen"
         return f"Begär att en efterträdare till {names[0]} utses i styrelsen"
-    return f"Begär att {len(names)} nya utses i styrelsen: uppdragen löper ut"
+    return "Be medlemmarna utse ledamöter och ersättare för nästa period"

@@ -41,7 +41,7 @@ SENTENCES = {
     "authority.before_corrected": "Beslutet som rättas fattades den {day}. Rättelsen kan inte vara äldre än så.",
     "authority.nothing_corrected": "Fälten säger detsamma som beslutet som gäller. Ändra det som blev fel.",
     "authority.not_ready": (
-        "Ärendet är inte färdigberett. Registrera ansökan, och avsluta den beredning eller komplettering som pågår."
+        "Ärendet är inte färdigberett. Gå igenom ansökan, och avsluta den beredning eller komplettering som pågår."
     ),
     "authority.board_is_asked": (
         "Styrelsen har en fråga per capsulam om ärendet som väntar på svar. Vänta tills den är avgjord, "

@@ -73,7 +73,7 @@ använts betalas tillbaka.
 - Deltagare redovisas som antal, kvinnor och män var för sig. Inga personuppgifter lämnas till \
 förbundet.
 - Ändringar av syfte, budget eller tid beslutas av styrelsen innan de görs.
-- Utbetalning väntar så länge en rapport som har förfallit saknas."""
+- Inget betalas ut medan en rapport är försenad."""
 
 CANCELLING_TERMS = (
     "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och insatsägaren lämnar inga rapporter."

@@ -177,9 +177,9 @@ _READ_OPINIONS = NextStep(
 _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
         NextStep(
-            "Registrera ansökan",
+            "Markera som komplett",
             "applications.register",
-            "Gå igenom vad som saknas. Är ansökan komplett registrerar du den för beredning.",
+            "Gå igenom vad som saknas. En komplett ansökan går vidare till beredning.",
             post=True,
         ),
         _ASK,

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain import format_genitive
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Application, Opinion, Preparation
@@ -25,6 +26,7 @@ from app.kernel.core.actor import Actor, is_auditor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, editing
+from app.kernel.text import link_acts
 
 
 def require_open_round(preparation: Preparation | None) -> Preparation:
@@ -188,7 +190,7 @@ def _get_writable_opinion(session: Session, actor: Actor | LinkHolder, opinion_i
 def _attribute_log_entry(actor: Actor | LinkHolder, log_text: str) -> tuple[Actor | None, str]:
     """Return the audit log's actor and text; a link holder is not a logged-in user."""
     if isinstance(actor, LinkHolder):
-        return None, f"registrerade att {actor.name} {log_text} via sin personliga länk"
+        return None, link_acts.format_sentence(actor.name, log_text)
     return actor, log_text
 
 
@@ -217,7 +219,7 @@ def _lock_opinion(
     opinion.sent_at = clock.now()
     member = opinion.organisation
     is_opinion = event is OpinionEvent.SEND
-    log_text = f"lämnade yttrandet från {member}" if is_opinion else f"anmälde jäv för {member}"
+    log_text = f"lämnade {format_genitive(member)} yttrande" if is_opinion else f"anmälde jäv för {member}"
     user, log_text = _attribute_log_entry(actor, log_text)
     audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
     record_audit(session, user, application, f"opinion_{event}", log_text, member=member)

@@ -82,8 +82,9 @@ _DAY_OF_THE_LIST = rf"(?i)(?:uppdater|revider|senast|född|beslut)\w*:? (?:den )
 _LAST_DAY = rf"(?i)(?:(?:{_DAY}) ?[-\t;,]+|\b(?:{_UNTIL}):?) ?(?:den )?(?P<it>{_DAY})(?!\d)"
 _REPLACED = rf"(?i:ersättare för|efter|ersätter) (?P<it>{_WORD} {_PARTICLE}{_WORD})"
 _NAME = re.compile(rf"(?<![\w'’]){_PARTICLE}{_WORD}(?: {{1,2}}{_PARTICLE}{_WORD})*")
+POLITICAL_PARTY = r"\((?:S|M|C|L|V|KD|MP|SD|FI|-)\)"
 _NO_NAME = (
-    rf"{re.escape(MASKED)}|\((?:S|M|C|L|V|KD|MP|SD|FI|-)\)|\b\d{{3}} ?\d\d {_WORD}(?![\w-])"
+    rf"{re.escape(MASKED)}|{POLITICAL_PARTY}|\b\d{{3}} ?\d\d {_WORD}(?![\w-])"
     rf"|\b{_WORD}(?:gatan|vägen) \d+|\b(?i:\w*förbund(?:et|ets)?|finsam)\b(?: (?:i )?{_WORD})*"
     r"|\b(?i:tel(?:efon)?(?:nr|nummer)?|tfn|mob(?:il)?\w{0,7}|e-?post\w*|e-?mail|mejl|namn|till"
     r"|från|kopia|hej|hälsningar|mvh|mandat\w*|adress\w*|kontakt\w*|förtroendevalda|uppdaterad"

@@ -11,6 +11,7 @@ from itertools import groupby
 from typing import Any
 
 from app.imports.existing_data.domain import flow, grant_facts, times
+from app.imports.existing_data.domain.mentions import POLITICAL_PARTY
 from app.imports.existing_data.domain.origins import Layout, Origin, Passage
 from app.imports.existing_data.domain.rows import Group, ImportRow, Type, format_row_fields
 from app.imports.existing_data.domain.source import (
@@ -117,7 +118,8 @@ class Usage:
         if cell.origin not in self._partly_read:
             return cell.text
         cell, read_words = self._partly_read[cell.origin]
-        text, rests = fold_for_search(cell.text), []
+        text = re.sub(POLITICAL_PARTY, "", fold_for_search(cell.text), flags=re.IGNORECASE)  # never imported
+        rests = []
         words = list(re.finditer(r"\w+", text))
         for is_read, run in groupby(words, lambda word: word[0].lower() in read_words):
             matches = list(run)

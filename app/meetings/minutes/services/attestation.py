@@ -191,7 +191,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
         actor=actor,
         meeting=agenda_queries.get_meeting(session, version.meeting_id),
         event=MeetingEvent.ATTEST,
-        sentence=f"justerade som den sista, och protokollet {facts.span} är därmed justerat",
+        sentence=f"justerade sist. Protokollet {facts.span} är justerat",
     )
     _register_minutes(session, actor, facts, version)
     attested(session, actor, attested_minutes)

@@ -438,7 +438,7 @@ def on_attested_immediately(session: Session, actor: Actor | None, attested_minu
     facts = queries.load_minutes(session, attested_minutes.meeting_id)
     paragraph = session.get_one(Paragraph, version.paragraph_id)
     paragraph_facts = facts.by_id(paragraph.id)
-    sentence = f"justerade som den sista, och {paragraph_facts.label} är därmed omedelbart justerad"
+    sentence = f"justerade sist. {paragraph_facts.label} är omedelbart justerad"
     access.record_audit(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
     content = f"Omedelbart justerad {paragraph_facts.label}, justerad"
     _register_version(session, actor, facts.case_id, version, content)

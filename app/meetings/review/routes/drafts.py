@@ -11,7 +11,7 @@ from app.association.accounts.domain import sanitize_redirect_url
 from app.association.accounts.services.send_check import check_before_send
 from app.kernel.core.actor import Actor, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.settings import has_public_address, settings
+from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
@@ -71,12 +71,6 @@ def send_draft(day: date) -> ViewResponse:
     form.flash_errors()
     if names and not settings().smtp_host:
         flash(f"Hämta utkastet som Word och skicka det själv till {join_words(names)}.", "info")
-    elif names and not has_public_address():
-        flash(
-            f"Utkastet är skickat till {join_words(names)}, men Klubba har ingen publik adress. "
-            "Länken fungerar bara för den som når servern.",
-            "warning",
-        )
     elif names:
         flash(f"Utkastet är skickat till {join_words(names)}.", "success")
     target = sanitize_redirect_url(request.form.get("next"), url_for("review.draft", day=day))

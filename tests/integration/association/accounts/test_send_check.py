@@ -27,18 +27,18 @@ def test_recipients_need_an_address_and_a_login_or_a_link(db_session, world):
 
 
 @pytest.mark.parametrize(
-    ("fault", "warnings"),
+    ("fault", "warnings", "is_stated"),
     [
-        ({}, 0),
-        ({"has_mail_server": False}, 0),
-        ({"has_public_address": False}, 0),
-        ({"without_address": ("Åsa",), "locked_out": ("Bo",)}, 2),
+        ({}, 0, False),
+        ({"has_mail_server": False}, 0, True),
+        ({"has_public_address": False}, 0, False),  # said once, on Översikt
+        ({"without_address": ("Åsa",), "locked_out": ("Bo",)}, 2, True),
     ],
 )
-def test_each_fault_is_stated_and_only_those_of_recipients_warn(app, fault, warnings):
+def test_each_fault_is_stated_and_only_those_of_recipients_warn(app, fault, warnings, is_stated):
     check = SendCheck(has_mail_server=True, has_public_address=True, without_address=(), locked_out=())
     source = '{% from "components/sending.html" import send_warnings %}{{ send_warnings(check) }}'
     with app.test_request_context():
         html = render_template_string(source, check=replace(check, **fault))
     assert html.count("notice-heading") == warnings
-    assert bool(html.strip()) is bool(fault)
+    assert bool(html.strip()) is is_stated

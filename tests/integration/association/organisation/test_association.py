@@ -43,7 +43,7 @@ def test_a_whole_association_shows_its_parts_and_lacks_nothing(
     assert page.heading == "Förbundet"
     for words in ("222000-0000", "Norrsele kommun", "10 uppdrag", "LSG", "Rolf Revelj revisor"):
         assert words in page.words
-    assert "Alla parter är medlemmar" in page.words
+    assert "Det här saknas" not in page.words
 
 
 def test_rule_warnings_are_shown_on_the_association_page(

@@ -9,6 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
 from app.association.register import queries as register
+from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
@@ -65,6 +66,16 @@ def plan_board_meetings(session, world, *days):
 
 
 class TestSubmit:
+    def test_the_office_is_told_by_email(self, db_session, world, fatima, applicant, clock, outbox):
+        application = create_application_for(db_session, fatima)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
+        clock.move(minutes=11)
+
+        arrivals.send_arrival_digest(db_session)
+
+        recipients = {email.recipient for email in outbox() if email.heading.startswith("Ny ansökan: ")}
+        assert recipients == {world.director.person.email, world.administrator.person.email}
+
     def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(self, db_session, fatima, applicant, outbox):
         application = create_application_for(db_session, fatima)
 

@@ -223,7 +223,7 @@ def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(db_ses
     send_opinion_for_member(db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt.")
 
     messages = [entry.sentence for entry in audit_log.list_entries(db_session, application)]
-    assert messages[0] == "lämnade yttrandet från Arbetsförmedlingen"
+    assert messages[0] == "lämnade Arbetsförmedlingens yttrande"
     assert not any("vstyrk" in message or "dyrt" in message for message in messages)
 
 

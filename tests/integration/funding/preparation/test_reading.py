@@ -138,7 +138,9 @@ def test_one_email_leads_through_the_meeting_with_a_receipt_for_each(client, as_
     assert [list_messages(db_session, application) for application in three] == [[], [], []]
     office = as_user(world.director)
     for address in (page_url(three[0]), "/oversikt/nytt"):
-        assert "lämnade yttrandet från Arbetsförmedlingen via sin personliga länk" in office.get(address).words
+        words = office.get(address).words
+        assert f"{sent[0].given_by} lämnade Arbetsförmedlingens yttrande" in words
+        assert "Klubba registrerade att" not in words
 
 
 def test_a_link_keeps_what_is_open_and_loses_what_is_closed_or_secret(client, db_session, world, three):

@@ -120,7 +120,7 @@ def test_guest_added_later_is_flagged_and_gets_a_first_summons(
     emails_by_recipient = {email.recipient: email for email in outbox()[before:]}
     guest_email = emails_by_recipient.pop("siv@revision.example")
     assert guest_email.heading.startswith("Kallelse: ")
-    assert "Du kallas till sammanträde." in guest_email.body
+    assert "Du kallas till styrelsens sammanträde.\n\n" in guest_email.body
     assert "Det här är nytt" not in guest_email.body
     assert {email.heading.partition(":")[0] for email in emails_by_recipient.values()} == {"Reviderad kallelse"}
     assert "Skicka en reviderad kallelse" not in office.get("/oversikt").words

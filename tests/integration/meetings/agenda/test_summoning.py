@@ -245,7 +245,7 @@ def test_a_revised_summons_marks_what_changed(db_session, world, director, seed,
     assert [i["nr"] for i in data["arenden"] if i["andrad"]] == ["10"]
     assert data["andringar"] == ["Ärende 10, SUS-stödjare för Norrland: förslaget till beslut är ändrat."]
     body = outbox()[-1].body
-    assert "Kallelsen är ändrad." in body or "Du får" in body
+    assert "Kallelsen till styrelsens sammanträde är ändrad." in body or "Du får" in body
     assert "- Ärende 10" in body
 
 

@@ -139,7 +139,9 @@ def test_rule_imm_decision_is_registered_on_its_case_once(db_session, world):
     assert list_record_texts(db_session, "Beslut") == [decision]
     assert list_record_texts(db_session, "Omedelbart")[-1] == f"Omedelbart justerad {paragraph.label}, justerad"
     log_messages = [e.sentence for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))]
-    assert any("därmed omedelbart justerad" in sentence for sentence in log_messages)
+    assert any(
+        sentence.startswith("justerade sist. §") and "är omedelbart justerad" in sentence for sentence in log_messages
+    )
 
     minutes_version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):

@@ -152,7 +152,13 @@ def test_a_new_association_meets_no_false_alarm(new_client, db_session, clock, o
     ]
     assert {name: person.warnings for name, person in people.items()} == {
         "Maja": [
-            ("/oversikt", "Ingen e-postserver är inställd Visa driftstatus"),
+            (
+                "/oversikt",
+                (
+                    "Ingen e-postserver är inställd Kallelser och annan e-post når ingen. "
+                    "Be den som sköter driften om hjälp. Visa driftstatus"
+                ),
+            ),
             (f"{MEETING}/dagordning", "Ärende 5 har inget förslag till beslut"),
             RECOVERY_CODES,
         ],

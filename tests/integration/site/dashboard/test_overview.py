@@ -119,7 +119,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
     clock.stop("2019-01-15T12:00")
     sign_in(client, world.director)
     words = client.get("/oversikt").words
-    assert "Begär att 10 nya utses i styrelsen: uppdragen löper ut" in words
+    assert "Be medlemmarna utse ledamöter och ersättare för nästa period" in words
     assert "senast sön 31 mars" in words
     seats = db_session.scalars(select(Seat).where(Seat.valid_to.is_not(None))).all()
     for seat in seats[1:]:

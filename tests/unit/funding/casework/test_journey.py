@@ -120,7 +120,7 @@ def list_next_step_labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
     ("state", "expected_labels"),
     [
         (S.DRAFT, []),
-        (S.SUBMITTED, ["Registrera ansökan", "Begär komplettering"]),
+        (S.SUBMITTED, ["Markera som komplett", "Begär komplettering"]),
         (S.REGISTERED, ["Lämna till beredning", "Begär komplettering"]),
         (S.IN_PREPARATION, ["Lämna till beredning", "Begär komplettering"]),
         (S.READY_FOR_BOARD, ["Skriv förslag till beslut", "Begär komplettering"]),

@@ -145,6 +145,13 @@ def test_a_role_and_a_remark_are_mapped_once():
     assert [(row["role"], row.left_out) for row in rows] == [("substitute", False), ("substitute", True)]
 
 
+@pytest.mark.parametrize(("mark", "unread"), [("S", []), ("KD", []), ("MP", []), ("XY", ["XY"])])
+def test_every_party_after_a_name_is_passed_over(mark, unread):
+    reading = read("people", f"Namn;Uppdrag\nEva Ek ({mark});Ledamot")
+
+    assert [cell.text for entry in reading.unread for cell in entry.cells] == unread
+
+
 def test_a_second_list_beside_the_first_is_listed():
     reading = read("people", "Namn;E-post;Namn;E-post\nEva Ek;eva@ek.example;Bo Alm;bo@alm.example")
 

@@ -85,7 +85,7 @@ class TestTasks:
         with app.test_request_context():
             on_time = self.list_application_tasks(db_session, office_actor, DUE.replace(month=2, day=20))
             late = self.list_application_tasks(db_session, office_actor, DUE.replace(month=2, day=21))
-        assert on_time == [("Registrera ansökan Vägen vidare", "2017-02-20", False)]
+        assert on_time == [("Gå igenom ansökan Vägen vidare", "2017-02-20", False)]
         assert late[0][2]
 
     def test_an_overdue_completion_is_late_at_the_office(self, app, db_session, make, ask, office_actor):

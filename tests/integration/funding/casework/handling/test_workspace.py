@@ -18,7 +18,7 @@ class TestWorkspace:
     @pytest.mark.parametrize(
         ("state", "word", "next_step"),
         [
-            (S.SUBMITTED, "Inkommen", "Registrera ansökan"),
+            (S.SUBMITTED, "Inkommen", "Markera som komplett"),
             (S.REGISTERED, "Registrerad", "Lämna till beredning"),
             (S.IN_PREPARATION, "Under beredning", "Lämna till beredning"),
         ],

@@ -11,6 +11,7 @@ from app.kernel.core.actor import is_auditor, is_board, is_office, is_signed_in,
 from app.kernel.core.days import date_slug
 from app.kernel.core.hooks import Task
 from app.kernel.core.money import NBSP
+from app.kernel.text import link_acts
 
 _WHOLE, _BEGINNING = 8, 5  # Up to 8 similar tasks are all shown; of more, only 5
 _NUMBER_PATTERN = re.compile(r"\d+")
@@ -27,6 +28,11 @@ class Activity:
     sentence: str
     meeting_on: date | None
     about: str = ""  # the name of an application or an initiative
+
+    @property
+    def text(self) -> str:
+        """Who did what, as one sentence."""
+        return " ".join(link_acts.shorten(self.who, self.sentence)).strip()
 
 
 def deduplicate_activities(rows: Iterable[Activity], *, limit: int) -> list[Activity]:
