@@ -27,11 +27,15 @@ def test_failed_check_is_shown_first_and_only_to_the_office(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     create_member_boards(db_session, world)
+    for member in world.members:
+        member.email = "kontakt@alvbygden.example"
     confirm_board_seats(db_session, actor=None, seats=5)
     heartbeat.save_report(db_session, [HEALTHY, STOPPED])
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words
     assert words.index("LibreOffice saknas. Installera det.") < words.index("Inget väntar på dig")
+    assert words.index("Klubba kan inte göra PDF:er.") < words.index("Be den som sköter driften om hjälp.")
+    assert "Teknisk information LibreOffice saknas." in words
     assert "20 GB" not in words
 
     sign_in(client, world.chair)
