@@ -203,7 +203,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     }
     assert checks.read_ledger(klubba, "2027", "--as-of", "2027-12-31")[STEP.name] == step | {"returned": 20_000}
     assert checks.read_ledger(klubba, "2028") == {
-        UNALLOCATED: {"budget": 1_500_000 + 200_000},  # the own project has ended
+        UNALLOCATED: {"budget": 1_500_000},  # the own project has ended, and its money is not carried on
         "Administration": {"budget": 350_000 + 50_000},
     }
 

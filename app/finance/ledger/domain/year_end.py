@@ -207,7 +207,7 @@ class Accrual:
         if self.assumed:
             yield f"{format_whole_kronor(self.assumed)} av ett äldre återkrav antas gälla kostnader som inte godtas."
         if self.claimed and self.cost is not None:
-            yield f"Årets kostnad efter återkrav är {format_whole_kronor(self.cost)}."
+            yield f"Årets kostnad är {format_whole_kronor(self.cost)}."
         if self.waived:
             yield f"{format_whole_kronor(self.waived)} är efterskänkt och ingår i kostnaden."
         if self.claimed_earlier:

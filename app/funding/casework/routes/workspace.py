@@ -340,7 +340,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
-        doubts=list_doubts(db.session(), [application.id]),
+        doubts=() if application.state in domain.UNDECIDED else list_doubts(session, [application.id]),
         application=application,
         document=build_document(session, application, content, _build_file_rows(session, application, access)),
         task=task,

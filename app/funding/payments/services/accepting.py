@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.funding.payments import queries, services
-from app.funding.payments.queries import claimed_costs, debts
+from app.funding.payments.queries import claimed_costs
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -31,5 +31,7 @@ def on_costs_stated(session: Session, actor: Actor, initiative: Initiative, year
 def require_ground_for_waivers(session: Session, initiative: Initiative) -> None:
     """Refuse costs that leave a waiver without its debt, since it would swallow the next one."""
     queries.lock_initiative(session, initiative)
-    for key, ore in debts.map_groundless_waivers(session, initiative).items():
-        raise DomainError("payment.waiver_groundless", line=key, amount=format_kronor(ore))
+    for line in queries.get_account(session, initiative).lines:
+        if line.waived > line.excess:
+            amount = format_kronor(line.waived - line.excess)
+            raise DomainError("payment.waiver_groundless", line=line.key, amount=amount)

@@ -25,9 +25,9 @@ def by_line(staff=0, rent=0):
 class Cashier:
     """80 000 kr for staff and 20 000 kr for rent, on 2017-04-03."""
 
-    def __init__(self, session, clock):
+    def __init__(self, session, clock, last_year=2017):
         self.session, self.clock, world = session, clock, create_world(session)
-        self.initiative, owner = create_financed_initiative(session, world)
+        self.initiative, owner = create_financed_initiative(session, world, last_year)
         self.owner, self.director = actor_for(owner), world.actor(world.director, Role.DIRECTOR)
         self.clerk = world.actor(world.administrator, Role.ADMINISTRATOR)
         clock.stop(f"{TODAY}T12:00")
