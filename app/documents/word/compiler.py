@@ -158,15 +158,21 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
         start = len(state.out)
         run_steps(steps, state)
         if paths[0].keys[-1] not in vocabulary.BLOCK_KEYS and is_labelled(state.line or ""):
-            state.out[start:] = [_remove_numbering("".join(state.out[start:]))]
+            state.out[start:] = [_remove_list_mark("".join(state.out[start:]), state)]
     state.line = None
     if exhibit:
         state.out.append(exhibits.exhibit_xml(exhibit, state))
 
 
-def _remove_numbering(paragraph: str) -> str:
-    """Turn off the "att" that a paragraph's style or list would put in front of it."""
-    return _NUMBERING.sub(r'\1<w:numPr><w:numId w:val="0"/></w:numPr>', paragraph, count=1)
+def _remove_list_mark(paragraph: str, state: RenderState) -> str:
+    """Turn off the "att" that a paragraph's style or list would put in front of it.
+
+    The paragraph joins a list without marks, since validators reject a reference to list 0.
+    """
+    if state.first_list == 1:  # the template has no list
+        return paragraph
+    instance = state.get_or_add_list("", vocabulary.UNMARKED_LIST)
+    return _NUMBERING.sub(rf'\1<w:numPr><w:ilvl w:val="0"/><w:numId w:val="{instance}"/></w:numPr>', paragraph, count=1)
 
 
 def _write_container(width: int, steps: list[Step], state: RenderState) -> None:
@@ -333,6 +339,7 @@ _BUILTIN_LISTS = {
     vocabulary.BULLET_LIST: ("bullet", "•", "–", "•"),
     vocabulary.NUMBERED_LIST: ("decimal", "%1.", "%2.", "%3."),
     vocabulary.LETTERED_LIST: ("lowerLetter", "%1)", "%2)", "%3)"),
+    vocabulary.UNMARKED_LIST: ("none", ""),
 }
 _INDENT = 340  # twips per level
 
@@ -399,10 +406,12 @@ class Numbering:
 
 
 def _abstract_num_xml(abstract_id: int, num_format: str, *labels: str) -> str:
+    indent = _INDENT if any(labels) else 0
+    suffix = "" if any(labels) else '<w:suff w:val="nothing"/>'
     levels = "".join(
-        f'<w:lvl w:ilvl="{level}"><w:start w:val="1"/><w:numFmt w:val="{num_format}"/>'
+        f'<w:lvl w:ilvl="{level}"><w:start w:val="1"/><w:numFmt w:val="{num_format}"/>{suffix}'
         f'<w:lvlText w:val="{label}"/><w:lvlJc w:val="left"/>'
-        f'<w:pPr><w:ind w:left="{_INDENT * (level + 1)}" w:hanging="{_INDENT}"/></w:pPr></w:lvl>'
+        f'<w:pPr><w:ind w:left="{indent * (level + 1)}" w:hanging="{indent}"/></w:pPr></w:lvl>'
         for level, label in enumerate(labels)
     )
     return (

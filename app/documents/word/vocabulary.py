@@ -17,6 +17,7 @@ from app.kernel.text.cleaning import remove_unprintable
 
 # Built-in lists, for items that the template has no style for.
 BULLET_LIST, NUMBERED_LIST, LETTERED_LIST = -1, -2, -3
+UNMARKED_LIST = -4  # prints nothing in front of its paragraphs
 
 
 class NewList(NamedTuple):

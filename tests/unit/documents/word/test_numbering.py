@@ -21,6 +21,15 @@ def test_each_list_gets_an_instance_of_its_own_also_when_the_style_holds_the_num
     assert xpath(content, starts, "word/numbering.xml") == ["1"] * 4
 
 
+def test_a_labelled_paragraph_has_no_mark_and_does_not_count() -> None:
+    content = filled(word(*BLOCK), {"delar": [{"att": ["a", "Villkor:\xa0B.", "c"]}]}).content
+    assert xpath(content, NUMBERS) == ["5", "6", "5"]
+    [abstract] = xpath(content, "//w:num[@w:numId=6]/w:abstractNumId/@w:val", "word/numbering.xml")
+    level = f"//w:abstractNum[@w:abstractNumId={abstract}]/w:lvl"
+    marks = f"{level}/*[self::w:numFmt or self::w:suff or self::w:lvlText]/@w:val"
+    assert xpath(content, marks, "word/numbering.xml") == ["none", "nothing", ""]
+
+
 def test_bullet_lists_are_not_renumbered() -> None:
     content = filled(word(*[b.replace("Attsats", "Punkt") for b in BLOCK]), DATA).content
     assert xpath(content, NUMBERS) == []
