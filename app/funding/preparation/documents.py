@@ -29,6 +29,7 @@ from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.funding.rulings.domain.positions import Position
 from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock, money
+from app.kernel.text.clauses import REASONS_LABEL
 from app.kernel.text.notation import Notation
 from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
@@ -424,6 +425,8 @@ def build_official_letter_context(
     preparation = queries.find_latest_round(session, application.id)
     position_text = preparation.sentence if preparation else "Ansökan har inte beretts i någon grupp."
     heading = f"{application.about}, {application.name}"
+    clauses = build_clauses(ruling, ruling_queries.build_matter(application), lines)
+    has_reasons = any(clause.startswith(REASONS_LABEL) for clause in clauses)
 
     return {
         **build_header(session, "Tjänsteskrivelse", heading, application.case_number),
@@ -439,9 +442,9 @@ def build_official_letter_context(
             join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
         ),
         "ram": _build_frame_rows(frame, ruling, on_agenda),
-        "skal": parse_prose(ruling.reasons, pasted=True),
+        "skal": [] if has_reasons else parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),
-        "forslag": list(build_clauses(ruling, ruling_queries.build_matter(application), lines)),
+        "forslag": list(clauses),
         "underskrift": get_office_signatory(session),
     }
 

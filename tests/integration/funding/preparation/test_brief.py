@@ -166,9 +166,13 @@ def test_the_brief_begins_with_the_sentence_the_amount_and_the_proposal(db_sessi
     brief = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
 
     lines = read_docx_text(brief).replace("\xa0", " ").splitlines()
-    heading, sentence, amount, next_heading, _, clause, last = lines[2:9]
+    heading, sentence, amount, next_heading, _, clause, reasons, last = lines[2:10]
     assert (heading, sentence) == ("Ansökan i korthet", "Unga får stöd.")
     assert "ansöker om 150 000 kr" in amount
     assert (next_heading, last) == ("Förslag till beslut", "Om ansökan")
-    assert clause.rstrip(".").endswith("Sök själva för: hyra och resor")
+    assert clause.startswith("avslå")
+    assert reasons == "Skäl: Sök själva för: hyra och resor."
+    assert [line for line in lines if "Sök själva" in line] == [reasons]
+    letter = briefs.build_official_letter(db_session, application)
+    assert (letter["forslag"][1:], letter["skal"]) == (["Skäl:\xa0Sök själva för: hyra och resor."], [])
     assert lines[lines.index("Målgrupp") + 1] == "Unga vuxna. " * 23 + "… (Förkortat. Hela texten finns i ansökan.)"
