@@ -9,11 +9,13 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries
 from app.meetings.minutes.services.access import get_editable_paragraph, require_writable
+from app.meetings.minutes.services.outcomes import set_closed_doors
 from app.meetings.minutes.services.writing import add_paragraph
 
 if TYPE_CHECKING:
@@ -69,12 +71,14 @@ def separate_sub_item(
     first_position = paragraph.agenda_position or 0
     earlier = [other for other in facts.paragraphs if first_position <= (other.agenda_position or -1) < item.position]
     after_id = (earlier or [paragraph])[-1].id
+    closed_doors = secrecy.Ground(secrecy.CLOSED_DOORS, shared.__tablename__, shared.id)
+    is_closed = closed_doors in secrecy.list_grounds(session, shared)
     own = add_paragraph(session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id)
     own.agenda_item_id = item.id
     own.case_id = item.case_id
     own.presented_by = item.presenter
     own.is_lettered = True
-    own.behind_closed_doors = shared.behind_closed_doors
+    set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=own.id, closed=is_closed)
     own.background = RichText.from_blocks(blocks[start + 1 : end])
     shared.background = RichText.from_blocks([*blocks[:start], *blocks[end:]])
     return own

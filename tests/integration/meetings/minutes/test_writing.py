@@ -15,6 +15,7 @@ from app.meetings.agenda.services import agenda
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Minutes, Paragraph
 from app.meetings.minutes.services import changes, writing
+from app.meetings.minutes.services.outcomes import set_closed_doors
 from app.meetings.minutes.services.session import close_meeting, open_meeting
 from app.meetings.minutes.services.sub_items import separate_sub_item
 from tests.factories.minutes import SeedMeeting, seed_minutes_summoned
@@ -91,6 +92,7 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
 
     shared = seed_meeting.facts.at(14)
     item_id = shared.sub_items[0][0]
+    set_closed_doors(db_session, actor=None, meeting=seed_meeting.meeting, paragraph_id=shared.id, closed=True)
     separate_sub_item(
         db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, paragraph_id=shared.id, item_id=item_id
     )
@@ -98,6 +100,7 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
 
     own = seed_meeting.facts.at(15)
     assert (own.heading, own.background, own.agenda_item_id) == ("Rapport från Timrå", "Så var det.", item_id)
+    assert own.behind_closed_doors
     assert "Timrå" not in seed_meeting.facts.at(14).background
     assert [heading for _, heading in seed_meeting.facts.at(14).sub_items] == ["Rapport från Sollefteå"]
 
