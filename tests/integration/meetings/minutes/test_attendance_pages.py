@@ -237,10 +237,13 @@ def test_meeting_page_links_to_attendance_and_editor_only_for_editors(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    page = client.get("/sammantraden/2016-11-18")
-    assert f'href="{PAGE}"' in page.text
-    assert 'href="/sammantraden/2016-11-18/protokoll/skriv"' in page.text
+    editor = "/sammantraden/2016-11-18/protokoll/skriv"
+    assert f'href="{editor}"' in client.get("/sammantraden/2016-11-18").text
+    assert f'href="{PAGE}"' in client.get(editor).text
     session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14))
-    assert f'href="{PAGE}"' in client.get("/sammantraden/2016-11-18").text
+    assert f'href="{editor}"' in client.get("/sammantraden/2016-11-18").text
+    assert f'href="{PAGE}"' in client.get(editor).text
     sign_in(client, Role.AUDITOR)
-    assert f'href="{PAGE}"' not in client.get("/sammantraden/2016-11-18").text
+    page = client.get("/sammantraden/2016-11-18")
+    assert f'href="{PAGE}"' not in page.text
+    assert f'href="{editor}"' not in page.text
