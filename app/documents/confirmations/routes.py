@@ -1,6 +1,7 @@
 """The two presses of a note: confirming its value, and taking that back."""
 
 import re
+from typing import cast
 
 from flask import Blueprint, flash, redirect, request
 
@@ -37,4 +38,4 @@ def _read_note() -> dict[str, str]:
 
 def _return_to_page() -> ViewResponse:
     path = request.form.get("next", "")
-    return redirect(path if _OWN_PATH.fullmatch(path) else "/", 303)
+    return cast("ViewResponse", redirect(path if _OWN_PATH.fullmatch(path) else "/", 303))

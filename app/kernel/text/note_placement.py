@@ -84,7 +84,8 @@ def _parse(fragment: str) -> Element:
 
 def _list_runs(element: Element) -> Iterator[_Run]:
     is_hidden = "visually-hidden" in (element.get("class") or "")
-    if not isinstance(element.tag, str) or element.tag in _UNREAD_TAGS or is_hidden:
+    tag: object = element.tag  # a comment's is a function
+    if not isinstance(tag, str) or tag in _UNREAD_TAGS or is_hidden:
         return
     if element.text:
         yield _Run(element, is_tail=False, text=element.text)

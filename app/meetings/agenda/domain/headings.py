@@ -117,7 +117,7 @@ def read_agenda(text: str) -> list[PastedItem]:
 def _split_lines(text: str) -> list[_Line]:
     """Take the list marks off the lines. A bare number is a mark only if the lines count upward."""
     lines = []
-    numbered = []
+    numbered: list[tuple[_Line, re.Match[str]]] = []
     for raw in text.splitlines():
         words = re.sub(r" ?\t\s*", "\t", re.sub(r"[^\S\t]+", " ", raw)).strip()
         line = _Line(words, len(raw) - len(raw.lstrip()))

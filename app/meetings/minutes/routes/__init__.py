@@ -95,7 +95,7 @@ def get_origin_args() -> dict[str, Any]:
 
 
 def is_from_lock() -> bool:
-    return request.args.get("till") == FROM_LOCK["till"]
+    return bool(request.args.get("till") == FROM_LOCK["till"])
 
 
 def build_editor_url(day: date, place: int | None, anchor: str | None = None) -> str:
