@@ -114,9 +114,9 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
     print(report)  # noqa: T201 -- shown with -s, and when a limit fails
     record_property("effort", report)
     assert 13 < summons.clicks + minutes.clicks <= 40
-    assert after_lock.clicks <= 8
-    assert after_lock.pages <= 5
-    assert total.clicks <= 65
+    assert after_lock.clicks <= 10
+    assert after_lock.pages <= 7
+    assert total.clicks <= 75
     assert total.pages <= 70
 
 
@@ -157,7 +157,7 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
 
     director.expect_text("Klart: anslag.")
     record_property("effort", f"summons {summons}, minutes to notice {minutes}")
-    assert 10 < summons.clicks + minutes.clicks <= 15
+    assert 10 < summons.clicks + minutes.clicks <= 18
 
 
 def choose_radio_by_prefix(visitor, prefix):
@@ -308,8 +308,19 @@ def write_agenda(director, counter):
     expect(director.page.locator("a.file")).to_have_count(7)
 
 
+def answer_questions(director):
+    """Give the first answer to each question about something that Klubba has assumed."""
+    questions = director.page.locator("[data-note][data-kind=assumed]")
+    assert questions.count()
+    while count := questions.count():
+        with director.turning():
+            questions.first.get_by_role("button").first.click()
+        expect(questions).to_have_count(count - 1)
+
+
 def send_summons(director):
     director.link("Skicka kallelsen", "Granska kallelsen")
+    answer_questions(director)
     director.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
 
 
@@ -341,6 +352,7 @@ def write_minutes(director):
 
 def lock_minutes(director):
     director.link("Lås protokollet")
+    answer_questions(director)
     director.press(re.compile("ås protokollet och numrera"), "Justering")
 
 

@@ -56,7 +56,7 @@ class Newcomer:
     def follow(self, text: str) -> None:
         self.open(urljoin(self.page.request.path, self._find("//main//a", text).get("href")))
 
-    def press(self, text: str, **values: Any) -> None:
+    def press(self, text: str, /, **values: Any) -> None:
         """Send a button's form as it is offered, but for ``values``."""
         button = self._find("//main//button", text)
         (form,) = button.xpath("//form[@id=$id]", id=button.get("form", "")) or button.xpath("ancestor::form")
