@@ -14,7 +14,7 @@ from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application, unique_per_application
 from app.kernel.database import holds
 from app.kernel.database.append_only import freeze_once_set
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
@@ -65,7 +65,7 @@ class Agreement(Base):
     )
     # Why the plan pays a later year's money early. It is not printed.
     early_reason: Mapped[str] = mapped_column(
-        default="", server_default="", info=holds.typed("Skäl till förskott i en överenskommelse")
+        default="", server_default=EMPTY_TEXT, info=holds.typed("Skäl till förskott i en överenskommelse")
     )
     # The öre that the terms name beside the ruling, and that the office has said do not change it.
     confirmed_amounts: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)

@@ -18,7 +18,7 @@ from app.funding.payments.domain.vat import format_with_vat
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.database.holds import Stays
 
@@ -88,7 +88,7 @@ class PaymentRequest(Base):
     approved_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
     # why a later year's money is paid
     early_reason: Mapped[str] = mapped_column(
-        default="", server_default="", info=holds.typed("Skäl till förskott i en rekvisition")
+        default="", server_default=EMPTY_TEXT, info=holds.typed("Skäl till förskott i en rekvisition")
     )
     # why it was returned, refused or stopped
     remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets besked om en rekvisition"))

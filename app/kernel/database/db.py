@@ -130,6 +130,8 @@ class OccasionType(TypeDecorator[MeetingDate]):
 
 
 # Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
+# A column's default, in the parentheses that Alembic adds when it rebuilds a table on SQLite.
+EMPTY_TEXT = sa.text("('')")
 _ENUM = sa.Enum(Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum])
 
 
