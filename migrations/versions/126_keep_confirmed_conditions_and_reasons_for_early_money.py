@@ -17,7 +17,9 @@ depends_on = None
 def upgrade() -> None:
     op.add_column("agreement", sa.Column("early_reason", sa.Text(), nullable=False, server_default=sa.text("('')")))
     op.add_column("agreement", sa.Column("confirmed_amounts", sa.JSON(), nullable=True))
-    op.add_column("payment_request", sa.Column("early_reason", sa.Text(), nullable=False, server_default=sa.text("('')")))
+    op.add_column(
+        "payment_request", sa.Column("early_reason", sa.Text(), nullable=False, server_default=sa.text("('')"))
+    )
     op.add_column("payment_request", sa.Column("checked_conditions", sa.JSON(), nullable=True))
     op.add_column("payment_request", sa.Column("approved_conditions", sa.JSON(), nullable=True))
 

@@ -15,7 +15,7 @@ depends_on = None
 
 
 def upgrade() -> None:
-    op.add_column("paragraph", sa.Column("presented_by", sa.Text(), server_default="", nullable=False))
+    op.add_column("paragraph", sa.Column("presented_by", sa.Text(), server_default=sa.text("('')"), nullable=False))
     op.add_column("paragraph", sa.Column("is_lettered", sa.Boolean(), server_default=sa.false(), nullable=False))
     op.add_column("dissent", sa.Column("is_for_proposal", sa.Boolean(), server_default=sa.false(), nullable=False))
 

@@ -29,7 +29,7 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import allow_erasure, append_only, freeze_once_set, reject_unless
-from app.kernel.database.db import Base, enum_check
+from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
@@ -233,7 +233,7 @@ class Paragraph(Base):
     # Locked after 0.3.0, which called an amended proposal "förslaget" and named motions otherwise.
     names_sides: Mapped[bool] = mapped_column(default=False)
     presented_by: Mapped[str] = mapped_column(
-        default="", server_default="", info=holds.minuted("Föredragande i en paragraf")
+        default="", server_default=EMPTY_TEXT, info=holds.minuted("Föredragande i en paragraf")
     )
     # Of an item with sub-items, or of one of them. The sub-items without a § are then part of the item's.
     is_lettered: Mapped[bool] = mapped_column(default=False, server_default=false())
