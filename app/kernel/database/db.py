@@ -129,9 +129,9 @@ class OccasionType(TypeDecorator[MeetingDate]):
         return None if value is None else MeetingDate.from_slug(value)
 
 
-# Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
 # A column's default, in the parentheses that Alembic adds when it rebuilds a table on SQLite.
 EMPTY_TEXT = sa.text("('')")
+# Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
 _ENUM = sa.Enum(Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum])
 
 

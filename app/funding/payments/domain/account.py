@@ -86,7 +86,7 @@ class LineAccount:
         """The amount paid but not used, or no longer granted."""
         excess = max(-self._balance - self.approved, 0)
         if self.used is None:  # an unused advance waits for the final report
-            return min(excess, max(self.paid - self.in_force, self.disallowed - self.repaid))
+            return min(excess, max(self.paid - self.in_force, self.disallowed - self.repaid, 0))
         return excess
 
     @property
