@@ -70,14 +70,18 @@ def test_the_link_opens_at_the_agenda_and_an_annex_in_place(live_server, clock, 
 
 
 @pytest.mark.parametrize("javascript", [True, False])
-def test_the_summons_is_sent_above_its_text(live_server, clock, open_page, enter, javascript):
+def test_the_summons_is_read_first_and_its_button_is_one_press_away(live_server, clock, open_page, enter, javascript):
     page = open_page(live_server(load_summons_with_a_change), javascript=javascript)
     enter(page, Role.DIRECTOR)
 
     for screen in SCREENS:
         open_on(page, screen, f"{DAY}/kallelse")
         _, button_ends = measure(page.get_by_role("button", name="Skicka den reviderade kallelsen"))
-        assert button_ends < min(measure(page.locator("#kallelsen"))[0], 1600)
+        assert measure(page.locator("#kallelsen"))[0] < min(button_ends, 1600)
+        shortcut = page.get_by_role("link", name="Gå till utskicket")
+        expect(shortcut).to_be_in_viewport()
+        shortcut.click()
+        expect(page.locator("#skicka")).to_be_in_viewport()
     for path in ("kallelse", "handelser"):
         page.goto(f"{DAY}/{path}")
         assert_all_steps_are_in_one_row(page)

@@ -1,6 +1,9 @@
 """The notes in the margin of a decision letter and of a draft agreement. Every page that sends one asks here."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from flask import url_for
 from sqlalchemy.orm import Session
@@ -18,11 +21,13 @@ from app.funding.applications.documents import Context
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
-from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, join_words
+
+if TYPE_CHECKING:
+    from app.funding.rulings.models import ApplicationDecision
 
 LETTER_TEMPLATE = "funding/agreements/_letter_document.html"
 AGREEMENT_TEMPLATE = "funding/agreements/_agreement_document.html"

@@ -1,6 +1,8 @@
 """The navigation on every page of a meeting: its five steps, linked where the user may go (ADR 78)."""
 
-from typing import NamedTuple
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
 
 from flask import url_for
 
@@ -11,11 +13,13 @@ from app.kernel.database import db
 from app.kernel.http.authz import current_actor, url_if_allowed
 from app.kernel.text.stepper import Step
 from app.meetings.agenda.domain import NOT_OVER, OPENED, UNSENT, MeetingState, last_summons_day
-from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries.meetings import get_outline
 from app.meetings.minutes.domain.steps import StepFacts, build_steps
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
 
 _WRITING = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
 

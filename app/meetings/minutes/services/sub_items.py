@@ -12,14 +12,14 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.models import AgendaItem
+from app.meetings.agenda.queries.agenda import get_item
 from app.meetings.minutes import queries
 from app.meetings.minutes.services.access import get_editable_paragraph, require_writable
 from app.meetings.minutes.services.outcomes import set_closed_doors
 from app.meetings.minutes.services.writing import add_paragraph
 
 if TYPE_CHECKING:
-    from app.meetings.agenda.models import Meeting
+    from app.meetings.agenda.models import AgendaItem, Meeting
     from app.meetings.minutes.models import Paragraph
 
 
@@ -59,7 +59,7 @@ def separate_sub_item(
     paragraph = facts.by_id(shared.id)
     if item_id not in dict(paragraph.sub_items):
         raise DomainError("minutes.no_sub_item")
-    item = session.get_one(AgendaItem, item_id)
+    item = get_item(session, meeting_id=meeting.id, item_id=item_id)
     blocks = shared.background.blocks
     subheadings = [block.get("mellanrubrik", "") for block in blocks]
     starts = [index for index, text in enumerate(subheadings) if _names(text, [item.heading])]

@@ -208,7 +208,7 @@ def test_versioned_assets_are_kept_and_others_are_not(browser):
     assert "immutable" in joined.headers["Cache-Control"]
     assert joined.mimetype == "text/css"
     assert joined.data.startswith(browser.get("/static/css/tokens.css").data)
-    assert joined.data.endswith(browser.get("/static/css/document.css").data)
+    assert joined.data.endswith(browser.get("/static/css/paper.css").data)
     assert "immutable" not in browser.get("/static/css/tokens.css").headers["Cache-Control"]
     scripts = re.search(r'src="(/static/js-\w+)/main\.js"', page)[1]
     imported = browser.get(f"{scripts}/core/loader.js")
