@@ -15,7 +15,7 @@ from app.kernel.text.notes import Note
 Element: TypeAlias = etree._Element  # noqa: SLF001 -- lxml has no public name for it
 
 _HEADINGS = ("h1", "h2", "h3", "h4")
-# Only these are as wide as the sheet, so only from these can a note float out into the margin.
+# Only these are as wide as the sheet, so only in these has a note room.
 _FULL_WIDTH = frozenset({"article", "section"})
 _UNREAD_TAGS = frozenset({"svg", "form", "textarea", "select"})
 _UNCOMPARED = re.compile(r"[\s\u00ad\u200b\u2060]")

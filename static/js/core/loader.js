@@ -5,6 +5,7 @@
 
 /** @type {ReadonlyArray<readonly [string, string]>} selector, module with start(element) */
 const MODULES = [
+  ["[data-margin-notes]", "../pages/margin-notes.js"],
   ["[data-error-summary]", "../forms/error-summary.js"],
   ["textarea[data-grow]", "../forms/auto-grow.js"],
   ["running-text", "../editor/running-text.js"],

@@ -62,7 +62,7 @@ def _list_changes(session: Session, version: MinutesVersion, actor: Actor) -> It
 
 
 def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> Iterator[Note]:
-    """Yield the comments at each place where one is open, or where the signer has written."""
+    """Yield the comments at each place where one is open."""
     comments = review_queries.list_comments(session, version)
     if not comments:
         return
@@ -72,13 +72,12 @@ def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> I
     for comment in comments:
         threads[places.get(comment.paragraph_id or 0, review.FRONT)].append(comment)
     for place, thread in threads.items():
-        has_written = any(comment.person_id == actor.person_id for comment in thread)
-        is_open = any(comment.open for comment in thread)
-        if not (has_written or is_open):
+        if not any(comment.open for comment in thread):
             continue
+        has_written = any(comment.person_id == actor.person_id for comment in thread)
         title = f"{'Din kommentar' if has_written else 'Kommentar'} om {_format_place(version, place)}"
         lines = [f"{'Du' if row.person_id == actor.person_id else row.written_by}: ”{row.text}”" for row in thread]
-        lines.append("Inte avslutad. Justerar du nu gäller texten som den står." if is_open else "Avslutad.")
+        lines.append("Inte avslutad. Justerar du nu gäller texten som den står.")
         yield _build_note(version, "comments", place, title, "\n".join(lines), "Svara på kommentaren")
 
 

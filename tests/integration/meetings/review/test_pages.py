@@ -219,7 +219,6 @@ def test_signing_page_shows_the_status_of_the_signers_comments(db_session, world
     notes = map_notes(chair.get(sign).text)
 
     assert [(note.title, note.text) for note in notes.values()] == [
-        ("Din kommentar om första sidan", "Du: ”Vi började kl. 10.” Avslutad."),
         (
             "Din kommentar om § 5",
             (
