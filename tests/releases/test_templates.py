@@ -140,14 +140,14 @@ PREPARATION_FIELDS = {
                 "protokoll": ["franvarande"],
                 "publicerat_protokoll": ["franvarande"],
                 "beslutsmeddelande": ["andring"],
-                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring"],
+                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring", "utbetalningsvillkor"],
             }
             | PREPARATION_FIELDS,
         ),
         (
             2,
             {
-                "overenskommelse": ["forbund.orgnr", "forbund.postadress"],
+                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "utbetalningsvillkor"],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],
             }
             | PREPARATION_FIELDS,

@@ -142,7 +142,7 @@ def _flash_outcome(press: Press) -> None:
     elif press.done:
         flash(f"Klart: {_join_topics(press.done)}.", "success")
     elif not press.left:
-        flash("Inget fanns att skicka eller registrera.", "info")
+        flash("Inget är markerat. Svara på frågorna, eller markera det som ska skickas eller registreras.", "info")
     for reason in dict.fromkeys(reason for _, reason in press.left):
         topics = _join_topics(topic for topic, why in press.left if why == reason)
         category = "info" if reason in {domain.ALREADY_DONE, domain.NOT_TICKED} else "warning"

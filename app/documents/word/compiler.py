@@ -16,7 +16,7 @@ from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part
 from app.documents.word.prose import spans_xml, split_spans
 from app.documents.word.tables import prose_table_xml
 from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
-from app.kernel.text.clauses import is_labelled
+from app.kernel.text.clauses import is_labelled, put_att_first
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
 
@@ -82,6 +82,8 @@ def _write_each(paths: ValuePaths, steps: list[Step], state: RenderState) -> Non
     """``{{#list}}``: repeat per item. An empty list writes nothing but may count as a gap."""
     [field_path] = paths
     items = vocabulary.as_items(state.get(field_path))
+    if field_path.path == "paragrafer.beslut":
+        items = put_att_first(items)
     for number, item in enumerate(items, start=1):
         _write_item(field_path.path, steps, state, item, number)
     if not items:

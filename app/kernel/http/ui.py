@@ -22,7 +22,7 @@ from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentContext, ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text import link_acts
-from app.kernel.text.clauses import get_att_word
+from app.kernel.text.clauses import get_att_word, put_att_first
 from app.kernel.text.note_placement import annotate
 from app.kernel.text.notes import format_notes_heading
 from app.kernel.text.swedish import capfirst, format_day
@@ -138,6 +138,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "cells": show_cells,
     "lines": join_lines,
     "whole_dates": nowrap_dates,
+    "att_first": put_att_first,
     "att_word": get_att_word,
     "choice_rows": render_choice_rows,
     "short_name": short_name,

@@ -4,10 +4,13 @@ Such a paragraph is stored among the att-satser, so whatever prints, searches, m
 Its label ends with a no-break space, which tells it from an att-sats that somebody began with the same word.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from typing import TypeVar
 
 CONDITION_LABEL = "Villkor:\N{NO-BREAK SPACE}"
 REASONS_LABEL = "Skäl:\N{NO-BREAK SPACE}"
+
+_Part = TypeVar("_Part")
 
 
 def format_labelled(label: str, text: str) -> str:
@@ -19,6 +22,11 @@ def format_labelled(label: str, text: str) -> str:
 def is_labelled(clause: str) -> bool:
     """Tell whether a part of a decision is a paragraph of its own, which is printed without "att"."""
     return clause.startswith((CONDITION_LABEL, REASONS_LABEL))
+
+
+def put_att_first(parts: Iterable[_Part]) -> list[_Part]:
+    """Order a decision for print: the att-satser, then Villkor and Skäl. A part is a text, or holds one as "text"."""
+    return sorted(parts, key=lambda part: is_labelled(str(part.get("text") if isinstance(part, Mapping) else part)))
 
 
 def get_att_word(clause: str) -> str:

@@ -23,6 +23,15 @@ class AddressRow(NamedTuple):
         return f"registrar_{self.key}"
 
 
+class _AddressField(EmailField):
+    """An address whose errors say whose it is, since the error summary lists them without labels."""
+
+    def validate(self, form: Any, extra_validators: Any = ()) -> bool:
+        is_valid = super().validate(form, extra_validators)
+        self.errors = [f"{self.label.text}: {error}" for error in self.errors]
+        return bool(is_valid)
+
+
 class AddressesForm(InlineConflictForm):
     """Every member's addresses; the fields come from ``create_address_fields``."""
 
@@ -30,8 +39,10 @@ class AddressesForm(InlineConflictForm):
 
 
 def create_address_fields(rows: Sequence[AddressRow]) -> dict[str, Any]:
-    emails = {row.email_field: EmailField(f"E-postadress till {row.name}") for row in rows}
-    registrars = {row.registrar_field: EmailField(f"Registrator hos {row.name}") for row in rows if row.has_registrar}
+    emails = {row.email_field: _AddressField(f"E-postadress till {row.name}") for row in rows}
+    registrars = {
+        row.registrar_field: _AddressField(f"Registrator hos {row.name}") for row in rows if row.has_registrar
+    }
     return emails | registrars
 
 

@@ -118,11 +118,15 @@ def _has_proposed_payments(session: Session, application: Application, terms: Te
     return not terms.payments_chosen and terms.payments in _map_payment_plans(session, application).values()
 
 
-def are_payments_assumed(session: Session, application: Application, terms: Terms) -> bool:
-    """Say whether the plan depends on how the association pays, and nobody has chosen either."""
-    if get_charter(session).payment_rhythm or not _has_proposed_payments(session, application, terms):
-        return False
-    return len(set(_map_payment_plans(session, application).values())) > 1
+def find_assumed_rhythm(session: Session, application: Application, terms: Terms) -> PaymentRhythm | None:
+    """Return the way to pay that the plan follows, if that matters and nobody has chosen either."""
+    if get_charter(session).payment_rhythm or terms.payments_chosen:
+        return None
+    plans = _map_payment_plans(session, application)
+    if len(set(plans.values())) <= 1:
+        return None
+    candidates = (PaymentRhythm.YEAR_IN_ADVANCE, *PaymentRhythm)
+    return next((rhythm for rhythm in candidates if plans[rhythm] == terms.payments), None)
 
 
 def find_plan_rhythm(session: Session, application: Application, terms: Terms) -> PaymentRhythm | None:

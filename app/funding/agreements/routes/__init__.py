@@ -345,7 +345,10 @@ def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
         authorize(MANAGE_ASSOCIATION, None)
         with db.transaction() as session:
             services.choose_payment_rhythm(session, actor=actor, rhythm=PaymentRhythm(rhythm))
-        message = f"Förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}. Det kan ändras under Inställningar."
+        message = (
+            f"Du har valt att förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}. Det gäller också kommande "
+            "överenskommelser. Du ändrar valet under Förbundet, på sidan Inställningar."
+        )
     else:
         day = db.or_404(try_parse_date(request.form.get("day", "")))
         with db.transaction() as session:

@@ -105,15 +105,17 @@ def _note_period(application: Application) -> Iterator[Note]:
 
 
 def _note_payments(session: Session, application: Application, terms: Terms, back: Mapping[str, str]) -> Iterator[Note]:
-    if not drafts.are_payments_assumed(session, application, terms):
+    assumed_rhythm = drafts.find_assumed_rhythm(session, application, terms)
+    if assumed_rhythm is None:
         return
+    assumed_words = PAYMENT_WORDS[assumed_rhythm].lower()
     presses = (_press(words, application, {"rhythm": rhythm, **back}) for rhythm, words in PAYMENT_WORDS.items())
     yield Note(
         "payment_rhythm",
         NoteKind.ASSUMED,
         "Hur betalar ni ut?",
-        "Ingen har valt, så planen utgår från förskott. Svaret gäller också kommande överenskommelser.",
-        passages=(*(payment.due_on.isoformat() for payment in terms.payments), "varje år i förskott"),
+        f"Ingen har valt. Klubba antar att ni betalar {assumed_words}. Svaret gäller också kommande överenskommelser.",
+        passages=(*(payment.due_on.isoformat() for payment in terms.payments), assumed_words),
         within="utbetalning",
         answers=(*presses, _link("Egen plan för den här insatsen", application, "utbetalning")),
     )
@@ -140,7 +142,7 @@ def _note_named_days(
         yield Note(
             f"condition_day:{day.isoformat()}",
             NoteKind.WARNING,
-            "Datumet saknas i planen",
+            f"Den {format_day(day)} saknas i planen",
             f"Villkoren nämner den {format_day(day)}. {remark}",
             passages=(words,),
             within="villkor",

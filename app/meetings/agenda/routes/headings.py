@@ -36,9 +36,12 @@ def add_headings(day: date) -> web.ViewResponse:
     if added.items:
         flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "visually-hidden")
     if added.skipped:
-        names = quote_headings(added.skipped[:_MAX_NAMED])
-        more = " med flera" if len(added.skipped) > _MAX_NAMED else ""
+        is_long = len(added.skipped) > _MAX_NAMED + 1  # "med flera" never hides just one
+        names = quote_headings(added.skipped[:_MAX_NAMED] if is_long else added.skipped)
+        more = " med flera" if is_long else ""
         flash(f"{names}{more} finns redan på dagordningen.", "info")
+    if added.is_reordered:
+        flash("Ordningen är en annan än i din text, eftersom de fasta ärendena står kvar på sina platser.", "info")
     return web.redirect_to(
         "meetings.agenda",
         day=day,

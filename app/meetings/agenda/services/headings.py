@@ -19,10 +19,11 @@ from app.meetings.agenda.services import agenda
 
 
 class AddedHeadings(NamedTuple):
-    """The new items, and the headings that the agenda already had."""
+    """The new items, the headings that the agenda already had, and whether the lines now stand in another order."""
 
     items: list[AgendaItem]
     skipped: list[str]
+    is_reordered: bool = False
 
 
 def add_headings(
@@ -66,7 +67,9 @@ def add_headings(
         items.insert(place, previous)
         added.items.append(previous)
         index += place <= index
-    return added
+    new_items = iter(added.items)
+    places = [items.index(match or next(new_items)) for match in matches]
+    return added._replace(is_reordered=places != sorted(places))
 
 
 def _find_fixed_item(

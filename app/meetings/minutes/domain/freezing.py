@@ -369,8 +369,8 @@ def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
     last_day = attestation_dates(facts.hours.last_day, facts.charter).last_day
     if facts.attestation_on is not None and facts.attestation_on > last_day:
         sentence = (
-            f"Justeringen är planerad till den {facts.attestation_on}, men protokollet ska vara "
-            f"justerat senast den {last_day}."
+            f"Justeringen är planerad till den {format_day(facts.attestation_on)}, men protokollet ska vara "
+            f"justerat senast den {format_day(last_day)}."
         )
         yield Problem("freeze.late_attestation", None, sentence, weight=Severity.WARNING)
 

@@ -9,7 +9,7 @@ from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.http.authz import requires
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import policies, queries, routes
@@ -21,7 +21,7 @@ from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes
 from app.meetings.minutes.services import access, freezing
-from app.meetings.minutes.services.closing import close_and_freeze
+from app.meetings.minutes.services.closing import close_and_freeze, correct_opening
 from app.meetings.minutes.services.writing import dismiss_unsaved_text
 from app.meetings.review import queries as review
 
@@ -48,6 +48,9 @@ def do_freeze(day: date) -> ViewResponse:
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
     if form.run_on_submit(service, meeting=meeting):
         return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
+    if isinstance(form, CloseAndFreezeForm) and form.opened_at.raw_data and form.opened_at.data and not form.errors:
+        # What refused the lock may have to be mended against the corrected start.
+        form.run_service(correct_opening, actor=require_actor(), meeting=meeting, opened_at=form.opened_at.data)
     return _render_freeze_page(meeting, form)
 
 
@@ -80,10 +83,12 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     context = access.build_current_context(session, facts)
     form.version.data = freezing.hash_context(context)
     notes = list_notes(session, facts, problems, facts.paragraphs)
-    if isinstance(form, CloseAndFreezeForm) and form.closed_at.data and not form.errors and not is_blocked:
-        closed = with_closing(facts, form.closed_at.data, form.closed_on.data)
+    if isinstance(form, CloseAndFreezeForm) and facts.paragraphs:
+        is_usable = form.closed_at.data is not None and not form.errors
+        closed = with_closing(facts, form.closed_at.data, form.closed_on.data) if is_usable else facts
         context = access.build_current_context(session, closed)
-        notes.append(build_closing_note(facts, closed, can_confirm=not form.opened_at.data))
+        can_confirm = is_usable and not (form.opened_at.data or facts.lacks_quorum)
+        notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
     signers = list_signers(facts)
     return form.render(
         "meetings/minutes/freeze.html",

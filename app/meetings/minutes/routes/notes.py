@@ -14,7 +14,7 @@ from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.kernel.text.swedish import capfirst, format_time
+from app.kernel.text.swedish import capfirst, format_day, format_time
 from app.meetings.minutes.domain import assumed
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -28,7 +28,7 @@ from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 from app.meetings.minutes.routes.problems import build_fix_url
 
 _CONFIRM = "Det stämmer"
-_KEEP = "Låt stå"
+_KEEP = "Låt det stå"
 _TITLES = {
     "freeze.no_chair": "Ordförande saknas",
     "freeze.no_secretary": "Sekreterare saknas",
@@ -39,6 +39,7 @@ _TITLES = {
     "freeze.untouched": "Förslaget står som beslut",
     "freeze.item_left_out": "Ett ärende saknar paragraf",
     "freeze.link_unused": "Deltog någon på distans?",
+    "freeze.immediate_not_frozen": "Paragrafen är inte låst för sig",
     "freeze.earlier_not_frozen": "Ett tidigare protokoll är inte låst",
     "freeze.earlier_not_held": "Ett tidigare sammanträde har inte hållits",
 }
@@ -55,6 +56,7 @@ def list_notes(
     editable = [paragraph for paragraph in paragraphs if paragraph.immediate_version is None]
     case_ids = {each.case_id for each in editable if each.case_id and list_recusals_at(facts, each.place)}
     hints_by_case = map_recusal_hints(session, case_ids)
+    accepted_sentences = _collect_accepted_sentences(session, facts, editable)
     notes = [*_list_problem_notes(facts, problems), _build_roster_note(facts)]
     for paragraph in editable:
         notes += [
@@ -62,7 +64,7 @@ def list_notes(
             for open_hint in list_open_hints(facts, paragraph, hints_by_case)
             if open_hint.replaces_recused
         ]
-        notes += _list_sentence_notes(facts, paragraph)
+        notes += _list_sentence_notes(facts, paragraph, accepted_sentences)
         if assumed.notes_nothing(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
@@ -108,6 +110,8 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
         confirm_label="" if is_blocking else _KEEP,
         value=f"{problem.sentence} {paragraph.clauses if paragraph else ()}",
     )
+    if problem.code in {"freeze.earlier_not_frozen", "freeze.earlier_not_held"} and problem.held_on:
+        return replace(note, title=f"{note.title}: {format_day(problem.held_on)}")
     if problem.code == "freeze.link_unused":
         url = url_for("minutes.answer_link", day=facts.held_on)
         nobody = Answer("Ange att ingen deltog på distans", url, is_post=True, fields={"remote": "none"})
@@ -163,8 +167,24 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
     )
 
 
-def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
-    clauses = tuple(filter(is_whole_sentence, paragraph.clauses))
+def _collect_accepted_sentences(
+    session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
+) -> set[str]:
+    """Return the proposals that read as whole sentences and were let stand on the summons."""
+    questions = [
+        Note(f"sentence:{paragraph.agenda_item_id}:{number}", NoteKind.WARNING, "", confirm_label=_KEEP, value=clause)
+        for paragraph in paragraphs
+        for number, clause in enumerate(paragraph.proposal, start=1)
+        if is_whole_sentence(clause)
+    ]
+    notes = list_with_answers(session, f"summons:{facts.meeting_id}", questions)
+    return {note.value.removesuffix(".") for note in notes if not note.is_open}
+
+
+def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepted: set[str]) -> list[Note]:
+    clauses = tuple(
+        clause for clause in paragraph.clauses if is_whole_sentence(clause) and clause.removesuffix(".") not in accepted
+    )
     note = Note(
         key=f"whole_sentence:{paragraph.id}",
         kind=NoteKind.WARNING,
@@ -205,12 +225,18 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
     url = url_for("minutes.close_meeting", day=facts.held_on, **FROM_LOCK)
     fields = {"closed_at": closed_at, "closed_on": closed.closed_on.isoformat() if closed.closed_on else ""}
     press = Answer(_CONFIRM, url, is_post=True, fields=fields)
+    is_planned = not is_now and hours.ends_at == facts.ends_at
+    sentences = ["Tiden är kallelsens."] if is_planned else []
+    sentences.append("Ändra den om mötet slutade en annan tid.")
+    if can_confirm:
+        sentences.append("När du svarar avslutas sammanträdet.")
+    is_in_paragraph = closed.closed_at is not None and not facts.called_off
     return Note(
         key="closed_at",
         kind=NoteKind.ASSUMED,
         title="Sluttiden är klockan just nu" if is_now else "Sluttiden är inte bekräftad",
-        text="Ändra den om mötet slutade en annan tid. När du svarar avslutas sammanträdet.",
+        text=" ".join(sentences),
         passages=(closed_at,),
-        within=label_to_anchor(assumed.find_closing_paragraph(facts).label),
+        within=label_to_anchor(assumed.find_closing_paragraph(facts).label) if is_in_paragraph else "",
         answers=(press, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
     )

@@ -202,9 +202,10 @@ def recusal(day: date) -> ViewResponse:
     """Record a question of recusal and who serves instead; a link chooses the person and the §."""
     meeting, facts = routes.load_writable_or_redirect(day)
     person, paragraph = _get_linked_person_and_paragraph(facts)
+    hints = list_recusal_hints(db.session(), paragraph.case_id) if paragraph and paragraph.case_id else ()
     form = RecusalForm.of(
         facts,
-        _build_substitute_choices(facts.table, paragraph, person),
+        _build_substitute_choices(facts.table, paragraph, person, hints),
         person=person.id if person else 0,
         from_paragraph=paragraph.id if paragraph else 0,
     )
@@ -214,7 +215,7 @@ def recusal(day: date) -> ViewResponse:
         )
     ):
         return _redirect_after_recusal(meeting, form, saved_recusal.question)
-    return _render_recusal_page(meeting, facts, paragraph, form)
+    return _render_recusal_page(meeting, facts, paragraph, form, hints)
 
 
 def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | None, ParagraphFacts | None]:
@@ -225,15 +226,20 @@ def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | No
 
 
 def _build_substitute_choices(
-    table: PresenceTable, paragraph: ParagraphFacts | None, person: Attendee | None
+    table: PresenceTable, paragraph: ParagraphFacts | None, person: Attendee | None, hints: Iterable[RecusalHint]
 ) -> list[tuple[int, str]]:
     """Return who may serve, the one next in turn first (rule SUB)."""
     if paragraph is None:
         return []
     regular = person or table.attendees[0]
     available = [p for p in list_available_substitutes(table, paragraph.place, regular) if p != person]
+    hinted_ids = {hint.person_id for hint in hints}
     return [
-        (substitute.id, describe_substitute(table, substitute, paragraph.place, first=substitute is available[0]))
+        (
+            substitute.id,
+            describe_substitute(table, substitute, paragraph.place, first=substitute is available[0])
+            + (", kan också vara jävig" if substitute.person_id in hinted_ids else ""),
+        )
         for substitute in available
     ]
 
@@ -265,13 +271,16 @@ def _redirect_after_recusal(meeting: Meeting, form: RecusalForm, question: str) 
 
 
 def _render_recusal_page(
-    meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts | None, form: RecusalForm
+    meeting: Meeting,
+    facts: MinutesFacts,
+    paragraph: ParagraphFacts | None,
+    form: RecusalForm,
+    hints: Iterable[RecusalHint],
 ) -> ViewResponse:
     if paragraph is None:
         return redirect_to("minutes.edit", day=meeting.day)
     recusals = _list_recorded_recusals(facts, paragraph.place)
     person = facts.attendee(form.person.data)
-    hints = list_recusal_hints(db.session(), paragraph.case_id) if person and paragraph.case_id else ()
     hint = next((hint for hint in hints if person and hint.person_id == person.person_id), None)
     return render_in_paragraph(
         "meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals, hint=hint

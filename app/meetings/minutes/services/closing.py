@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
 from app.meetings.minutes.services import access, freezing
-from app.meetings.minutes.services.session import close_meeting, refuse_future_closing
+from app.meetings.minutes.services.session import close_meeting, refuse_future_closing, set_times
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -42,3 +42,12 @@ def close_and_freeze(
     freezing.freeze_minutes(
         session, actor=actor, meeting=meeting, without_unsaved=without_unsaved, without_left_out=without_left_out
     )
+
+
+def correct_opening(session: Session, *, actor: Actor, meeting: Meeting, opened_at: time) -> None:
+    """Store the start that was typed for a lock that was refused. The meeting stays open."""
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    facts = queries.load_minutes(session, meeting.id)
+    if facts.writable and facts.closed_at is None and opened_at != facts.hours.starts_at:
+        place = access.require_writable(session, meeting).place
+        set_times(session, actor=actor, meeting=meeting, opened_at=opened_at, closed_at=None, place=place)

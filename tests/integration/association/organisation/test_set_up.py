@@ -68,6 +68,15 @@ def test_the_members_addresses_are_asked_for_in_the_set_up(client: HtmlClient, d
     ]
 
 
+def test_a_wrong_address_is_refused_with_the_name_of_its_member(client: HtmlClient) -> None:
+    submit_all_steps(client)
+    page = "/kom-igang/kontrollera"
+
+    refused = client.post(page, data=client.get(page).form() | {"registrar_3": "registratorn"})
+
+    assert refused.words.count("Registrator hos Älvby kommun: ") == 2
+
+
 @pytest.mark.parametrize("typed", ["Älvby kommun, Norrsele kommun", "- Älvby kommun;\n2. Norrsele kommun"])
 def test_member_list_is_split_on_common_separators(client: HtmlClient, typed: str) -> None:
     submit_step(client, "forbundet", **FACTS)

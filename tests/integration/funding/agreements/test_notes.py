@@ -58,6 +58,7 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
         True,
     )
 
+    assert "Klart att skicka" not in page.words
     assert not is_ticked(answer(office, PAGE, "payment_rhythm", "Varje kvartal i efterskott"))
     page = answer(office, PAGE, "our_signatory", "Det stämmer")
     assert (page.request.path, map_notes(page.text), is_ticked(page)) == (PAGE, {}, True)
@@ -107,6 +108,7 @@ def test_a_day_in_the_conditions_is_added_to_the_plan_or_left(db_session, grante
     texts = ("delrapport lämnas senast den 31 oktober 2017", "lokalen är klar 2017-11-30")
     monkeypatch.setattr(drafts, "get_conditions", lambda *_: Conditions(texts, "Styrelsens"))
     assert map_notes(office.get(PAGE).text)["condition_day:2017-10-31"].marked == ("31 oktober 2017",)
+    assert map_notes(office.get(PAGE).text)["condition_day:2017-11-30"].title == "Den 30 november 2017 saknas i planen"
 
     answer(office, PAGE, "condition_day:2017-10-31", "Lägg till 31 oktober")
     page = answer(office, PAGE, "condition_day:2017-11-30", "Låt vara")
@@ -126,3 +128,16 @@ def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session,
     assert office.post(SETTINGS, data=older).status_code == 303
 
     assert {name: str(getattr(get_charter(db_session), name)) for name in chosen} == chosen
+
+
+@pytest.mark.slow
+def test_the_note_names_the_plan_that_a_draft_keeps_when_the_setting_is_reset(office, url):
+    page = answer(office, url, "payment_rhythm", "Varje kvartal i efterskott")
+    assert "Du har valt att förbundet betalar ut varje kvartal i efterskott." in page.words
+    office.post(url, data=office.get(f"{url}?andra=underskrifter").form())
+
+    office.post(SETTINGS, data=office.get(SETTINGS).form() | {"payment_rhythm": ""})
+
+    note = map_notes(office.get(url).text)["payment_rhythm"]
+    assert "att ni betalar varje kvartal i efterskott." in note.text
+    assert "varje kvartal i efterskott" in note.marked

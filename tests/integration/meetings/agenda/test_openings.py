@@ -156,7 +156,7 @@ class TestMissing:
         on_paper = notes[f"{person.name} saknar e-postadress och får kallelsen på papper"]
         assert on_paper.links == {"Ange e-postadress": f"/forbundet/personer/{person.id}"}
         assert on_paper.marked == (person.name,)
-        assert "Kallelsen är sen Kallelsen ska skickas senast fre 17 feb 2017" in page.words
+        assert "Kallelsen är sen Kallelsen skulle ha skickats senast fre 17 feb 2017" in page.words
 
 
 class TestReminder:

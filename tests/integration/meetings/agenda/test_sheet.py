@@ -145,3 +145,13 @@ def test_the_kind_is_changed_on_the_folded_row(office, db_session, meeting):
     assert choose("election") == ("5", "election", False)
     assert choose("closing") == ("7", "information", True)
     assert choose("decision") == ("7", "decision", False)
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_said"),
+    [("Sammanträdet öppnas\nBudget\nÖvriga frågor", False), ("Val av justerare\nBudget\nSammanträdet öppnas", True)],
+)
+def test_a_paste_says_when_its_order_was_changed(office, meeting, lines, is_said):
+    page = office.post(f"{AGENDA}/rubriker", data={"headings": lines}, follow_redirects=True)
+
+    assert ("Ordningen är en annan än i din text" in page.words) == is_said

@@ -1,15 +1,23 @@
 """The lock page shows the minutes, and marks what Klubba filled in or wonders about."""
 
+import io
+import zipfile
+from datetime import time
+
 import pytest
 from sqlalchemy import update
 
 from app.association.register.domain import RecusalHint
+from app.documents.confirmations.services import confirm
+from app.documents.files import services as files
+from app.documents.kinds import PROTOKOLL
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import Attendance, Paragraph
 from app.meetings.minutes.routes import notes, outcomes, sheet
-from app.meetings.minutes.services import writing
+from app.meetings.minutes.services import access, session, writing
 from tests.factories import cycle
 from tests.factories.minutes import mark_present
 from tests.support.paper import map_notes
@@ -94,6 +102,7 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
     assert "Kan vara jävig Göran Lidgren" in client.get(f"{DAY}/protokoll/skriv?oppen=1").words
     page = client.get(url)
     assert (page.form()["ground"], "arbetar hos sökanden" in page.words) == ("", True)
+    assert "Ulla Marklén (Arbetsförmedlingen), närmast i tur, kan också vara jävig" in page.words
     client.post(url, data=page.form() | {"substitute": ulla.id})
 
     assert "arbetar hos sökanden" not in client.get(f"{DAY}/protokoll").words
@@ -102,3 +111,61 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
     assert note.title == "Även Ulla kan vara jävig"
     assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
     assert key not in press(client, note, "Ulla är inte jävig")
+
+
+@pytest.mark.parametrize("is_blocked", [False, True])
+def test_the_planned_end_is_marked_in_minutes_begun_the_day_after(db_session, world, as_user, clock, is_blocked):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    clock.stop("2016-11-19T10:00")
+    cycle.open_with_duties(db_session, world, meeting)
+    cycle.read_every_decision(db_session, world, meeting)
+    if is_blocked:
+        db_session.execute(update(Attendance).values(attests=False))
+
+    shown = map_notes(as_user(world.director).get(LOCK).text)
+
+    assert any(note.kind == "blocking" for note in shown.values()) == is_blocked
+    assert shown["closed_at"].marked == (f"{meeting.ends_at:%H.%M}",)
+    assert shown["closed_at"].text.startswith("Tiden är kallelsens.")
+
+
+def test_a_refused_lock_keeps_the_corrected_start(db_session, world, as_user, clock):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    clock.stop("2016-11-18T07:00")
+    cycle.open_with_duties(db_session, world, meeting)
+    db_session.execute(update(Attendance).values(attests=False))
+    db_session.commit()
+
+    refused = as_user(world.director).post(LOCK, data={"opened_at": "06.00", "closed_at": "07.00"})
+
+    db_session.expire_all()
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    assert (refused.status_code, facts.opened_at, facts.closed_at) == (422, time(6), None)
+
+
+@pytest.mark.parametrize("is_answered", [False, True])
+def test_a_sentence_that_was_let_stand_on_the_summons_is_not_asked_about(db_session, world, as_user, is_answered):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    item = next(each for each in list_item_entities(db_session, meeting.id)[4:] if each.clauses)
+    item.clauses[0].text = "Styrelsen antar planen."
+    db_session.commit()
+    office = as_user(world.director)
+    if is_answered:
+        subject, key = f"summons:{meeting.id}", f"sentence:{item.id}:1"
+        confirm(db_session, actor=cycle.office(world), subject=subject, key=key, value="Styrelsen antar planen.")
+    session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
+
+    assert any(key.startswith("whole_sentence") for key in map_notes(office.get(LOCK).text)) != is_answered
+
+
+def test_the_att_satser_are_printed_before_the_conditions(db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    context = access.build_current_context(db_session, cycle.load_minutes_facts(db_session, meeting))
+    stored = ["bevilja medlen", "Villkor:\xa0Lokalen är klar.", "förklara paragrafen omedelbart justerad"]
+    context["paragrafer"][4]["beslut"] = list(stored)
+
+    word = files.render_document(db_session, PROTOKOLL, context).content
+
+    text = zipfile.ZipFile(io.BytesIO(word)).read("word/document.xml").decode()
+    assert text.index("bevilja medlen") < text.index("förklara paragrafen") < text.index("Lokalen är klar")
+    assert context["paragrafer"][4]["beslut"] == stored

@@ -304,7 +304,7 @@ def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
     (late,) = freezing_problems(build_facts(attestation_on=date(2017, 1, 23)))
 
     assert (late.code, late.weight) == ("freeze.late_attestation", Severity.WARNING)
-    assert "justerat senast den 2016-12-02" in late.sentence
+    assert "justerat senast den 2 december 2016" in late.sentence
 
 
 def test_rule_imm_another_name_of_somebody_who_took_part_is_a_difference():
