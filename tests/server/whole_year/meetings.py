@@ -7,6 +7,9 @@ from typing import Any
 
 from tests.server.whole_year.association import REGISTRARS
 from tests.server.whole_year.person import File, Person
+from tests.support import paper
+
+ANSWERS = "Det stämmer|Använd förslagen|Varje år i förskott"
 
 
 class Meeting:
@@ -17,10 +20,17 @@ class Meeting:
         self.day = day
         director.start("Möten", "Planera sammanträde")
         director.press("Planera sammanträdet", held_on=day, starts_at="9", ends_at="12", place="Kansliet")
-        self._address = director.find("a", r"\w+ \d+ \w+ 20\d\d$").get("href")
+        self._address = director.find("a", r"Styrelsen \w+ \d+ \w+ 20\d\d$").get("href")
 
     def open_page(self, *links: str) -> Person:
         return self.director.open(self._address).follow(*links)
+
+    def _answer_questions(self) -> Person:
+        """Answer each note about something that Klubba has assumed. The association pays in advance."""
+        while questions := _list_questions(self.director):
+            self.director.press(ANSWERS, within=questions[0].title)
+            assert len(_list_questions(self.director)) == len(questions) - 1
+        return self.director
 
     def add_item(self, heading: str, proposal: str) -> None:
         self.open_page("Ändra dagordningen").press("Lägg till$", headings=heading).follow(f"Öppna {heading}")
@@ -38,7 +48,8 @@ class Meeting:
         self.open_page("Ändra dagordningen").press("Lägg till$", within=heading)
 
     def summon(self, *coming: Person) -> None:
-        self.open_page("Granska och skicka kallelsen").press("Skicka kallelsen till")
+        self.open_page("Granska och skicka kallelsen")
+        self._answer_questions().press("Skicka kallelsen till")
         for member in coming:
             member.open_mail("/sammantraden/svar/").press("Jag kommer")
 
@@ -127,7 +138,8 @@ class Meeting:
         """Decide the remaining §§ as proposed, and lock the minutes."""
         self.director.klubba.clock.stop(f"{self.day}T12:00")
         self.open_page("Protokoll$").press("Besluta enligt förslagen")
-        self.director.follow("Lås protokollet").press(".*ås protokollet och numrera")
+        self.director.follow("Lås protokollet")
+        self._answer_questions().press(".*ås protokollet och numrera")
 
     def sign(self, *signers: Person) -> None:
         for signer in signers:
@@ -135,7 +147,8 @@ class Meeting:
 
     def announce(self) -> None:
         """Register the notice, send all that is ready, and publish the minutes."""
-        rows = [re.escape(row) for row in self.open_page("Efter mötet").list_choices("row")]
+        self.open_page("Efter mötet")
+        rows = [re.escape(row) for row in self._answer_questions().list_choices("row")]
         self.director.press("Skicka och registrera det markerade", row=rows)
         self.director.follow("Granska och publicera").press("Publicera protokollet")
 
@@ -146,3 +159,7 @@ class Meeting:
 
     def download_minutes(self) -> bytes:
         return self.open_page("Efter mötet").download("Protokollet som Word")
+
+
+def _list_questions(person: Person) -> list[paper.ShownNote]:
+    return [note for note in paper.list_notes(person.page.text) if note.kind == "assumed"]
