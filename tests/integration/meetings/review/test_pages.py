@@ -225,7 +225,7 @@ def test_signing_page_shows_the_status_of_the_signers_comments(db_session, world
                 "Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
                 "Inte avslutad. Justerar du nu gäller texten som den står."
             ),
-        ),
+        )
     ]
     assert notes["comments:5"].links == {"Svara på kommentaren": f"{page}#granska-5"}
     assert [note.title for note in map_notes(office.get(sign).text).values()] == ["Din kommentar om § 5"]
