@@ -5,7 +5,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
 
-_TOKEN = re.compile(r"\d{1,3}(?:[ \u00a0\u202f]\d{3}(?!\d))+\S*|\S+|\s+")  # "280 000" is one word
+# "280 000" is one word. A comma after a word is not part of it.
+_TOKEN = re.compile(r"\d{1,3}(?:[ \u00a0\u202f]\d{3}(?!\d))+\S*|\S*[^\s,]|,+|\s+")
 _MAX_TOKENS = 4_000  # longer texts take too long to compare, and are marked as changed in full
 
 

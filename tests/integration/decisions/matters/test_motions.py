@@ -197,7 +197,7 @@ def test_a_condition_falls_with_the_grant(application, sitting):
     sitting.attest()
 
     assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
-    assert [text.split()[0] for text in sitting.paragraph.clauses] == ["avslå"]
+    assert [text.split()[0] for text in sitting.paragraph.clauses] == ["avslå", "Skäl:"]
 
 
 def test_a_change_that_has_no_field_becomes_a_condition_and_keeps_its_vote(db_session, world, application, sitting):

@@ -341,7 +341,8 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     story.on("2017-04-03")
     with pytest.raises(DomainError):
         services.start_initiative(story.session, actor=story.actor, initiative_id=story.initiative.id)
-    (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
+    clause, reasons = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
+    assert reasons.split() == ["Skäl:", "Insatsen", "behövs."]
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
     letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
     words = story.owner.get(f"/ansokningar/{cancel.id}").words
