@@ -199,6 +199,7 @@ FIRST = [
     Visit(OFFICE, "/budget/2027/1/andra", values={"pasted": "Kostnader\t2027\n{}\t1000"}),
     Visit(OFFICE, "/ekonomi/2026/rader/member-4", values={"ore": "5000000"}),
     Visit(OFFICE, "/samrad/2027/medlemmar/5"),
+    states.reopen_old_extracts,
     Visit(OFFICE, "/sammantraden/2016-11-18/expediering/skicka?p=66", values={"recipients-0-way": "letter"}),
     Visit(OFFICE, ITEM.replace("?oppen=' || i.id", "/' || i.id || '/skriv'")),
     Visit(OFFICE, "/forbundet/flytta-in", values={"text": "Namn;Uppdrag\nÅsa {};Ledamot"}),

@@ -125,6 +125,13 @@ def lock_paragraph(session: Session) -> None:
         step(session, actor=_get_office(session), meeting=meeting, paragraph_id=paragraph.id)
 
 
+def reopen_old_extracts(session: Session) -> None:
+    """The demonstration leaves none of them to be sent."""
+    session.execute(
+        text("UPDATE dispatch_recipient SET not_needed = '' WHERE not_needed = 'Har fått hela protokollet'")
+    )
+
+
 def add_recipient_of_secret(session: Session) -> None:
     paragraph = text(
         "SELECT p.id AS paragraph_id, p.meeting_id, v.id AS minutes_version_id FROM paragraph p "
