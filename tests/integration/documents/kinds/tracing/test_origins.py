@@ -20,8 +20,8 @@ from app.documents.word.vocabulary import Group, Rows, as_items, as_text, is_emp
 from app.funding.agreements import documents as agreement_documents
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda import documents as summons_documents
-from tests.integration.documents.tracing.origins import ORIGINS
-from tests.integration.documents.tracing.play import FIRST, SECOND, Play
+from tests.integration.documents.kinds.tracing.origins import ORIGINS
+from tests.integration.documents.kinds.tracing.play import FIRST, SECOND, Play
 from tests.support.paper import list_notes
 
 KINDS = (KALLELSE, PROTOKOLL, BESLUTSMEDDELANDE, OVERENSKOMMELSE)
