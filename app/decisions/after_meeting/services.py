@@ -43,8 +43,8 @@ class Turn:
 def list_rows(session: Session, meeting: Meeting, actor: Actor, only: Sequence[Row] = ()) -> list[Row]:
     """List the meeting's rows; with ``only``, at least those of them that still exist."""
     subscribers = filter_shown(rows, get_hidden_features(session))
-    wanted = Wanted(only)
-    return domain.sort_rows(row for subscriber in subscribers for row in subscriber(session, meeting, actor, wanted))
+    selection = Wanted(only)
+    return domain.sort_rows(row for subscriber in subscribers for row in subscriber(session, meeting, actor, selection))
 
 
 def take_turn(

@@ -77,18 +77,18 @@ def _list_idle_motions(
     standing_ids = {option.motion_id for option in standing}
     is_answered = not is_unasked and paragraph.draft.confirmation is not None
     for motion in paragraph.deliberation.standing_motions:
-        said = f"Yrkandet ”{motion.text}”" if motion.text else "Ett ändringsyrkande"
+        motion_name = f"Yrkandet ”{motion.text}”" if motion.text else "Ett ändringsyrkande"
         has_won = motion.id in standing_ids
         if has_won and motion.ruling and proposed and _changes_nothing(motion.ruling, proposed, is_unasked=is_unasked):
-            yield motion, f"{said} vann, men beslutet är detsamma som förslaget."
+            yield motion, f"{motion_name} vann, men beslutet är detsamma som förslaget."
         elif is_answered or not motion.text:
             continue
         elif motion.kind is MotionKind.APPROVAL:
             is_supported = motion.target_id in standing_ids if motion.target_id else PROPOSAL in standing
             if is_supported:
-                yield motion, f"{said} hör till det som vann. Kontrollera om orden ändrar beslutet."
+                yield motion, f"{motion_name} hör till det som vann. Kontrollera om orden ändrar beslutet."
         elif has_won and _names_only_other_amounts(motion.text, ruling, proposed):
-            yield motion, f"{said} vann. {amounts.describe_other_amounts([motion.text], ruling)}"
+            yield motion, f"{motion_name} vann. {amounts.describe_other_amounts([motion.text], ruling)}"
     if is_unasked and ruling.verdict is Verdict.ADOPT:
         winner = next(filter(None, map(counted.find_motion, standing)), None)
         added = len(list_conditions(ruling)) - len(list_conditions((winner and winner.ruling) or proposed or ruling))
@@ -150,9 +150,9 @@ def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Ite
     is_registered = any(day == decision.decided_on for day, _ in matter.list_outside_adoptions())
     if was_decided or is_decided_anew or is_registered or (matter.stage is MatterStage.ENDED and not effects):
         return
-    said = join_clauses(decision.clauses)
+    wording = join_clauses(decision.clauses)
     sentence = (
         f"{decision.label} den {format_day(decision.decided_on)} har inte fått någon verkan på {matter.title}. "
-        f"{'Beslutet var' if decision.is_carried else 'Styrelsen avslog förslaget'} {said}."
+        f"{'Beslutet var' if decision.is_carried else 'Styrelsen avslog förslaget'} {wording}."
     )
     yield Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, None, decision.label)
