@@ -66,6 +66,7 @@ def pytest_configure(config: pytest.Config) -> None:
     db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
     database.close_connections_with_their_pools()
+    database.refuse_locks_on_outer_joins()
     compiled.share()
     ui.full_date(NOON)
     days.is_day_off(NOON.date())

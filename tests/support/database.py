@@ -10,6 +10,7 @@ from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 from sqlalchemy import Engine, Pool, QueuePool, create_engine, event, text
 from sqlalchemy.engine import make_url
@@ -140,6 +141,20 @@ def drop_postgresql(name: str) -> None:
     with maintenance.connect() as connection:
         connection.execute(text(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)"))
     maintenance.dispose()
+
+
+def refuse_locks_on_outer_joins() -> None:
+    """Fail on SQLite, which ignores FOR UPDATE, a statement that PostgreSQL would refuse.
+
+    A refresh repeats the joins with which its row was first loaded, so the lock's own line does not show the fault.
+    """
+
+    @event.listens_for(Engine, "before_cursor_execute", named=True)
+    def check(statement: str, context: Any, **_: Any) -> None:
+        if "OUTER JOIN" not in statement:
+            return
+        lock = getattr(getattr(context.compiled, "statement", None), "_for_update_arg", None)
+        assert lock is None or lock.of, f"PostgreSQL cannot lock an outer join; name the table with `of`: {statement}"
 
 
 def close_connections_with_their_pools() -> None:

@@ -120,7 +120,7 @@ def _extend_initiative(session: Session, actor: Actor, application: Application,
     initiative = _get_extended_initiative(session, application)
     if application.direction is not initiative.direction:
         raise DomainError("initiative.other_direction")
-    session.refresh(initiative, with_for_update=True)  # no payment is approved meanwhile
+    session.refresh(initiative, with_for_update={"of": Initiative})  # no payment is approved meanwhile
     agreement = agreement_queries.find_agreement(session, application.id)
     for error in check_not_below_paid(session, agreement.application) if agreement else ():
         raise error
@@ -433,7 +433,7 @@ def _lock_initiative(session: Session, initiative_id: int) -> Initiative:
     """Load an initiative so that no payment is approved and nothing is settled meanwhile."""
     initiative = queries.get_initiative(session, initiative_id)
     session.flush()
-    session.refresh(initiative, with_for_update=True)
+    session.refresh(initiative, with_for_update={"of": Initiative})
     return initiative
 
 

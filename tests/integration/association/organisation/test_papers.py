@@ -12,7 +12,7 @@ from PIL import Image
 from app.association.organisation.queries import get_association
 from app.documents.files import services as file_services
 from app.documents.kinds import PROTOKOLL
-from app.documents.pdf import to_archival_pdf
+from app.documents.pdf import libreoffice, to_archival_pdf
 from app.meetings.agenda.services.summoning import render_summons
 from app.meetings.minutes.services.freezing import render_minutes
 from tests.factories import cycle
@@ -33,6 +33,7 @@ CUSTOM_TEMPLATE = made.replace_in_part(
 @pytest.fixture
 def without_libreoffice(monkeypatch):
     monkeypatch.setenv("PATH", "")
+    libreoffice._cached_preview.cache_clear()  # an earlier test may have converted the same example
 
 
 def upload(client, address=PAGE, **files):

@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta, timezone
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError, StatementError
+from sqlalchemy.orm import joinedload
 
 from app.association.accounts.models import Person, User
 from app.association.organisation.models import Body
@@ -165,3 +166,12 @@ def test_an_enum_is_stored_as_its_value_and_guarded_by_a_check(db_session):
     with pytest.raises(DBAPIError):
         db_session.execute(text("UPDATE body SET kind = 'choir'"))
     db_session.rollback()
+
+
+def test_a_lock_on_an_outer_join_fails_on_either_database_unless_it_names_its_table(db_session):
+    person = people.make_user(db_session).person
+    statement = select(Person).filter_by(id=person.id).options(joinedload(Person.user))
+
+    assert db_session.scalar(statement.with_for_update(of=Person)) is person
+    with pytest.raises(AssertionError, match="cannot lock an outer join"):
+        db_session.scalar(statement.with_for_update())
