@@ -13,7 +13,7 @@ SOURCES = {
         "funding/rulings/",  # writes them, and reads one ruling or the proposals on agendas
         "funding/agreements/exchange.py",
         "funding/casework/exchange.py",
-        "funding/payments/queries/__init__.py",  # finds the decisions that lower a grant
+        "funding/payments/queries/changed_grants.py",  # finds the decisions that lower a grant
     ),
     r"\b(PaymentPart|LineChange|ClaimYear)\b": ("funding/payments/",),
     r"\b(BudgetLine|OwnForecast)\b": ("finance/budget/", "finance/books/queries.py"),

@@ -1,0 +1,106 @@
+"""What a change to a grant must know about its money, and the changes that hold money back."""
+
+from collections.abc import Mapping
+from datetime import date
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements.domain import AgreementState
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Application
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.account import Key
+from app.funding.payments.queries.balances import get_account
+from app.funding.payments.queries.entries import list_line_changes
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.queries import IN_EFFECT
+from app.kernel.database import db
+
+
+def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
+    """Return the öre taken or released per line, which no change may remove."""
+    return dict(rules.compute_committed(get_account(session, initiative)).items())
+
+
+def map_moved_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
+    """Return the öre per line that the office has moved and no agreement includes yet."""
+    lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
+    return {line.key: line.moved for line in lines if line.moved}
+
+
+def map_released_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
+    """Return the öre per line that the office has released to the frame."""
+    lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
+    return {line.key: line.released for line in lines}
+
+
+def sum_already_returned_by_year(
+    session: Session, application_id: int, change: Mapping[tuple[str, int], int]
+) -> dict[int, int]:
+    """Return the öre per year that a change would return to the frame a second time.
+
+    ``application_id`` is the application that the change continues, and ``change`` is each line's
+    increase or decrease.
+    """
+    initiative = initiatives.find_initiative_for_application(session, application_id)
+    if initiative is None or not list_line_changes(session, initiative):
+        return {}
+    return rules.sum_overruled_releases(
+        get_account(session, initiative), {Key(*line): ore for line, ore in change.items()}
+    )
+
+
+def has_offered_change_agreement(session: Session, initiative: Initiative) -> bool:
+    """Return whether a change's agreement, with a new budget, is waiting to be signed."""
+    changes = agreement_queries.list_changes_under_way(session, initiative.application_ids)
+    agreements = (agreement_queries.find_agreement(session, change.id) for change in changes if change.topic)
+    return any(agreement and agreement.state is AgreementState.OFFERED for agreement in agreements)
+
+
+def find_last_ruling_day(session: Session, initiative: Initiative) -> date | None:
+    """Return the day of the latest ruling on an initiative, also on a change that is not yet signed."""
+    ids = initiative.application_ids
+    last_day = select(func.max(Application.decided_on))
+    return session.scalar(last_day.where(Application.id.in_(ids) | Application.extends_id.in_(ids)))
+
+
+def list_lowered_initiatives(session: Session, case_id: int | None = None) -> list[Initiative]:
+    """List the initiatives with a decided cut whose agreement is not yet signed."""
+    cuts = _select_cuts()
+    if case_id:
+        cuts = cuts.where(Application.case_id == case_id)
+    ids = db.fetch_rows(session, cuts).scalars()
+    lowered_initiatives = (
+        initiatives.find_initiative_for_application(session, application_id)
+        for application_id in sorted(set(filter(None, ids)))
+    )
+    return list(filter(None, lowered_initiatives))
+
+
+@db.prepared
+def _select_cuts() -> db.Statement:
+    """Select the application continued by each unsigned cut, one row per lowered line."""
+    return (
+        select(Application.extends_id)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .join(GrantLine)
+        .where(Application.state == ApplicationState.DECIDED, IN_EFFECT, GrantLine.ore < 0)
+    )
+
+
+def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Application, set[int]]:
+    """Map each pending change to the years in which it would lower a line."""
+    return {
+        change: {
+            year
+            for line in ruling_queries.list_applied_lines(session, change.id)
+            for year, ore in line.years.items()
+            if ore < 0
+        }
+        for change in agreement_queries.list_changes_under_way(session, initiative.application_ids)
+    }

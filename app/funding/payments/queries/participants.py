@@ -1,0 +1,90 @@
+"""Who has handled a request or a payment, and who may take the next step."""
+
+from collections.abc import Callable
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.queries import SeatRow
+from app.decisions.matters.queries.recusals import list_recusals
+from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
+from app.funding.initiatives import queries as initiatives
+from app.funding.payments import domain, models
+from app.funding.payments.domain import RequestParticipants
+from app.funding.payments.models import Payment, PaymentRequest
+from app.kernel.core import clock
+
+
+def load_participants(session: Session, payment_request: PaymentRequest, person_id: int) -> RequestParticipants:
+    """Load the facts about who has handled a request, for the state machine's guards."""
+    owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
+    unconfirmed = find_unconfirmed(session) if payment_request.state in domain.NEXT_STEP else {}
+    writers = _get_writer_ids(session, payment_request)
+    handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
+    helpers = frozenset[int]().union(*handlers.values())
+    recused = _get_recused_ids(session, payment_request)
+    return RequestParticipants(
+        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers, recused
+    )
+
+
+def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
+    """Return who is recused in the case of the initiative, or of a change to it, while a step awaits."""
+    if payment_request.state not in domain.NEXT_STEP:
+        return frozenset()
+    initiative = payment_request.initiative
+    case_ids = [initiative.case_id, *(extension.application.case_id for extension in initiative.extensions)]
+    return frozenset(recusal.person_id for recusal in list_recusals(session, case_ids))
+
+
+def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
+    """Return the ids of everyone who saved or sent a request that awaits the association."""
+    if payment_request.state not in domain.WITH_ASSOCIATION:
+        return frozenset()
+    writers = select(models.RequestWriter.person_id).filter_by(request_id=payment_request.id)
+    return frozenset({payment_request.written_by_id, *session.scalars(writers)})
+
+
+def list_presidium(session: Session) -> list[SeatRow]:
+    """Return the chair and the vice chairs of the board, not those of a committee."""
+    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
+    return [seat for seat in seats if seat.role in domain.PRESIDIUM]
+
+
+def list_next_approvers(session: Session, payment_request: PaymentRequest) -> list[SeatRow]:
+    """List who should check or approve next: the office, or else the chairs."""
+    owner_side_ids, step = (
+        initiatives.load_access(session, payment_request.initiative).owner_side,
+        domain.NEXT_STEP[payment_request.state],
+    )
+    writers = _get_writer_ids(session, payment_request) if step is domain.RequestEvent.APPROVE else frozenset()
+
+    recused = _get_recused_ids(session, payment_request)
+
+    def can_take_step(person_id: int) -> bool:
+        facts = RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id, recused=recused)
+        return not domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
+
+    return _list_eligible_approvers(session, can_take_step)
+
+
+def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
+    """List who can be the second person to confirm voiding a payment."""
+    owner_side_ids = initiatives.load_access(session, payment.initiative).owner_side
+    return _list_eligible_approvers(
+        session, lambda person_id: person_id not in {*owner_side_ids, payment.doubted_by_id}
+    )
+
+
+def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool]) -> list[SeatRow]:
+    """List the confirmed, eligible office staff; if there are none, such board chairs."""
+    confirmed_ids = {row.person_id for row in list_approvers(session) if row.is_established}
+
+    def filter_seats(seats: list[SeatRow]) -> list[SeatRow]:
+        seat_by_person = {candidate.person_id: candidate for candidate in seats}
+        return [
+            seat for person_id, seat in seat_by_person.items() if person_id in confirmed_ids and is_eligible(person_id)
+        ]
+
+    return filter_seats(organisation.list_office_seats(session, clock.today())) or filter_seats(list_presidium(session))

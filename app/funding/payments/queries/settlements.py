@@ -1,0 +1,49 @@
+"""Which initiatives are settled, and which await it."""
+
+from sqlalchemy import exists, select
+from sqlalchemy.orm import Session, aliased
+
+from app.funding.initiatives.domain import FINISHED_STATES
+from app.funding.initiatives.models import Initiative
+from app.funding.payments import models
+from app.funding.reports.models import ProgressReport, ReportVersion
+from app.kernel.database import db
+
+
+def is_settled_against(session: Session, version: ReportVersion) -> bool:
+    return bool(session.scalar(select(exists().where(models.Settlement.report_version_id == version.id))))
+
+
+def map_unsettled_initiatives(session: Session) -> dict[Initiative, int]:
+    """Map each initiative that awaits settlement to its final report's version id."""
+    return {initiative: version for initiative, version, settled in list_ending_initiatives(session) if not settled}
+
+
+def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, bool]]:
+    """List initiatives with an accepted final report that await settlement or closing.
+
+    Each comes with that report's version id, and whether it is settled.
+    """
+    rows = db.execute(session, _select_ending())
+    return [(initiative, version, bool(is_settled)) for initiative, version, is_settled in rows]
+
+
+@db.prepared
+def _select_ending() -> db.Statement:
+    """Select grants with an accepted final report that are unsettled or unfinished."""
+    later = aliased(ReportVersion)
+    settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
+    return (
+        select(Initiative, ReportVersion.id, settled)
+        .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+        .where(
+            Initiative.application_id.is_not(None),
+            ProgressReport.final,
+            ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
+            ReportVersion.accepted_at.is_not(None),
+            ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
+            ~settled | Initiative.state.not_in(sorted(FINISHED_STATES)),
+        )
+        .order_by(ReportVersion.id)
+    )
