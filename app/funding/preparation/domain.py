@@ -11,7 +11,7 @@ from app.funding.applications.domain import STANCE_WORDS, ApplicationState, Opin
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words, pluralize
 
 
 class OpinionEvent(StrEnum):
@@ -291,9 +291,11 @@ def extract_involved_parties(answers: Mapping[str, Mapping[str, Any]]) -> Involv
 
 def list_recusal_reasons(person: SeatHolder, parties: InvolvedParties) -> tuple[str, ...]:
     """List, in Swedish, what suggests that a person is recused; only a hint (K12, K13)."""
+    is_employed = bool(list_member_recusal_reasons(person.organisation, parties))
     member_findings = (
         f"företräder en medlem som berörs: {reason}"
         for member in person.members
+        if not (is_employed and is_same_organisation(person.organisation, member))
         for reason in list_member_recusal_reasons(member, parties)
     )
     return tuple(
@@ -305,7 +307,8 @@ def list_recusal_reasons(person: SeatHolder, parties: InvolvedParties) -> tuple[
 
 def list_member_recusal_reasons(member: str, parties: InvolvedParties) -> tuple[str, ...]:
     """Return in Swedish why a member organisation itself may be recused (rules K12, K13)."""
-    return tuple(f"{member} är {role}" for role, name in parties.organisations if is_same_organisation(member, name))
+    roles = [role for role, name in parties.organisations if is_same_organisation(member, name)]
+    return (f"{member} är {join_words(dict.fromkeys(roles))}",) if roles else ()
 
 
 def _iter_contact_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:
@@ -316,10 +319,12 @@ def _iter_contact_matches(person: SeatHolder, parties: InvolvedParties) -> Itera
 
 
 def _iter_employer_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:
-    for role, name in parties.organisations:
-        if is_same_organisation(person.organisation, name):
-            yield f"arbetar hos {name}, som är {role}"
-    if _get_organisation_domain(person.email) in parties.domains:
+    names_by_role = {
+        role: name for role, name in parties.organisations if is_same_organisation(person.organisation, name)
+    }
+    if names_by_role:
+        yield f"arbetar hos {next(iter(names_by_role.values()))}, som är {join_words(names_by_role)}"
+    if "sökande" not in names_by_role and _get_organisation_domain(person.email) in parties.domains:
         yield "har e-postadress hos samma organisation som sökandens kontaktpersoner"
 
 

@@ -43,8 +43,11 @@ def test_rule_k12_a_contact_is_found_by_name_or_address(person):
 
 def test_rule_k12_who_works_for_the_applicant_or_a_financier_is_found():
     assert list_recusal_reasons(SeatHolder("Bo Ek", organisation="Medlefors Folkhögskola"), ABOUT) == (
-        "arbetar hos Medlefors folkhögskola, som är sökande",
-        "arbetar hos Medlefors folkhögskola, som är insatsägare",
+        "arbetar hos Medlefors folkhögskola, som är sökande och insatsägare",
+    )
+    employer = "Medlefors folkhögskola"
+    assert list_recusal_reasons(SeatHolder("Bo Ek", "bo@medlefors.example", employer, (employer,)), ABOUT) == (
+        "arbetar hos Medlefors folkhögskola, som är sökande och insatsägare",
     )
     assert list_recusal_reasons(SeatHolder("Bo Ek", organisation="Skellefteå kommun, socialkontoret"), ABOUT) == (
         "arbetar hos Skellefteå kommun, som är medfinansiär",
