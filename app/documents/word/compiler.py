@@ -16,7 +16,14 @@ from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part
 from app.documents.word.prose import spans_xml, split_spans
 from app.documents.word.tables import prose_table_xml
 from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
-from app.kernel.text.clauses import is_labelled, put_att_first
+from app.kernel.text.clauses import (
+    CONDITION_LABEL,
+    REASONS_LABEL,
+    group_conditions,
+    is_labelled,
+    list_grouped_conditions,
+    put_att_first,
+)
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
 
@@ -27,6 +34,8 @@ _NUMBERING = re.compile(
     r"(<w:pPr>(?:<w:(?:pStyle|keepNext|keepLines|pageBreakBefore|framePr|widowControl)\b[^>]*/>)*)"
     r"(?:<w:numPr>.*?</w:numPr>)?"
 )
+# The word "att" that a template has typed before a field, when that field prints Villkor or Skäl.
+_TYPED_ATT = re.compile(rf"(?<=>) *[Aa]tt((?:\s|<[^>]*>)*)(?={CONDITION_LABEL}|{REASONS_LABEL})")
 
 
 Step = Callable[[RenderState], None]
@@ -84,11 +93,19 @@ def _write_each(paths: ValuePaths, steps: list[Step], state: RenderState) -> Non
     items = vocabulary.as_items(state.get(field_path))
     if field_path.path == "paragrafer.beslut":
         items = put_att_first(items)
-    for number, item in enumerate(items, start=1):
+    for number, item in enumerate(group_conditions(items), start=1):
+        start = len(state.out)
         _write_item(field_path.path, steps, state, item, number)
+        if isinstance(text := item.get("text"), str) and is_labelled(text) and len(state.out) > start:
+            state.out[start:] = [_remove_typed_att("".join(state.out[start:]))]
     if not items:
         state.record_gap(field_path)
     state.lists.pop(field_path.path, None)
+
+
+def _remove_typed_att(xml: str) -> str:
+    """Remove the word and the space after it, but keep the elements between it and the field."""
+    return _TYPED_ATT.sub(lambda match: "".join(re.findall(r"<(?!w:tab/)[^>]*>", match[1])), xml)
 
 
 def _write_item(
@@ -156,24 +173,27 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
     if block.get("ny_sida"):
         state.out.append(exhibits.NEW_PAGE)
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
+    is_plain = paths[0].keys[-1] not in vocabulary.BLOCK_KEYS
     for state.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
         start = len(state.out)
         run_steps(steps, state)
-        if paths[0].keys[-1] not in vocabulary.BLOCK_KEYS and is_labelled(state.line or ""):
-            state.out[start:] = [_remove_list_mark("".join(state.out[start:]), state)]
+        is_label = is_labelled(state.line or "")
+        if is_plain and (is_label or list_grouped_conditions(text)):
+            kind = vocabulary.UNMARKED_LIST if is_label else vocabulary.BULLET_LIST
+            state.out[start:] = [_replace_list_mark("".join(state.out[start:]), state, kind)]
     state.line = None
     if exhibit:
         state.out.append(exhibits.exhibit_xml(exhibit, state))
 
 
-def _remove_list_mark(paragraph: str, state: RenderState) -> str:
-    """Turn off the "att" that a paragraph's style or list would put in front of it.
+def _replace_list_mark(paragraph: str, state: RenderState, kind: int) -> str:
+    """Replace the "att" that a paragraph's style or list would put in front of it with a built-in list's mark.
 
-    The paragraph joins a list without marks, since validators reject a reference to list 0.
+    No mark is a list too, since validators reject a reference to list 0.
     """
     if state.first_list == 1:  # the template has no list
         return paragraph
-    instance = state.get_or_add_list("", vocabulary.UNMARKED_LIST)
+    instance = state.get_or_add_list("", kind)
     return _NUMBERING.sub(rf'\1<w:numPr><w:ilvl w:val="0"/><w:numId w:val="{instance}"/></w:numPr>', paragraph, count=1)
 
 

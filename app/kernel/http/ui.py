@@ -22,9 +22,9 @@ from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentContext, ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text import link_acts
-from app.kernel.text.clauses import get_att_word, put_att_first
+from app.kernel.text.clauses import get_att_word, group_conditions, list_grouped_conditions, put_att_first
 from app.kernel.text.note_placement import annotate
-from app.kernel.text.notes import format_notes_heading
+from app.kernel.text.notes import format_notes_heading, format_unanswered
 from app.kernel.text.swedish import capfirst, format_day
 from app.kernel.text.word_diff import diff_words
 
@@ -140,6 +140,8 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "whole_dates": nowrap_dates,
     "att_first": put_att_first,
     "att_word": get_att_word,
+    "group_conditions": group_conditions,
+    "grouped_conditions": list_grouped_conditions,
     "choice_rows": render_choice_rows,
     "short_name": short_name,
 }
@@ -180,7 +182,10 @@ def init_app(app: Flask) -> None:
         csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS, diff_words=diff_words
     )
     app.jinja_env.globals.update(
-        annotate=annotate, format_notes_heading=format_notes_heading, present_path=present_path
+        annotate=annotate,
+        format_notes_heading=format_notes_heading,
+        format_unanswered=format_unanswered,
+        present_path=present_path,
     )
 
 

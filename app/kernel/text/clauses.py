@@ -5,6 +5,7 @@ Its label ends with a no-break space, which tells it from an att-sats that someb
 """
 
 from collections.abc import Iterable, Mapping
+from itertools import groupby
 from typing import TypeVar
 
 CONDITION_LABEL = "Villkor:\N{NO-BREAK SPACE}"
@@ -26,7 +27,31 @@ def is_labelled(clause: str) -> bool:
 
 def put_att_first(parts: Iterable[_Part]) -> list[_Part]:
     """Order a decision for print: the att-satser, then Villkor and Skäl. A part is a text, or holds one as "text"."""
-    return sorted(parts, key=lambda part: is_labelled(str(part.get("text") if isinstance(part, Mapping) else part)))
+    return sorted(parts, key=lambda part: is_labelled(_get_text(part)))
+
+
+def group_conditions(parts: Iterable[_Part]) -> list[_Part | dict[str, str]]:
+    """Join conditions that follow each other into one part for print: the label, then a line for each."""
+    grouped: list[_Part | dict[str, str]] = []
+    for is_condition, run in groupby(parts, lambda part: _get_text(part).startswith(CONDITION_LABEL)):
+        neighbours = list(run)
+        if is_condition and len(neighbours) > 1:
+            lines = (_get_text(part).removeprefix(CONDITION_LABEL) for part in neighbours)
+            grouped.append({"text": "\n".join([CONDITION_LABEL, *lines])})
+        else:
+            grouped += neighbours
+    return grouped
+
+
+def list_grouped_conditions(text: str) -> list[str]:
+    """Return the conditions of a part that ``group_conditions`` has joined, and none for any other text."""
+    label, *lines = text.split("\n")
+    return lines if label == CONDITION_LABEL else []
+
+
+def _get_text(part: object) -> str:
+    text = part.get("text") if isinstance(part, Mapping) else part
+    return text if isinstance(text, str) else ""
 
 
 def get_att_word(clause: str) -> str:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum
 
-_COUNTS = ("En sak", "Två saker", "Tre saker", "Fyra saker", "Fem saker", "Sex saker", "Sju saker", "Åtta saker")
+_COUNTS = ("En", "Två", "Tre", "Fyra", "Fem", "Sex", "Sju", "Åtta", "Nio", "Tio", "Elva", "Tolv")
 
 
 class NoteKind(StrEnum):
@@ -57,6 +57,7 @@ class Note:
     confirm_label: str = ""
     value: str = ""
     confirms_last: bool = False  # the confirmation follows the answers, since one of them is likelier
+    is_named_at_button: bool = False  # while it is open, its title is repeated at the final button
     subject: str = ""
     confirmed: Confirmed | None = None
 
@@ -80,4 +81,13 @@ def digest_value(value: str) -> str:
 
 def format_notes_heading(count: int) -> str:
     """Format as "Tre saker att läsa"."""
-    return f"{_COUNTS[count - 1] if 0 < count <= len(_COUNTS) else f'{count} saker'} att läsa"
+    return f"{_spell_count(count)} {'sak' if count == 1 else 'saker'} att läsa"
+
+
+def format_unanswered(count: int) -> str:
+    """Format as "Tre frågor är obesvarade."."""
+    return f"{_spell_count(count)} {'fråga är obesvarad' if count == 1 else 'frågor är obesvarade'}."
+
+
+def _spell_count(count: int) -> str:
+    return _COUNTS[count - 1] if 0 < count <= len(_COUNTS) else str(count)

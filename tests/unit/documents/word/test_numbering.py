@@ -30,6 +30,26 @@ def test_a_labelled_paragraph_has_no_mark_and_does_not_count() -> None:
     assert xpath(content, marks, "word/numbering.xml") == ["none", "nothing", ""]
 
 
+def test_several_conditions_are_bullets_under_one_label() -> None:
+    content = filled(word(*BLOCK), {"delar": [{"att": ["a", "Villkor:\xa0B.", "Villkor:\xa0C."]}]}).content
+    assert xpath(content, "//w:t/text()") == ["a", "Villkor:\xa0", "B.", "C."]
+    assert xpath(content, NUMBERS) == ["5", "6", "7", "7"]
+    [abstract] = xpath(content, "//w:num[@w:numId=7]/w:abstractNumId/@w:val", "word/numbering.xml")
+    level = f"//w:abstractNum[@w:abstractNumId={abstract}]/w:lvl[1]"
+    assert xpath(content, f"{level}/w:numFmt/@w:val", "word/numbering.xml") == ["bullet"]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [p("att {{att.text}}"), p("att", " ", "{{att.text}}"), table(row("att", "{{att.text}}"))],
+    ids=["one run", "three runs", "two cells"],
+)
+def test_an_att_typed_in_the_template_is_left_out_before_conditions_and_reasons(line: str) -> None:
+    clauses = ["bevilja", "Skäl:\xa0Dyrt att driva.", "Villkor:\xa0B.", "Villkor:\xa0C."]
+    text = "".join(xpath(filled(word(line), {"att": clauses}).content, "//w:t/text()"))
+    assert text.replace("att bevilja", "attbevilja") == "attbeviljaSkäl:\xa0Dyrt att driva.Villkor:\xa0B.C."
+
+
 def test_bullet_lists_are_not_renumbered() -> None:
     content = filled(word(*[b.replace("Attsats", "Punkt") for b in BLOCK]), DATA).content
     assert xpath(content, NUMBERS) == []
