@@ -34,6 +34,7 @@ _KIND_PHRASES = {  # the first match wins
         r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er)?\b|lägesrapport|återrapport|läget\b"
         r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
         r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|upprop$|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
+        r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser)$"
         r"|\b(?:informerar|rapporterar|har ordet)\b|^\w+ (?:information|rapport)$"
     ),
 }

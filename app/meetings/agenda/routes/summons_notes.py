@@ -77,12 +77,13 @@ def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[No
         if place == "send":
             continue
         count_by_place[lack.place] += 1
+        confirm_label = "Låt det stå" if place == "item" else "Det stämmer"
         note = Note(
             f"{lack.place}:{count_by_place[lack.place]}",
             NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
             lack.text,
             answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
-            confirm_label="" if lack.kind == "missing" else "Det stämmer",
+            confirm_label="" if lack.kind == "missing" else confirm_label,
             value=lack.text,
         )
         if place == "person":

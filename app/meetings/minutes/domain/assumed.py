@@ -36,7 +36,7 @@ def notes_nothing(paragraph: ParagraphFacts) -> bool:
     """Return whether a § takes note of information without holding any."""
     return (
         paragraph.clauses == (NOTED_CLAUSE,)
-        and not (paragraph.background.strip() or paragraph.notes.strip() or paragraph.annexes)
+        and not (paragraph.has_text or paragraph.annexes)
         and paragraph.deliberation == NO_DELIBERATION
     )
 

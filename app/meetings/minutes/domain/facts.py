@@ -14,6 +14,7 @@ from typing import Any, ClassVar, TypeVar, cast
 
 from app.association.organisation.domain import Charter
 from app.association.register.domain.rulings import MatterRuling
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.drafts import Draft, draft_from_text
@@ -257,6 +258,14 @@ class ParagraphFacts:
     summoned_proposal: tuple[str, ...] | None = None  # when the proposal was changed after it
     presented_by: str = ""  # printed; ``presenter`` is what the agenda planned
     sub_items: tuple[tuple[int, str], ...] = ()  # (id, heading) of the agenda's sub-items that share it
+    is_lettered: bool = False  # its item has sub-items, or is one
+
+    @property
+    def has_text(self) -> bool:
+        """Whether anything is written in it. The subheadings of its sub-items do not count."""
+        blocks = self.background.blocks if isinstance(self.background, RichText) else [{}]
+        has_background = self.background.strip() and not all("mellanrubrik" in block for block in blocks)
+        return bool(has_background or self.notes.strip())
 
     @cached_property
     def draft(self) -> Draft:

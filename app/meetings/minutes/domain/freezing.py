@@ -340,12 +340,17 @@ def _check_unwritten_paragraphs(facts: MinutesFacts) -> Iterator[Problem]:
 
 
 def _has_only_heading(paragraph: ParagraphFacts) -> bool:
-    """Return whether only the heading would be printed; standing §§ generate their own text."""
+    """Return whether only the heading would be printed.
+
+    The other standing §§ generate their own text, and Övriga frågor may head the §§ of its sub-items.
+    """
+    heads_others = paragraph.is_lettered and not paragraph.sub_items
+    is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS and not heads_others
     return (
-        paragraph.standing is StandingPart.NONE
+        (paragraph.standing is StandingPart.NONE or is_other_questions)
         and paragraph.outcome is Outcome.NONE
         and paragraph.kind not in ASKS_FOR_DECISION
-        and not (paragraph.background.strip() or paragraph.notes.strip() or paragraph.clauses or paragraph.annexes)
+        and not (paragraph.has_text or paragraph.clauses or paragraph.annexes)
         and paragraph.deliberation == NO_DELIBERATION
     )
 

@@ -21,6 +21,9 @@ class Shortcut(StrEnum):
     AS_WRITTEN = "as_written"
 
 
+SENTENCES_BY_SHORTCUT = {Shortcut.NO_QUESTIONS: NO_OTHER_QUESTIONS, Shortcut.NO_INFORMATION: NO_INFORMATION}
+
+
 def is_untouched(paragraph: ParagraphFacts) -> bool:
     """Return whether the decision is as the agenda left it, with no motion or vote about it."""
     return (
@@ -37,9 +40,8 @@ def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
 
 def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:
     """Return the one-click outcome for an untouched § that lacks nothing else, or None."""
-    if not is_untouched(paragraph) or compute_progress_mark(facts, paragraph).state != "draft":
-        return None
-    if is_close(paragraph.standing, paragraph.heading):
+    is_open = is_untouched(paragraph) and not is_close(paragraph.standing, paragraph.heading)
+    if not is_open or compute_progress_mark(facts, paragraph).state != "draft":
         return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
@@ -49,8 +51,9 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
         following = next((other for other in facts.paragraphs if other.place == paragraph.place + 1), None)
         is_followed_by_items = following and following.standing is StandingPart.NONE
         return Shortcut.AS_WRITTEN if paragraph.annexes or is_followed_by_items else Shortcut.NO_INFORMATION
-    is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS
-    return Shortcut.NO_QUESTIONS if is_other_questions else Shortcut.NOTED
+    if paragraph.standing is StandingPart.OTHER_QUESTIONS:
+        return Shortcut.AS_WRITTEN if paragraph.is_lettered else Shortcut.NO_QUESTIONS
+    return Shortcut.NOTED
 
 
 def can_undo_shortcut(paragraph: ParagraphFacts) -> bool:

@@ -272,7 +272,7 @@ class DissentForm(ActForm):
         """Return the form for a dissent; during the meeting a new one defaults to now."""
         if dissent is None:
             now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
-            form = cls.filled(paragraph, None, notified_at=now)
+            form = cls.filled(paragraph, None, notified_at=now if now and acts.is_dissent_in_time(facts, now) else None)
         else:
             motion_id = _FOR_PROPOSAL if dissent.is_for_proposal else dissent.motion_id or NOBODY
             form = cls.filled(paragraph, dissent, person=dissent.attendee_id, motion=motion_id)

@@ -15,8 +15,8 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import policies, queries, routes
 from app.meetings.minutes.documents import compute_attestation_dates
 from app.meetings.minutes.domain.assumed import with_closing
-from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.domain.freezing import filter_blocking, list_signers
+from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
+from app.meetings.minutes.domain.freezing import SignerFacts, filter_blocking, format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes
@@ -100,8 +100,13 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         is_blocked=is_blocked,
         unsaved=queries.list_unsaved_texts(session, meeting.id),
         left_out=freezing.list_texts_missing_from_word(session, facts),
-        signers=[{"name": signer.name, "note": signer.title} for signer in signers],
+        signers=[{"name": signer.name, "note": _describe_signer(facts, signer)} for signer in signers],
         dates=compute_attestation_dates(facts),
         open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
         send_check=check_before_send(session, (signer.person_id for signer in signers), with_entry_links=True),
     )
+
+
+def _describe_signer(facts: MinutesFacts, signer: SignerFacts) -> str:
+    spans = format_signed_spans(facts, signer)
+    return f"{signer.title}, {spans}" if spans else signer.title

@@ -20,7 +20,7 @@ from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import warn_of_items_left_out
 from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
-from app.meetings.minutes.domain.roster import list_recusals_at
+from app.meetings.minutes.domain.roster import build_roster, list_recusals_at
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
 from app.meetings.minutes.queries.frozen import list_items_left_out
@@ -40,6 +40,15 @@ _TITLES = {
     "freeze.item_left_out": "Ett ärende saknar paragraf",
     "freeze.link_unused": "Deltog någon på distans?",
     "freeze.immediate_not_frozen": "Paragrafen är inte låst för sig",
+    "freeze.proposition_missing": "Omröstningen saknar proposition",
+    "freeze.ballot_secret": "Var omröstningen sluten?",
+    "freeze.referred_no_reason": "Återremissen saknar skäl",
+    "freeze.withdrawn_decides": "Ärendet utgår men har ett beslut",
+    "freeze.annex": "Stämmer hänvisningen till bilagan?",
+    "freeze.annex_in_clause": "Stämmer bilagan i att-satsen?",
+    "freeze.proposal_changed": "Förslaget har ändrats",
+    "freeze.frame_exceeded": "Räcker medlen?",
+    "freeze.dissent_late": "Reservationens klockslag stämmer inte",
     "freeze.earlier_not_frozen": "Ett tidigare protokoll är inte låst",
     "freeze.earlier_not_held": "Ett tidigare sammanträde har inte hållits",
 }
@@ -130,7 +139,9 @@ def _build_roster_note(facts: MinutesFacts) -> Note:
     sentences = ["Klubba utgick från kallelsen och svaren på den."]
     if facts.chair and facts.secretary:
         sentences.append(f"{facts.chair.name} står som ordförande och {facts.secretary.name} som sekreterare.")
-    passages = [person.name for person in facts.attendees if person.seated or facts.table.ever_present(person)]
+    roster = build_roster(facts)
+    # In the cover's order, or a name would be marked where a § next mentions it.
+    passages = [line.name for line in (*roster.deciding, *roster.not_serving, *roster.others, *roster.absent)]
     if assumed.is_opening_as_planned(facts):
         opened = format_time(facts.starts_at)
         sentences.append(f"Starttiden {opened} är kallelsens.")
@@ -164,6 +175,7 @@ def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hin
         answers=(Answer("Anteckna jäv", url),),
         confirm_label=f"{given_name} är inte jävig",
         value=f"{person.person_id} {open_hint.hint.reason}",
+        is_named_at_button=True,
     )
 
 

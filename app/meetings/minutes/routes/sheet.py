@@ -89,6 +89,11 @@ def render_sheet(
         "first_unfinished": unfinished[0].place if unfinished else None,
         "quick": with_shortcut,
         "quick_span": facts.spans(other.place for other in with_shortcut) if with_shortcut else "",
+        "quick_sentences": {
+            row.paragraph.label: shortcuts.SENTENCES_BY_SHORTCUT[row.shortcut]
+            for row in rows
+            if row.shortcut and row.shortcut in shortcuts.SENTENCES_BY_SHORTCUT
+        },
         "just_finished": request.args.getlist("klar", type=int),
         "presence": current and _build_presence_panel(facts, current),
         "must": list_problem_links(facts.held_on, problems, Severity.ERROR),

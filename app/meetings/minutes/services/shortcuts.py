@@ -36,10 +36,8 @@ def apply_shortcut(session: Session, *, actor: Actor, meeting: Meeting, paragrap
     elif shortcut is Shortcut.NOTED:
         outcomes.set_outcome(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED)
     else:
-        if shortcut is Shortcut.NO_QUESTIONS:
-            row.background = shortcuts.NO_OTHER_QUESTIONS
-        elif shortcut is Shortcut.NO_INFORMATION:
-            row.background = shortcuts.NO_INFORMATION
+        if sentence := shortcuts.SENTENCES_BY_SHORTCUT.get(shortcut):
+            row.background = sentence
         row.from_proposal = False
         record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
 

@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from app.kernel.text.notes import format_unanswered
 from app.meetings.agenda.queries.agenda import list_item_entities
 from tests.factories import meetings as make
 from tests.support.paper import map_answered, map_notes
@@ -69,3 +70,14 @@ def test_a_member_cannot_answer_and_an_unknown_subject_is_refused(office, as_use
     del fields["csrf_token"]
     assert as_user(world.board_users[2]).post(url, data=fields).status_code == 403
     assert "standing_proposals" in read_notes(office)
+
+
+def test_the_button_says_how_many_questions_are_open(office, meeting):
+    page = office.get(SUMMONS)
+    notes = map_notes(page.text)
+
+    (count,) = page.tree.find_class("paper-unanswered")
+
+    assert count.findtext("strong") == format_unanswered(len(notes))
+    assert count.getnext().tag == "button"
+    assert page.tree.get_element_by_id(count.find("a").get("href")[1:]).get("data-note") == next(iter(notes))

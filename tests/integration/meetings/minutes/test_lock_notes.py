@@ -5,12 +5,15 @@ import zipfile
 from datetime import time
 
 import pytest
+from flask import get_template_attribute
+from lxml import html
 from sqlalchemy import update
 
 from app.association.register.domain import RecusalHint
 from app.documents.confirmations.services import confirm
 from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
+from app.kernel.text.notes import format_unanswered
 from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
@@ -20,6 +23,7 @@ from app.meetings.minutes.routes import notes, outcomes, sheet
 from app.meetings.minutes.services import access, session, writing
 from tests.factories import cycle
 from tests.factories.minutes import mark_present
+from tests.support.page_lint import text_of
 from tests.support.paper import map_notes
 
 pytestmark = pytest.mark.slow
@@ -48,6 +52,9 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     assert {world.chair.person.name, f"{meeting.starts_at:%H.%M}"} <= set(shown["attendance"].marked)
     assert (shown["closed_at"].title, shown["closed_at"].marked) == ("Sluttiden är klockan just nu", (closing,))
     assert page.form()["closed_at"] == closing
+    assert f"{format_unanswered(len(map_notes(page.text)))} Visa den första Avsluta sammanträdet, lås" in page.words
+    cover_marks = page.tree.xpath("//*[@class='document-present']//mark[@data-marks='attendance']")
+    assert len(cover_marks) == len(page.tree.xpath("//*[@class='document-present']//tbody/tr")) + 1  # and the heading
     assert "closed_at" not in press(office, shown["closed_at"], "Det stämmer")
     assert f"Ordföranden avslutar sammanträdet kl. {closing}." in office.get(LOCK).words
     assert "attendance" not in press(office, shown["attendance"], "Det stämmer")
@@ -110,7 +117,9 @@ def test_rule_k13_a_hint_is_never_printed_and_follows_the_substitute(client, sig
     note = map_notes(client.get(LOCK).text)[key]
     assert note.title == "Även Ulla kan vara jävig"
     assert "".join(note.marked) == "Ulla Marklén tjänstgör i ärendet."
+    assert "obesvarade. Även Ulla kan vara jävig. Visa den första" in client.get(LOCK).words
     assert key not in press(client, note, "Ulla är inte jävig")
+    assert "obesvarade. Även Ulla" not in client.get(LOCK).words
 
 
 @pytest.mark.parametrize("is_blocked", [False, True])
@@ -169,3 +178,12 @@ def test_the_att_satser_are_printed_before_the_conditions(db_session, world):
     text = zipfile.ZipFile(io.BytesIO(word)).read("word/document.xml").decode()
     assert text.index("bevilja medlen") < text.index("förklara paragrafen") < text.index("Lokalen är klar")
     assert context["paragrafer"][4]["beslut"] == stored
+
+
+def test_the_page_prints_the_label_once_over_several_conditions(app):
+    clauses = ["bevilja medlen", "Villkor:\xa0Lokalen är klar.", {"text": "Villkor:\xa0Planen är antagen."}]
+    with app.test_request_context():
+        decision = html.fromstring(str(get_template_attribute("documents/kinds/_parts.html", "att")(clauses)))
+
+    assert text_of(decision) == "att bevilja medlen Villkor: Lokalen är klar. Planen är antagen."
+    assert decision.xpath(".//ul/li/text()") == ["Lokalen är klar.", "Planen är antagen."]

@@ -1,5 +1,7 @@
 """The one-page minutes editor: shortcut buttons, choosing the attester, and presence."""
 
+from dataclasses import replace
+
 import pytest
 
 from app.meetings.agenda.domain import StandingPart
@@ -104,6 +106,8 @@ def test_no_questions_shortcut_writes_the_standard_text(office, opened, db_sessi
     press_shortcut(office, last, Shortcut.NO_QUESTIONS)
 
     assert opened.facts.by_id(last.id).background == NO_OTHER_QUESTIONS
+    with_sub_items = replace(last, standing=StandingPart.OTHER_QUESTIONS, background="", notes="", is_lettered=True)
+    assert find_shortcut(facts, with_sub_items) is Shortcut.AS_WRITTEN
 
 
 def test_attester_is_chosen_in_the_clause_among_serving_members(office, opened):

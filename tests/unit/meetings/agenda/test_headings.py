@@ -62,3 +62,9 @@ def test_marks_are_read_and_other_text_is_kept():
 @pytest.mark.parametrize("heading", ["Avslutning av projektet", "Budgetjustering", "Öppnande av mottagningen"])
 def test_a_matter_is_not_taken_for_a_standing_item(heading):
     assert [(item.standing, item.kind) for item in read_agenda(heading)] == [("none", "decision")]
+
+
+def test_the_next_meeting_and_courses_are_information():
+    items = read_agenda("Kurser och konferenser\nNästa möte\nNästa möte flyttas")
+
+    assert [item.kind for item in items] == ["information", "information", "decision"]

@@ -7,6 +7,7 @@ from datetime import date, time
 
 import pytest
 
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes.domain.freezing import (
     Unfinished,
@@ -87,6 +88,21 @@ def test_information_item_without_text_gives_a_warning():
     (problem,) = freezing_problems(build_facts(paragraphs=[empty[0], opening, empty[1]]))
 
     assert (problem.weight, problem.place) == (Severity.WARNING, FixLocation.PARAGRAPH)
+    assert problem.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
+
+
+def test_empty_other_questions_and_bare_subheadings_give_the_same_warning():
+    subheadings = RichText.from_blocks([{"mellanrubrik": "a) Timrå"}, {"mellanrubrik": "b) Ånge"}])
+    written = subheadings.append({"stycke": "Lokalen är klar."})
+    paragraphs = [
+        paragraph(1, kind=ItemKind.INFORMATION, background=subheadings),
+        paragraph(2, kind=ItemKind.INFORMATION, background=written),
+        paragraph(3, kind=ItemKind.INFORMATION, standing=StandingPart.OTHER_QUESTIONS),
+        paragraph(4, kind=ItemKind.INFORMATION, standing=StandingPart.OTHER_QUESTIONS, is_lettered=True),
+    ]
+
+    (problem,) = freezing_problems(build_facts(paragraphs=paragraphs))
+
     assert problem.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
 
 

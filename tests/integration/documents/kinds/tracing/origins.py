@@ -124,7 +124,7 @@ ORIGINS = {
         **under("paragrafer.omrostningar", each("inledning resultat", UNUSED)),
         **under("paragrafer.omrostningar.roster", each("namn organisation rost", UNUSED)),
         **under("paragrafer.bakgrund", PROSE),
-        # The two last follow from the presses "Öppna sammanträdet" and "Besluta enligt förslagen".
+        # The two last follow from the presses "Öppna sammanträdet" and "Besluta enligt förslagen", which quotes them.
         "paragrafer.bakgrund.stycke": BACKGROUND
         + follows(
             r"Ordföranden förklarar sammanträdet öppnat\.", r"Inga (?:informationsärenden|övriga frågor) anmäls\."

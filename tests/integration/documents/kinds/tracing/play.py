@@ -165,6 +165,7 @@ class Play:
         director.follow("Öppna sammanträdet")
         director.press("Öppna sammanträdet")
         director.press("Spara justeraren", attester=director.find_option("Kjell Asp"))
+        assert "får texten ”Inga övriga frågor anmäls.”" in director.page.words
         director.press("Besluta enligt förslagen")
         director.follow("Lås protokollet")
         self.read("protokoll")
