@@ -105,7 +105,7 @@ def _add_command(kind: Kind) -> None:
 
     if kind.name == "minutes":
         day_type = click.DateTime(["%Y-%m-%d"])
-        help_text = "Confirm a meeting's day that was read from running text. Repeat for each."
+        help_text = "Confirm a meeting's day that the file gives only as that of its printing. Repeat for each."
         command.params.append(click.Option(["--day", "days"], type=day_type, multiple=True, help=help_text))
 
 
@@ -122,7 +122,8 @@ def _print_assumptions(
             day = minutes.find_day_to_confirm(row)
             if day and day not in confirmed_days and not (context.association and _is_imported(kind, reading, row)):
                 is_confirmed = False
-                click.echo(f"{reading.name}: Sparas bara om du bekräftar datumet med --day {day}.", err=True)
+                advice = f"Datumet gäller en utskrift. Hölls mötet den dagen bekräftar du det med --day {day}."
+                click.echo(f"{reading.name}: {advice}", err=True)
     return is_confirmed
 
 

@@ -192,7 +192,7 @@ def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_gu
     assert "§ 88 Bidrag" in office.get(first_minutes_url(db_session)).words
 
 
-def test_the_command_saves_a_day_from_running_text_only_when_it_is_confirmed(app, db_session, office):
+def test_the_command_saves_a_day_of_printing_only_when_it_is_confirmed(app, db_session, office):
     text = "Protokoll styrelsen, utskrivet 2025-02-20\nNärvarande: Eva Ek, ordförande\n§ 1 Val\n§ 2 Avslutning"
     db_session.commit()
 
@@ -203,6 +203,22 @@ def test_the_command_saves_a_day_from_running_text_only_when_it_is_confirmed(app
     assert (checked.exit_code, "--day 2025-02-20" in checked.stderr, "gissning" in checked.stderr) == (0, True, True)
     assert [run().exit_code, run("--day", "2025-02-14").exit_code] == [1, 1]
     assert (run("--day", "2025-02-20").exit_code, next_paragraph_number(db_session)) == (0, 3)
+
+
+def test_the_command_saves_any_other_day_and_says_that_it_is_unconfirmed(app, db_session, office):
+    headings = (
+        "Protokoll styrelsen 2025-02-14",
+        "Protokoll styrelsen 2025-03-14, utskrivet 2025-03-20",
+        "Protokoll styrelsen den 14 april, utskrivet 2025-04-14",
+    )
+    db_session.commit()
+
+    for number, heading in enumerate(headings, start=1):
+        command = app.test_cli_runner().invoke(args=["import", "minutes", "-"], input=f"{heading}\n§ {number} Val")
+
+        assert command.exit_code == 0, command.stderr
+        assert f"Obekräftat. Sammanträdesdatum 2025-0{number + 1}-14" in command.stderr
+    assert next_paragraph_number(db_session) == 4
 
 
 def test_the_review_lists_the_four_facts_of_every_file(office):

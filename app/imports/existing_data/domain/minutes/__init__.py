@@ -127,7 +127,8 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
     if source.blocks and attendance.is_doubtful(labelled, outer_text, people):
         warning = "Närvaron gick inte att läsa av säkert. Den sparas som den står i texten."
         children.append(ImportRow("attendee", {}, doubts={"": warning}, left_out=True))
-    is_day_stated = _is_day_stated(values["held_on"], labelled, source.name)
+    whole_text = "\n".join([source.text, *parts.margins, source.name])
+    is_day_of_printing = bool(values["held_on"]) and front.is_only_day_of_printing(values["held_on"], whole_text)
     attendance_json = [{k: v for k, v in asdict(person).items() if v or k == "present"} for person in people]
     yield ImportRow(
         "minutes" if source.blocks else "scan",
@@ -135,21 +136,14 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
         "\n".join(front_lines)[:_MAX_SHOWN],
         doubts=doubts,
         children=tuple(children),
-        extra={"outside": outside, "attendance": attendance_json, "is_day_stated": is_day_stated},
+        extra={"outside": outside, "attendance": attendance_json, "is_day_of_printing": is_day_of_printing},
     )
 
 
-def _is_day_stated(day: date | None, labelled: front.TextsByLabel, filename: str) -> bool:
-    """Say whether the day stands under a label for the meeting's time, or in the file's name."""
-    labelled_day, _ = front.find_day([*labelled.get("when", ()), *labelled.get("where", ())], (), "")
-    named_day, _ = front.find_day((), (), filename)
-    return day in {labelled_day, named_day}
-
-
 def find_day_to_confirm(row: ImportRow) -> date | None:
-    """Return the day if it is doubtful or read from running text, so that a command may not save it unasked."""
+    """Return the day if the file gives it only as that of its printing, so that a command may not save it unasked."""
     day: date | None = row["held_on"]
-    return None if row.extra["is_day_stated"] and "held_on" not in row.doubts else day
+    return day if row.extra["is_day_of_printing"] else None
 
 
 def list_assumptions(row: ImportRow) -> Iterator[str]:

@@ -74,6 +74,7 @@ _HOURS = re.compile(
 )
 _ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNORECASE)
 _POSTED = re.compile(r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs|\btillkännag\w+", re.IGNORECASE)
+_PRINTED = re.compile(rf"\butskri\w*:?\s+(?:{DAY.pattern})", re.IGNORECASE)
 _LISTS = {"members", "substitutes", "others", "absent", "chair", "vice", "secretary"}
 _ASIDE = 8  # points that a name may stand to the left of its label
 _EMPTY_CELL = "·"
@@ -184,6 +185,12 @@ def find_day(date_texts: Sequence[str], title: Sequence[str], filename: str) -> 
         if years and (day := next(_list_days(texts, int(years[0])), None)):
             return day, "Datumet står utan årtal. Kontrollera året."
     return filename_day, "Datumet är hämtat ur filnamnet." if filename_day else ""
+
+
+def is_only_day_of_printing(day: date, text: str) -> bool:
+    """Return whether a text names a day as that of its own printing, and in no other way."""
+    rest = _PRINTED.sub("", text).splitlines()
+    return day in _list_days(text.splitlines()) and day not in {*_list_days(rest), *_list_days(rest, day.year)}
 
 
 def find_stated_range(texts: Iterable[str]) -> tuple[int, int] | None:
