@@ -1,4 +1,4 @@
-"""What the audit of decisions can find, and how an appeal stands, what doubt holds back, and who may do what. Pure."""
+"""What the audit of decisions can find, how an appeal stands, what doubt holds back, and who may do what. Pure."""
 
 import re
 from collections.abc import Mapping

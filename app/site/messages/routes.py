@@ -76,7 +76,7 @@ def _write(load_audience: Callable[[Session], Audience], origin: str, back: str)
         groups=groups,
         case=case,
         is_secret=case is not None and queries.find_secrecy(session, case) is not None,
-        # The message has no link, so neither a login nor a public address is needed.
+        # The message has no link, so no login is needed.
         send_check=replace(check_before_send(session), without_address=tuple(dict.fromkeys(without_address))),
         origin=origin,
         back=back,
