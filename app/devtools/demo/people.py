@@ -37,6 +37,10 @@ _REGISTRARS = (
     ("Skellefteå kommun", "registrator.skelleftea@klubba.example"),
     ("Norsjö kommun", "registrator.norsjo@klubba.example"),
 )
+_AGENCY_EMAILS = {
+    "Arbetsförmedlingen": "arbetsformedlingen@klubba.example",
+    "Försäkringskassan": "forsakringskassan@klubba.example",
+}
 _GROUPS = (  # who can log in, the key of their body, and how the list at start names it
     (seed_people.OFFICE, "", ", förbundskansliet"),
     (seed_people.BOARD, "board", ", styrelsen"),
@@ -116,7 +120,9 @@ def load_association(session: Session) -> Cast:
     session.add(NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True))
     session.add_all(Setting(name=name, value=setting_value, changed_at=FOUNDED) for name, setting_value in _SETTINGS)
     members = {
-        name: MemberOrganisation(name=name, party_type=party_type, position=position)
+        name: MemberOrganisation(
+            name=name, party_type=party_type, position=position, email=_AGENCY_EMAILS.get(name, "")
+        )
         for position, (name, party_type) in enumerate(seed_people.MEMBERS, 1)
     }
     bodies = {

@@ -87,6 +87,8 @@ def member_addresses() -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         save_addresses, actor=require_actor(), addresses={row.key: read_addresses(form, row) for row in rows}
     ):
+        if unreachable := [row.name for row in rows if not any(read_addresses(form, row))]:
+            flash(f"E-postadress saknas för {join_words(unreachable)}. Klubba kan inte skicka något dit.", "warning")
         return flash_and_redirect("Adresserna är sparade.", "association.index")
     without_board = {key for key, member in members.items() if member.lacks_board}
     return form.render("association/organisation/addresses.html", rows=rows, without_board=without_board)

@@ -236,9 +236,9 @@ def test_a_member_whose_address_comes_later_gets_the_minutes_alone(db_session, w
     assert member_page in press(office, PAGE).text
     earlier = len(outbox())
 
-    office.post(
-        member_page, data=office.get(member_page).form() | {f"email_{world.members[0].id}": "kontor@myndighet.example"}
-    )
+    form = office.get(member_page).form() | {f"email_{world.members[0].id}": "kontor@myndighet.example"}
+    saved = office.post(member_page, data=form, follow_redirects=True)
+    assert f"E-postadress saknas för {world.members[1].name}. Klubba kan inte" in saved.words
     press(office, PAGE)
 
     assert [message.recipient for message in outbox()[earlier:]] == ["kontor@myndighet.example"]
