@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import time
 from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import get_charter
+from app.association.organisation.services import change_settings
 from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
@@ -152,3 +155,8 @@ def post_decision(session: Session, world: World, application: Application) -> N
     """Let every kommun and the region post the minutes that decided an application."""
     meeting = agenda_queries.get_meeting_on(session, application.decided_on)
     cycle.post_at_members(session, world, meeting)
+
+
+def choose_to_pay_in_advance(session: Session) -> None:
+    """Answer how the association pays, so that the pages offer to send an agreement."""
+    change_settings(session, actor=None, charter=replace(get_charter(session), payment_rhythm="year_in_advance"))

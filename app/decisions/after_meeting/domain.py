@@ -59,6 +59,7 @@ class Preview:
     data: Mapping[str, Any]
     notes: Sequence[Note] = ()
     subject: str = ""
+    holding_note: Note | None = None  # the question that the row waits for
 
     @property
     def has_open_notes(self) -> bool:

@@ -13,6 +13,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
+from app.association.organisation.domain.grant_terms import PaymentRhythm
+from app.association.organisation.queries import get_charter
+from app.association.organisation.services import change_settings
 from app.devtools import bench
 from app.devtools.bench import BenchRow
 from app.devtools.demo.people import load_association
@@ -31,6 +34,8 @@ _PAUSE_SECONDS = 0.2
 def create_signed_meeting(session: Session, applications: int, extracts: int) -> str:
     """Create an association with signed minutes of which nothing is sent; return the path of their page."""
     cast = load_association(session)
+    charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value)
+    change_settings(session, actor=cast.director, charter=charter)
     player = Player(cast)
     player.desk.set_up_frames_and_calls()
     plan = player.desk.plans["vaxtplats"]

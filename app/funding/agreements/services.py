@@ -140,6 +140,14 @@ def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhyt
     change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=rhythm.value))
 
 
+def take_back_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
+    """Open the question again, unless somebody has chosen another way since. What has been offered stays as it is."""
+    charter = organisation.get_charter(session)
+    if charter.payment_rhythm not in {"", rhythm}:
+        raise DomainError("agreement.rhythm_chosen")
+    change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=""))
+
+
 def _replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
     agreement.reports, agreement.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places

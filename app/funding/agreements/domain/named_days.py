@@ -23,6 +23,11 @@ _PATTERNS = tuple(
         r"(?:(?<=den\s)|(?<=senast\s))(?P<day>\d\d?)/(?P<month>\d\d?)\b(?![/.]\d|\s?-\d|\s20\d\d)",
     )
 )
+_REPORTING = re.compile("rapport|redovis|uppföljning|utvärdering", re.IGNORECASE)
+
+
+def is_about_reporting(text: str) -> bool:
+    return bool(_REPORTING.search(text))
 
 
 def find_named_days(texts: Iterable[str], *, not_before: date) -> dict[date, str]:

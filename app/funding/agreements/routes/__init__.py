@@ -50,6 +50,7 @@ from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
+from app.kernel.text.notes import Note
 from app.kernel.text.search_terms import try_parse_date
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
 from app.kernel.text.swedish import format_day
@@ -207,6 +208,8 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     draft = drafts.get_draft_terms(session, application, row)
     open_points = drafts.list_open_points(session, application, draft)
     context = build_agreement_context(session, application, draft)
+    payment_question = notes.find_payment_question(session, application, draft)
+    shown_version = _compute_shown_version(context, payment_question)
     form = build_agreement_form(
         draft,
         _list_parts_to_change(open_points),
@@ -219,7 +222,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     action = request.form.get("do", "")
     if not form.add_row(action) and form.save_on_submit(services.save_agreement, application) is not None:
         if action == "offer":
-            return _offer_what_was_saved(application, editing.content_version(context))
+            return _offer_what_was_saved(application, shown_version)
         return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")
     recipients = _list_recipients(application)
     unapproved_findings = _list_unapproved_findings(application, context)
@@ -234,7 +237,9 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         doubts=list_doubts(db.session(), [application.id]),
         application=application,
         d=context,
-        shown_version=editing.content_version(context),
+        shown_version=shown_version,
+        payment_question=payment_question,
+        payment_undo=notes.find_undo(session, application) if only_names_are_left or not form.parts else None,
         is_saved=row is not None,
         notes=margin_notes,
         subject=notes.get_subject(application),
@@ -249,6 +254,17 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         approval_form=ApproveFindingsForm(formdata=None),
         **_describe_secrecy(application),
     )
+
+
+def _compute_shown_version(context: documents.Context, payment_question: Note | None) -> int:
+    """The question counts, so that a button which was shown before its answer was taken back sends nothing."""
+    return editing.content_version([context, payment_question is None])
+
+
+def _read_shown_version(application: Application) -> int:
+    context = _get_context_or_404(application)
+    terms = drafts.get_draft_terms(db.session(), application, queries.find_agreement(db.session(), application.id))
+    return _compute_shown_version(context, notes.find_payment_question(db.session(), application, terms))
 
 
 def _find_obstacle(application: Application) -> DomainError | None:
@@ -329,34 +345,40 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
-    if action == "offer" and VersionForm(version=editing.content_version(_get_context_or_404(application))).is_stale():
+    if action == "offer" and VersionForm(version=_read_shown_version(application)).is_stale():
         return routes.redirect_to_page("applications.agreement", application.id)
     return _take_step(application, action)
 
 
 @routes.application_view(f"{_AGREEMENT}/svar", HANDLE_APPLICATION, routes.POST)
 def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
-    """Store how the association pays, or add a day to the reporting plan, and return to the page that asked."""
-    actor = require_actor()
+    """Store or take back how the association pays, or add a report day, and return to the page that asked."""
     meeting_id = request.form.get("meeting", "")
     meeting = get_meeting(db.session(), int(meeting_id)) if re.fullmatch("[0-9]{1,9}", meeting_id) else None
     rhythm = request.form.get("rhythm", "")
+    place: dict[str, Any] = {}
     if rhythm in PAYMENT_WORDS:
-        authorize(MANAGE_ASSOCIATION, None)
-        with db.transaction() as session:
-            services.choose_payment_rhythm(session, actor=actor, rhythm=PaymentRhythm(rhythm))
-        message = (
-            f"Du har valt att förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}. Det gäller också kommande "
-            "överenskommelser. Du ändrar valet under Förbundet, på sidan Inställningar."
-        )
+        is_undo = request.form.get("do") == "undo"
+        message = _answer_payment_question(PaymentRhythm(rhythm), is_undo=is_undo)
+        place = {"_anchor": "utbetalning", "valt": None if is_undo else rhythm}
     else:
         day = db.or_404(try_parse_date(request.form.get("day", "")))
         with db.transaction() as session:
-            services.add_report_day(session, actor=actor, application_id=application.id, day=day)
+            services.add_report_day(session, actor=require_actor(), application_id=application.id, day=day)
         message = f"En rapport ska lämnas senast den {format_day(day)}."
     if meeting:
-        return flash_and_redirect(message, "after.index", day=meeting.day)
-    return routes.redirect_to_page("applications.agreement", application.id, message)
+        return flash_and_redirect(message, "after.index", day=meeting.day, visa=f"agreement-{application.id}", **place)
+    return routes.redirect_to_page("applications.agreement", application.id, message, **place)
+
+
+def _answer_payment_question(rhythm: PaymentRhythm, *, is_undo: bool) -> str:
+    authorize(MANAGE_ASSOCIATION, None)
+    service = services.take_back_payment_rhythm if is_undo else services.choose_payment_rhythm
+    with db.transaction() as session:
+        service(session, actor=require_actor(), rhythm=rhythm)
+    if is_undo:
+        return "Valet är ångrat. Överenskommelser som redan är skickade ändras inte."
+    return f"Du har valt att förbundet betalar ut {PAYMENT_WORDS[rhythm].lower()}."
 
 
 def _get_context_or_404(application: Application) -> documents.Context:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from flask import url_for
+from flask import request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
@@ -14,7 +14,7 @@ from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
 from app.funding.agreements.domain import Terms
-from app.funding.agreements.domain.named_days import find_named_days
+from app.funding.agreements.domain.named_days import find_named_days, is_about_reporting
 from app.funding.agreements.forms import find_part
 from app.funding.agreements.queries import drafts
 from app.funding.applications.documents import Context
@@ -22,15 +22,14 @@ from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.core.money import format_kronor
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.kernel.text.swedish import format_day, join_words
+from app.kernel.text.swedish import format_day
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision
 
 LETTER_TEMPLATE = "funding/agreements/_letter_document.html"
-AGREEMENT_TEMPLATE = "funding/agreements/_agreement_document.html"
+AGREEMENT_TEMPLATE = "funding/agreements/_agreement_preview.html"
 
 
 def get_subject(application: Application) -> str:
@@ -65,18 +64,22 @@ def list_agreement_notes(
 
     ``back`` names the meeting whose page an answer returns to, if it is not the agreement's own.
     """
+    payment_question = find_payment_question(session, application, terms, back=back)
     notes = [
         *_note_period(application),
-        *_note_payments(session, application, terms, back or {}),
+        *([payment_question] if payment_question else []),
         *_note_named_days(session, application, terms, back or {}),
         *_note_signatory(session, application, terms),
     ]
     return confirmations.list_with_answers(session, get_subject(application), notes)
 
 
-def describe_payments(terms: Terms) -> str:
-    plan = join_words(f"{format_kronor(payment.ore)} den {format_day(payment.due_on)}" for payment in terms.payments)
-    return f"Medlen betalas ut med {plan}." if plan else "Inga medel betalas ut."
+def find_undo(session: Session, application: Application, *, back: Mapping[str, str] | None = None) -> Answer | None:
+    """Return the press that takes back how the association pays, on the page that the answer has returned to."""
+    rhythm = get_charter(session).payment_rhythm
+    if not rhythm or request.args.get("valt") != rhythm:
+        return None
+    return _press("Ångra valet", application, {"rhythm": rhythm, "do": "undo", **(back or {})})
 
 
 def _press(label: str, application: Application, fields: Mapping[str, str]) -> Answer:
@@ -104,13 +107,17 @@ def _note_period(application: Application) -> Iterator[Note]:
     )
 
 
-def _note_payments(session: Session, application: Application, terms: Terms, back: Mapping[str, str]) -> Iterator[Note]:
+def find_payment_question(
+    session: Session, application: Application, terms: Terms, *, back: Mapping[str, str] | None = None
+) -> Note | None:
+    """Return the question of how the association pays, if it is open. Until it is answered no page offers to send."""
     assumed_rhythm = drafts.find_assumed_rhythm(session, application, terms)
     if assumed_rhythm is None:
-        return
+        return None
+    back = back or {}
     assumed_words = PAYMENT_WORDS[assumed_rhythm].lower()
     presses = (_press(words, application, {"rhythm": rhythm, **back}) for rhythm, words in PAYMENT_WORDS.items())
-    yield Note(
+    return Note(
         "payment_rhythm",
         NoteKind.ASSUMED,
         "Hur betalar ni ut?",
@@ -128,17 +135,24 @@ def _note_named_days(
         return
     starts_on, _ = drafts.get_period(application)
     planned = {report.due_on for report in terms.reports}
+    not_before = max(starts_on, application.decided_on or starts_on)
     conditions = drafts.get_conditions(session, application).sentences
-    for day, words in find_named_days(
-        conditions, not_before=max(starts_on, application.decided_on or starts_on)
-    ).items():
+    named_days = find_named_days(conditions, not_before=not_before)
+    report_days = find_named_days(filter(is_about_reporting, conditions), not_before=not_before)
+    # The office's own terms also quote earlier rulings, whose days have passed.
+    own_days = find_named_days(filter(is_about_reporting, terms.terms.splitlines()), not_before=not_before)
+    report_days |= {day: words for day, words in own_days.items() if day > not_before}
+    for day, words in sorted((report_days | named_days).items()):
         if day in planned:
             continue
         add = _press(f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back})
         is_plannable = day >= starts_on
-        remark = (
-            "Utan det påminner Klubba inte om någon rapport då." if is_plannable else "Det är innan insatsen börjar."
-        )
+        if not is_plannable:
+            remark = "Det är innan insatsen börjar."
+        elif day in report_days:
+            remark = "Lägger du till datumet blir det en lägesrapport, som Klubba påminner om."
+        else:
+            remark = "Lägg till datumet bara om en lägesrapport ska lämnas då."
         yield Note(
             f"condition_day:{day.isoformat()}",
             NoteKind.WARNING,
@@ -148,7 +162,7 @@ def _note_named_days(
             within="villkor",
             answers=(add,) if is_plannable else (),
             confirm_label="Låt vara",
-            confirms_last=True,
+            confirms_last=day in report_days,
             value=day.isoformat(),
         )
 

@@ -15,7 +15,7 @@ from app.documents.screening import queries as screening
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import build_agreement_context
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain import AgreementState, Terms
 from app.funding.agreements.queries import drafts, signatory
 from app.funding.agreements.routes import notes
 from app.funding.applications import domain, notifications
@@ -193,6 +193,21 @@ def _build_agreement_row(
     context = build_agreement_context(session, application, terms)
     if obstacle := _find_obstacle(session, application, context):
         return replace(waiting, note=obstacle, actions=[*waiting.actions, *_list_remedies(application, obstacle)])
+    preview = _build_agreement_preview(session, meeting, application, terms, context)
+    row = replace(
+        row, preview=preview, actions=[Action("Ändra överenskommelsen", href)], needs=letter.key if letter else ""
+    )
+    return _add_offer(session, actor, row, application, terms, context)
+
+
+def _add_offer(
+    session: Session, actor: Actor, row: Row, application: Application, terms: Terms, context: Context
+) -> Row:
+    """Make the row of a complete draft ready, unless it waits for a question."""
+    preview = db.require(row.preview)
+    if preview.holding_note:
+        note = f"Kan skickas när du har svarat på frågan ”{preview.holding_note.title}”"
+        return replace(row, state="Inte skickad", note=note)
 
     def offer(_answer: object) -> None:
         application_queries.get_application_for_update(session, application.id)
@@ -207,17 +222,20 @@ def _build_agreement_row(
         note += f" Organisationsnummer saknas för {join_words(unnumbered)} och behöver fyllas i för hand."
     # The notes are left out, since sending another agreement can answer them. What they are about is in the context.
     version = editing.content_version([context, note])
-    margin = notes.list_agreement_notes(session, application, terms, back={"meeting": str(meeting.id)})
-    preview = Preview("Läs överenskommelsen", notes.AGREEMENT_TEMPLATE, context, margin, notes.get_subject(application))
     if preview.has_open_notes:
-        note = f"Har obesvarade frågor. {notes.describe_payments(terms)} {note}"
-    return replace(
-        row,
-        note=note,
-        actions=[Action("Ändra överenskommelsen", href)],
-        preview=preview,
-        run=offer,
-        version=version,
-        is_ticked=not preview.has_open_notes,
-        needs=letter.key if letter else "",
+        note = f"Har obesvarade frågor. {note}"
+    return replace(row, note=note, run=offer, version=version, is_ticked=not preview.has_open_notes)
+
+
+def _build_agreement_preview(
+    session: Session, meeting: Meeting, application: Application, terms: Terms, context: Context
+) -> Preview:
+    back = {"meeting": str(meeting.id)}
+    return Preview(
+        "Läs överenskommelsen",
+        notes.AGREEMENT_TEMPLATE,
+        {"agreement": context, "payment_undo": notes.find_undo(session, application, back=back)},
+        notes.list_agreement_notes(session, application, terms, back=back),
+        notes.get_subject(application),
+        holding_note=notes.find_payment_question(session, application, terms, back=back),
     )

@@ -90,6 +90,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     url = _create_agreement(office, application)
     agreement = queries.find_agreement(db_session, application.id)
     office.post(url, data=_form_values(agreement))
+    board.choose_to_pay_in_advance(db_session)
     assert "Skicka för underskrift" in office.get(url).text
     before = len(outbox())
     offer = office.get(url).form(f"{url}/steg")
@@ -138,6 +139,7 @@ def test_an_agreement_without_open_points_is_offered_unsaved(office, db_session,
     assert drafts.find_readiness(db_session, application) is None
     board.create_decided_application(db_session, world, application=application)
     url = f"/ansokningar/{application.id}/overenskommelse"
+    board.choose_to_pay_in_advance(db_session)
 
     page = office.get(url)
 
@@ -156,6 +158,7 @@ def test_an_open_point_is_answered_in_place_and_sent_with_one_press(office, db_s
     for key in ("contacts", "organisation"):  # as when the application is a file
         find_section_row(db_session, application.id, key).content = {}
     url = f"/ansokningar/{application.id}/overenskommelse"
+    board.choose_to_pay_in_advance(db_session)
 
     def send(form, name):
         office.post(url, data=form | {"owner_signatory": name, "do": "offer"})
@@ -268,6 +271,7 @@ def test_rule_o3_a_secret_document_goes_by_post_to_whoever_cannot_log_in(
     assert db_session.scalars(select(DecisionLetter.sent_to)).one() == (applicant.email if can_log_in else "")
     url = _create_agreement(office, application)
     office.post(url, data=_form_values(queries.find_agreement(db_session, application.id)))
+    board.choose_to_pay_in_advance(db_session)
     draft = office.get(url).words
     offered = office.post(f"{url}/steg", data={"do": "offer"}, follow_redirects=True).words
     for words in (before, after, draft, offered):

@@ -7,12 +7,15 @@ import pytest
 from app.association.organisation.queries import get_charter
 from app.funding.agreements import queries
 from app.funding.agreements.domain.conditions import Conditions
+from app.funding.agreements.forms import PARTS
 from app.funding.agreements.queries import drafts
+from app.funding.applications.queries import find_section_row
 from tests.factories import board
 from tests.factories.people import create_applicant
 from tests.integration.decisions.after_meeting import test_press
 from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
-from tests.integration.decisions.after_meeting.test_press import PAGE, READY
+from tests.integration.decisions.after_meeting.test_press import PAGE, WAITING
+from tests.support.html_client import form_values
 from tests.support.paper import map_notes
 
 world = test_press.world
@@ -53,7 +56,7 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
     page, advance = office.get(PAGE), get_terms(db_session, granted).payments
     assert list(map_notes(page.text)) == list(map_notes(office.get(url).text)) == ["payment_rhythm", "our_signatory"]
     assert advance[0].due_on.isoformat() in map_notes(page.text)["payment_rhythm"].marked
-    assert (is_ticked(page), "Medlen betalas ut med" in map_rows(page, READY)[f"agreement-{granted.id}"]) == (
+    assert (is_ticked(page), "Hur betalar ni ut?" in map_rows(page, WAITING)[f"agreement-{granted.id}"]) == (
         False,
         True,
     )
@@ -141,3 +144,92 @@ def test_the_note_names_the_plan_that_a_draft_keeps_when_the_setting_is_reset(of
     note = map_notes(office.get(url).text)["payment_rhythm"]
     assert "att ni betalar varje kvartal i efterskott." in note.text
     assert "varje kvartal i efterskott" in note.marked
+
+
+def is_offered(session, application):
+    session.expire_all()
+    agreement = queries.find_agreement(session, application.id)
+    return agreement is not None and agreement.state != "draft"
+
+
+def press_every_button(office, path):
+    """Tick every box, and send each form with each of its buttons, the one for Enter too. No way to pay is chosen."""
+    presses = 0
+    for form in office.get(path).tree.xpath("//main//form[@method='post'][not(.//input[@name='rhythm'])]"):
+        values = form_values(form) | {"row": form.xpath(".//input[@name='row']/@value")}
+        if "owner_signatory" in values:
+            values["owner_signatory"] = "Bo Ek"
+        for button in form.iter("button"):
+            named = {button.get("name"): button.get("value")} if button.get("name") else {}
+            office.post((button.get("formaction") or form.get("action")).partition("#")[0], data=values | named)
+            presses += 1
+    return presses
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lacks_name", [False, True])
+def test_no_page_sends_an_agreement_until_somebody_has_said_how_to_pay(db_session, granted, office, url, lacks_name):
+    if lacks_name:  # the button then stands in the form with the names
+        find_section_row(db_session, granted.id, "contacts").content = {}
+    parts = [f"{url}?andra={part}" for part in PARTS if part != "utbetalning"]  # to save the plan is to choose it
+    others = [f"{url}/underskrift", f"/ansokningar/{granted.id}/beslutsmeddelande"]
+    presses = 0
+
+    for path in (url, PAGE, *parts, url, f"{PAGE}?visa=agreement-{granted.id}"):
+        assert "Skicka för underskrift" not in office.get(path).words
+        presses += press_every_button(office, path)
+        assert not is_offered(db_session, granted), path
+    assert presses > 2 * len(parts)
+    assert [office.get(path, follow_redirects=True).tree.xpath("//main//*[@value='offer']") for path in others] == [
+        [],
+        [],
+    ]
+    assert len(office.get(url).tree.xpath("//*[@class='holding-question']//button")) == 3
+
+    answer(office, url, "payment_rhythm", "Varje kvartal i efterskott")
+    press_every_button(office, url)
+    assert is_offered(db_session, granted)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_after_meeting", [False, True])
+def test_the_answer_returns_to_the_plan_and_is_taken_back_there(db_session, granted, office, url, is_after_meeting):
+    path = PAGE if is_after_meeting else url
+    action, fields = map_notes(office.get(path).text)["payment_rhythm"].presses["Varje år i förskott"]
+    place, _, anchor = office.post(action, data=fields).location.partition("#")
+    page = office.get(place)
+    assert (page.request.path, anchor) == (path, "utbetalning")
+    assert f"{SETTINGS}#payment_rhythm" in page.tree.xpath("//*[@id='utbetalning']//a/@href")
+    (undo,) = page.tree.xpath("//*[@id='utbetalning']//form")
+    old_button = office.get(url).form(f"{url}/steg")
+    old_rows = fill_press(office.get(PAGE), tick="agreement")
+
+    assert office.post(action, data=form_values(undo) | {"rhythm": "quarter_in_arrears"}).status_code == 422
+    page = office.post(action, data=form_values(undo), follow_redirects=True)
+
+    assert (page.request.path, "payment_rhythm" in map_notes(page.text)) == (path, True)
+    office.post(f"{url}/steg", data=old_button)
+    office.post(f"{PAGE}/utfor", data=old_rows)
+    assert not is_offered(db_session, granted)
+
+
+@pytest.mark.slow
+def test_a_program_that_posts_the_bare_form_still_sends(db_session, granted, office, url):
+    office.post(f"{url}/steg", data={"do": "offer"})
+
+    assert is_offered(db_session, granted)
+
+
+@pytest.mark.slow
+def test_adding_comes_first_only_for_a_day_about_a_report_and_own_terms_are_read_too(office, url, monkeypatch):
+    texts = ("en samordnare är anställd senast den 1 juni 2017",)
+    monkeypatch.setattr(drafts, "get_conditions", lambda *_: Conditions(texts, "Styrelsens"))
+    terms = "En delrapport lämnas den 31 oktober 2017.\n\nLokalen hyrs till den 30 november 2017."
+    office.post(url, data=office.get(f"{url}?andra=villkor").form() | {"terms": terms})
+
+    notes = map_notes(office.get(url).text)
+
+    assert {key: list(note.presses) for key, note in notes.items() if key.startswith("condition_day")} == {
+        "condition_day:2017-06-01": ["Låt vara", "Lägg till 1 juni"],
+        "condition_day:2017-10-31": ["Lägg till 31 oktober", "Låt vara"],
+    }

@@ -170,6 +170,7 @@ def test_a_draft_follows_the_ruling_and_keeps_what_was_typed(db_session, world, 
     own = [{"mellanrubrik": "Övriga villkor"}, {"stycke": "Lokalen ingår."}]
     context = get_agreement_context(db_session, application, draft)
     assert context["villkor"] == [BOARDS, {"punkt": "Rapport i maj."}, *own]
+    board.choose_to_pay_in_advance(db_session)
     shown = office.get(url).form(f"{url}/steg")
 
     revise(db_session, application, grant_in_part({(2017, 0): 90_000}, conditions=("Rapport i juni",)))
