@@ -7,7 +7,9 @@ from sqlalchemy.orm import Session
 from app.decisions.matters.domain import Doubt
 from app.decisions.matters.queries.appeals import list_decision_doubts
 from app.decisions.matters.queries.findings import find_pending
+from app.funding.applications.domain import GRANTED
 from app.funding.applications.models import Application
+from app.funding.applications.queries import list_application_chain
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 
@@ -22,14 +24,24 @@ def list_doubts(session: Session, application_ids: Iterable[int]) -> list[Doubt]
     if not find_pending(session).may_have_doubts:
         return []
     doubts = []
-    for application_id in application_ids:
-        application = session.get_one(Application, application_id)
+    for application in _list_with_changed_grants(session, application_ids):
         if application.case_id is None:
             continue
         day = application.decided_on
         reference = f"{application.paragraph_label} den {format_day(day)}" if day else ""
         doubts += list_decision_doubts(session, application.case_id, application.decision_record_id, reference)
     return doubts
+
+
+def _list_with_changed_grants(session: Session, application_ids: Iterable[int]) -> list[Application]:
+    """Add what a granted change or extension builds on, since its letter and agreement restate that grant."""
+    applications = []
+    for application_id in application_ids:
+        application = session.get_one(Application, application_id)
+        applications += (
+            list_application_chain(session, application) if application.outcome in GRANTED else [application]
+        )
+    return list(dict.fromkeys(applications))
 
 
 def list_doubt_errors(session: Session, application_ids: Iterable[int]) -> list[DomainError]:

@@ -9,6 +9,8 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
+from app.decisions.matters.domain import FindingKind
+from app.decisions.matters.services import audit
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.queries.drafts import build_default_terms
@@ -239,6 +241,25 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     assert "i stället för den 30 september 2020" in story.decide(longer)[0]
     story.agree(longer)
     story.holds(ORIGINAL_KRONOR_BY_YEAR | {2019: 180_000})
+
+
+def test_a_granted_change_waits_while_the_first_decision_is_in_doubt(story):
+    change = story.send(story.write("time", ends_on="2020-06-30"))
+    story.decide(change)
+    story.offer(change)
+    finding = audit.Finding("a1", FindingKind.VIOLATION, "I4", "Fel.", story.first.case_id, None)
+    audit.store_findings(story.session, [finding])
+    story.session.commit()
+
+    story.sign(change)
+    story.session.expire_all()
+    assert story.initiative.ends_on == date(2020, 3, 31)
+    assert "/sammantraden/beslut/kontroll/a1" in story.office.get(f"/ansokningar/{change.id}").tree.xpath("//a/@href")
+
+    audit.close_findings(story.session, actor=story.actor, key="a1", shown="a1", note="Kontrollerat.")
+    story.sign(change)
+    story.session.expire_all()
+    assert story.initiative.ends_on == date(2020, 6, 30)
 
 
 def test_a_draft_is_offered_before_another_is_begun(story):
