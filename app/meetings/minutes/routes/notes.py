@@ -21,6 +21,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import warn_of_items_left_out
 from app.meetings.minutes.domain.hints import OpenHint, list_open_hints
 from app.meetings.minutes.domain.roster import build_roster, list_recusals_at
+from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.domain.wall import is_unread
 from app.meetings.minutes.queries.frozen import list_items_left_out
@@ -242,13 +243,13 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
     sentences.append("Ändra den om mötet slutade en annan tid.")
     if can_confirm:
         sentences.append("När du svarar avslutas sammanträdet.")
+    closing = closing_sentence(hours.ends_at, hours.other_day)
     is_in_paragraph = closed.closed_at is not None and not facts.called_off
     return Note(
         key="closed_at",
         kind=NoteKind.ASSUMED,
         title="Sluttiden är klockan just nu" if is_now else "Sluttiden är inte bekräftad",
         text=" ".join(sentences),
-        passages=(closed_at,),
-        within=label_to_anchor(assumed.find_closing_paragraph(facts).label) if is_in_paragraph else "",
+        passages=(closed_at, closing) if is_in_paragraph else (closed_at,),
         answers=(press, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
     )

@@ -119,7 +119,7 @@ def test_every_printed_value_is_traced_and_a_second_meeting_asks_little(play, db
 
     play.hold_meeting(**SECOND)
 
-    assert play.questions == ["attendance", "closed_at"]  # at most three
+    assert play.questions == ["closed_at", "attendance"]  # at most three
 
 
 def test_a_planted_default_and_a_lost_mark_are_found(play, db_session, monkeypatch):
