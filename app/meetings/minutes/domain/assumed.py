@@ -16,7 +16,7 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
     if facts.called_off or not facts.paragraphs:
         return closed
     sentence = closing_sentence(closed_at, closed.hours.other_day)
-    target = find_closing_paragraph(facts)
+    target = _find_closing_paragraph(facts)
     if target.standing is StandingPart.CLOSING and not target.background:
         written = replace(target, background=sentence)
     elif isinstance(target.notes, RichText):
@@ -26,7 +26,7 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
     return replace(closed, paragraphs=tuple(written if each is target else each for each in facts.paragraphs))
 
 
-def find_closing_paragraph(facts: MinutesFacts) -> ParagraphFacts:
+def _find_closing_paragraph(facts: MinutesFacts) -> ParagraphFacts:
     """Return the § that gets the closing sentence: an empty closing §, else the last one."""
     empty = (each for each in facts.paragraphs if each.standing is StandingPart.CLOSING and not each.background)
     return next(empty, facts.paragraphs[-1])

@@ -13,6 +13,7 @@ from app.documents.confirmations.queries import list_with_answers
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import capfirst, format_day, format_time
 from app.meetings.minutes.domain import assumed
@@ -130,8 +131,9 @@ def _build_problem_note(facts: MinutesFacts, problem: Problem) -> Note:
     if problem.code == "freeze.untouched":
         unread = [each for each in facts.paragraphs if is_unread(facts, each)]
         clauses = tuple(clause for each in unread for clause in each.clauses)
+        passages = tuple(clause.removeprefix(CONDITION_LABEL) for clause in clauses)  # several share one label
         return replace(
-            note, kind=NoteKind.ASSUMED, passages=clauses, within="", confirm_label=_CONFIRM, value=str(clauses)
+            note, kind=NoteKind.ASSUMED, passages=passages, within="", confirm_label=_CONFIRM, value=str(clauses)
         )
     return note
 
@@ -250,6 +252,6 @@ def build_closing_note(facts: MinutesFacts, closed: MinutesFacts, *, can_confirm
         kind=NoteKind.ASSUMED,
         title="Sluttiden är klockan just nu" if is_now else "Sluttiden är inte bekräftad",
         text=" ".join(sentences),
-        passages=(closed_at, closing) if is_in_paragraph else (closed_at,),
+        passages=("Plats och tid", closed_at, closing if is_in_paragraph else ""),
         answers=(press, Answer("Ändra", url)) if can_confirm else (Answer("Ändra", url),),
     )

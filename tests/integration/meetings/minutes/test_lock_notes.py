@@ -51,7 +51,7 @@ def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_sessi
     assert {key: note.kind for key, note in shown.items()} == {"attendance": "assumed", "closed_at": "assumed"}
     assert {world.chair.person.name, f"{meeting.starts_at:%H.%M}"} <= set(shown["attendance"].marked)
     assert shown["closed_at"].title == "Sluttiden är klockan just nu"
-    assert shown["closed_at"].marked == (closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
+    assert shown["closed_at"].marked == ("Plats och tid", closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
     assert page.form()["closed_at"] == closing
     assert f"{format_unanswered(len(map_notes(page.text)))} Visa den första Avsluta sammanträdet, lås" in page.words
     cover_marks = page.tree.xpath("//*[@class='document-present']//mark[@data-marks='attendance']")
@@ -136,7 +136,7 @@ def test_the_planned_end_is_marked_in_minutes_begun_the_day_after(db_session, wo
 
     assert any(note.kind == "blocking" for note in shown.values()) == is_blocked
     closing = f"{meeting.ends_at:%H.%M}"
-    assert shown["closed_at"].marked == (closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
+    assert shown["closed_at"].marked == ("Plats och tid", closing, f"Ordföranden avslutar sammanträdet kl. {closing}.")
     assert shown["closed_at"].text.startswith("Tiden är kallelsens.")
 
 
