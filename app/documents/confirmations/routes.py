@@ -29,6 +29,7 @@ def confirm() -> ViewResponse:
 def take_back() -> ViewResponse:
     with db.transaction() as session:
         services.take_back(session, actor=require_actor(), **_read_note())
+    flash("Svaret är ångrat.", "success")
     return _return_to_page()
 
 

@@ -44,7 +44,7 @@ function prepare(element, sheet, summary) {
     place(inMargin) {
       if (inMargin) summary.append(note);
       else home.after(note);
-      if (!links) return;
+      if (!links || inMargin === links.toPassage.contains(title)) return; // a change can be reported twice
       if (inMargin) {
         number.replaceWith(links.toNote);
         title.replaceWith(links.toPassage);
