@@ -11,9 +11,9 @@ from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.queries import debts
 from app.funding.payments.routes import accounts, paying, requesting
-from app.funding.payments.services import accepting, adjusting
+from app.funding.payments.services import accepting, adjusting, waivers
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
-from app.funding.reports.services import costs_accepted, taken
+from app.funding.reports.services import costs_accepted, costs_changing, taken
 from app.funding.reports.services.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -29,7 +29,8 @@ def init_app(app: Flask) -> None:
     claimed_costs.subscribe(queries.list_claimed_costs)
     settled_versions.subscribe(queries.is_settled_against)
     costs_stated.subscribe(accepting.on_costs_stated)
-    costs_accepted.subscribe(accepting.require_ground_for_waivers)
+    costs_changing.subscribe(waivers.lower_groundless_waivers)
+    costs_accepted.subscribe(waivers.require_ground_for_waivers)
     taken.subscribe(debts.sum_taken)
     ending_warnings.subscribe(accounts.list_ending_warnings)
     last_day_changed.subscribe(adjusting.on_last_day_changed)

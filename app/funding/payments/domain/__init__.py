@@ -147,6 +147,14 @@ KIND_WORDS = {
     PaymentKind.REPAID: "Återbetalning",
     PaymentKind.REBOOKED: "Ombokning",
 }
+DEFINITE_ENTRY_WORDS = {  # by the name of an entry that can be voided
+    KIND_WORDS[PaymentKind.EARLIER]: "den tidigare utbetalningen",
+    KIND_WORDS[PaymentKind.REPAID]: "återbetalningen",
+    "Omfördelning": "omfördelningen",
+    "Återföring till ramen": "återföringen till ramen",
+    "Återkrav": "återkravet",
+    "Eftergift": "eftergiften",
+}
 _HIGHEST_VAT_PERCENT = 25
 GIROS = {"Bankgiro": parse_bankgiro, "Plusgiro": parse_plusgiro}
 

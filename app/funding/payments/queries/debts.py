@@ -12,7 +12,6 @@ from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
-from app.funding.reports.domain.acceptance import compute_accepted
 from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
@@ -90,17 +89,9 @@ def sum_taken(session: Session, initiative: Initiative) -> int:
 
 
 def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key, int]:
-    """Map lines to the waived öre that are no longer paid beyond what is accepted and granted."""
-    lines = [line for line in queries.get_account(session, initiative).lines if line.waived]
-    if not lines:
-        return {}
-    reported = acceptance.load_reported_costs(session, initiative, always=True).reported
-    groundless = {}
-    for line in lines:
-        covered = min(line.in_force, compute_accepted(reported.get(line.key, 0), line.disallowed))
-        if (ore := line.waived - max(line.paid - covered, 0)) > 0:
-            groundless[line.key] = ore
-    return groundless
+    """Map lines to the öre that are waived beyond what has been paid in excess."""
+    lines = queries.get_account(session, initiative).lines
+    return {line.key: line.waived - line.excess for line in lines if line.waived > line.excess}
 
 
 def _map_possibly_owing(session: Session) -> dict[Initiative, int | None]:

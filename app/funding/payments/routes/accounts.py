@@ -16,7 +16,7 @@ from app.funding.ledger.queries import read_initiative
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
-from app.funding.payments.models import Payment
+from app.funding.payments.models import Payment, Waiver
 from app.funding.payments.policies import withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
@@ -314,7 +314,8 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     """Void an entry that the office has made; a payment needs a second person."""
     session, actor = db.session(), require_actor()
     initiative = initiatives.get_permitted_grant(session, actor, initiative_id, APPROVE_REQUEST)
-    entry = queries.map_voidable_entries(session, initiative).get((kind, entry_id))
+    entries = queries.map_voidable_entries(session, initiative)
+    entry = entries.get((kind, entry_id))
     if entry is None:
         raise NotFound("Posten finns inte, eller är redan makulerad.")
     if isinstance(entry, Payment) and entry.doubted_by_id and actor.may(APPROVE_REQUEST):
@@ -323,13 +324,22 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
         abort(403)
     needs_second_person, form = isinstance(entry, Payment), forms.NoteForm()
     service = adjusting.request_voiding if needs_second_person else adjusting.void_entry
-    if form.validate_on_submit() and _run_adjustment(form, service, initiative, row=entry):
+    waivers = [row for row in entries.values() if isinstance(row, Waiver) and isinstance(entry, Waiver)]
+    if waivers and request.form.get("do") == "all":
+        if form.validate_on_submit() and _run_adjustment(form, adjusting.void_waivers, initiative):
+            return flash_and_redirect("Eftergifterna är makulerade.", ".show", initiative_id=initiative.id)
+    elif form.validate_on_submit() and _run_adjustment(form, service, initiative, row=entry):
         message = (
             "Posten makuleras när en person till har bekräftat." if needs_second_person else "Posten är makulerad."
         )
         return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     return _render_adjustment_form(
-        form, "funding/payments/strike.html", initiative, row=entry, needs_second_person=needs_second_person
+        form,
+        "funding/payments/strike.html",
+        initiative,
+        row=entry,
+        needs_second_person=needs_second_person,
+        all_waived=sum(waiver.ore for waiver in waivers) if waivers[1:] else 0,
     )
 
 
@@ -344,5 +354,5 @@ def _confirm_or_reject_voiding(initiative: Initiative, payment: Payment) -> View
             return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     is_own_request = payment.doubted_by_id == require_actor().person_id
     return _render_adjustment_form(
-        form, "funding/payments/strike.html", initiative, row=payment, is_own_request=is_own_request
+        form, "funding/payments/strike.html", initiative, row=payment, is_own_request=is_own_request, all_waived=0
     )

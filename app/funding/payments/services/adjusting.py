@@ -15,7 +15,13 @@ from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers, validate_vat
+from app.funding.payments.domain import (
+    DEFINITE_ENTRY_WORDS,
+    PaymentKind,
+    format_giro_account,
+    require_no_personal_numbers,
+    validate_vat,
+)
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
 from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
@@ -30,12 +36,14 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.payments.queries import debts
+from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.reports import services as report_services
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.mail.templating import render_email
+from app.kernel.text.swedish import capfirst
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -404,7 +412,7 @@ def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -
     _lock_and_load_account(session, adjustment)
     row.doubted_by_id, row.doubt = adjustment.actor.person_id, adjustment.note
     _log_adjustment(session, adjustment, "doubted", f"begärde att posten {_describe_entry(row)} makuleras")
-    notifications.queue_void_request(session, row, requester=adjustment.actor.name, entry=_describe_entry(row))
+    notifications.queue_void_request(session, row, requester=adjustment.actor.name, entry=_name_entry(row))
 
 
 def reject_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
@@ -416,6 +424,35 @@ def reject_voiding(session: Session, adjustment: Adjustment, *, row: Payment) ->
 
 def _describe_entry(entry: VoidableEntry) -> str:
     return f"{entry.name.lower()} på {format_kronor(abs(entry.ore))}"
+
+
+def _name_entry(entry: VoidableEntry) -> str:
+    """Return "återkravet på 2 500 kr". A claim is named by what remains of it, as on the pages."""
+    amount = entry.amount_words if isinstance(entry, RepaymentClaim) else format_kronor(abs(entry.ore))
+    return f"{DEFINITE_ENTRY_WORDS[entry.name]} på {amount}"
+
+
+def _queue_voided(session: Session, adjustment: Adjustment, name: str) -> None:
+    email = render_email(
+        "funding/payments/email/entry_voided.txt",
+        initiative=adjustment.initiative,
+        entry=capfirst(name),
+        note=adjustment.note,
+    )
+    notifications.queue_to_owner(session, adjustment.initiative, email)
+
+
+def void_waivers(session: Session, adjustment: Adjustment) -> None:
+    """Void all that is waived, with one e-mail to the owner. A waiver has an entry for each line that it covers."""
+    _lock_and_load_account(session, adjustment)
+    waivers = [waiver for waiver in queries.list_waivers(session, adjustment.initiative) if not waiver.struck_on]
+    if not waivers:
+        raise DomainError("payment.changed")
+    for waiver in waivers:
+        waiver.struck_on = clock.today()
+    name = f"eftergifterna på sammanlagt {format_kronor(sum(waiver.ore for waiver in waivers))}"
+    _log_adjustment(session, adjustment, "struck", f"makulerade {name}")
+    _queue_voided(session, adjustment, name)
 
 
 def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) -> None:
@@ -439,6 +476,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
             raise DomainError("payment.same_striker")
     elif isinstance(row, LineChange) and row.target:
         _require_no_offered_agreement(session, initiative)
+    name = _name_entry(row)
     row.struck_on = clock.today()
     if isinstance(row, LineChange) and row.target and row.payment_id:
         session.get_one(Payment, row.payment_id).struck_on = row.struck_on
@@ -447,15 +485,8 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
             change.struck_on = change.struck_on or row.struck_on
     percent = organisation.get_charter(session).move_percent
     rules.validate_voiding(before, queries.get_account(session, initiative), percent)
-    description = _describe_entry(row)
-    _log_adjustment(session, adjustment, "struck", f"makulerade posten {description}")
-    email = render_email(
-        "funding/payments/email/entry_voided.txt",
-        initiative=adjustment.initiative,
-        entry=description,
-        note=adjustment.note,
-    )
-    notifications.queue_to_owner(session, adjustment.initiative, email)
+    _log_adjustment(session, adjustment, "struck", f"makulerade posten {_describe_entry(row)}")
+    _queue_voided(session, adjustment, name)
 
 
 def void_releases_after_decision(session: Session, case_id: int) -> None:
@@ -466,7 +497,7 @@ def void_releases_after_decision(session: Session, case_id: int) -> None:
 
 
 def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement) -> None:
-    """Void releases that no longer fit, and rebook advances, when an agreement is signed.
+    """Void releases and waivers that no longer fit, and rebook advances, when an agreement is signed.
 
     A § may get its amounts after it was attested.
     """
@@ -479,6 +510,7 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
             services.record_account_change(
                 session, actor, initiative, "rebooked", "lät förskottet följa styrelsens omfördelning"
             )
+        lower_groundless_waivers(session, initiative)
 
 
 def void_overruled_releases(session: Session, actor: Actor | None, initiative: Initiative) -> None:

@@ -15,7 +15,7 @@ from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.vat import carry_over_vat
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjusting, waivers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import format_kronor
@@ -77,10 +77,11 @@ def _offset_cuts_against_releases(
 def adjust_money_after_revision(
     session: Session, actor: Actor | None, initiative: Initiative, *, owed_before: int, cause: str
 ) -> None:
-    """Stop approved payments that no longer fit, and claim what was paid above the grant."""
+    """Stop approved payments that no longer fit, and let claims and waivers follow what is paid above the grant."""
     reason = f"Beslutet om medel är ändrat. Grund för ändringen: {cause}."
     adjusting.void_overruled_releases(session, actor, initiative)
     _stop_payments(session, actor, initiative, reason)
+    waivers.lower_groundless_waivers(session, initiative)
     _update_claim(session, actor, initiative, owed_before, reason)
     services.record_account_change(
         session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"

@@ -41,6 +41,9 @@ if TYPE_CHECKING:
 taken: Hook[[Session, Initiative], int] = Hook()
 """Answers with the öre of a grant that are paid or approved, and not repaid."""
 
+costs_changing: Hook[[Session, Initiative], None] = Hook()
+"""A report or a statement is about to change which costs are accepted."""
+
 costs_accepted: Hook[[Session, Initiative], None] = Hook()
 """Tells that other accepted costs apply from now on. A subscriber may refuse them."""
 
@@ -193,6 +196,7 @@ def accept_report(
     statement: Mapping[Line, Refusal] | None = None,
 ) -> None:
     """Accept a report, except for the costs in ``statement``, and e-mail the owner; start the initiative if due."""
+    costs_changing(session, initiative)
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     is_sent = row.state is ReportState.SENT
@@ -221,6 +225,7 @@ def restate_costs(
     statement: Mapping[Line, Refusal],
 ) -> None:
     """Change what is not accepted of the report that applies, until the settlement, and e-mail the owner."""
+    costs_changing(session, initiative)
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     review = load_review(session, schedule, number, to_accept=False)

@@ -23,6 +23,7 @@ from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.payments import queries as payment_queries
 from app.funding.payments.services import revising as payment_revising
+from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.rulings import queries
 from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, summarize_ruling
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
@@ -89,6 +90,8 @@ def revise_decision(
     if initiative:
         payment_queries.lock_initiative(session, initiative)
     check_revision(session, application, ruling)
+    if initiative:
+        lower_groundless_waivers(session, initiative)
 
     owed_before = payment_queries.get_account(session, initiative).owed if initiative else 0
     signed_agreement = _find_signed_agreement(session, application)

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date
 
+from app.association.register.domain import RecordDirection
+from app.association.register.services import register_record
 from app.funding.agreements.queries import find_agreement
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import adjusting, requesting
+from app.funding.rulings.models import RecordedDecision
+from app.kernel.core import clock as klubba_clock
 from app.kernel.core.actor import Role
 from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import send_report
 from tests.support.effects import record_effects, refused
+from tests.support.page_lint import text_of
 
 TODAY = date(2017, 4, 3)
 PERSONAL_NUMBER = "19121212-1212"
@@ -102,3 +108,34 @@ class Cashier:
     def approve(self, staff=40_000):
         request = self.step(requesting.mark_request_checked, self.send(staff))
         return self.step(requesting.approve_request, request, self.director)
+
+
+def record_later_paragraph(session, application):
+    """Return § 15 of today, about the same case."""
+    record = register_record(
+        session,
+        actor=None,
+        case_id=application.case_id,
+        direction=RecordDirection.INTERNAL,
+        counterpart="Styrelsen",
+        content="§ 15",
+    )
+    paragraph = RecordedDecision(
+        case_id=application.case_id,
+        record_id=record.id,
+        meeting_on=klubba_clock.today(),
+        body_name="Styrelsen",
+        paragraph_label="§ 15",
+        clauses=[],
+        recorded_at=klubba_clock.now(),
+    )
+    session.add(paragraph)
+    session.flush()
+    return paragraph
+
+
+def read_column(page, heading):
+    """Return the kronor under a heading, with the sum last."""
+    (table,) = page.tree.xpath("//table[thead//th[normalize-space(translate(., '\u00ad', ''))=$name]]", name=heading)
+    head, *rows = ([text_of(cell).replace("\u00ad", "") for cell in row] for row in table.iter("tr"))
+    return [int(re.sub(r"\D", "", row[head.index(heading)])) for row in rows]

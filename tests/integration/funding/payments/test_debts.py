@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from app.finance.ledger.domain.year_end import list_accruals
 from app.finance.ledger.queries import read_cost_entries
+from app.funding.applications.domain import DecisionKind
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.models import Settlement
@@ -17,12 +18,15 @@ from app.funding.payments.services import adjusting
 from app.funding.reports import queries as reports
 from app.funding.reports import services as report_services
 from app.funding.reports.domain.acceptance import Refusal
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
 from app.kernel.database.db import Base
 from tests.factories.economy import KR
-from tests.integration.funding.payments.cashier import Cashier, by_line
+from tests.integration.funding.payments.cashier import Cashier, by_line, read_column, record_later_paragraph
 from tests.integration.funding.payments.test_accepted_costs import accept
 from tests.integration.funding.payments.test_entries import GIRO, TODAY, accept_final_report, void_entry
+from tests.integration.funding.rulings.test_revisions import revise
 
 
 @pytest.fixture
@@ -202,3 +206,68 @@ def test_paid_money_needs_its_final_report(db_session, clock):
     assert debts.list_unreported(db_session) == []
     with cashier.refused("report.final_needed"):
         report_services.waive_report(db_session, number=final, reason="På papper", **report)
+
+
+def regrant(cashier, kronor, paragraph=None):
+    """Revise the grant of 100 000 kr, so that staff gets this much."""
+    application = cashier.agreement.application
+    lines = list_applied_lines(cashier.session, application.id)
+    amounts = {(2017, line.position): line.years[2017] for line in lines}
+    amounts[2017, lines[0].position] -= (80_000 - kronor) * KR
+    kind = DecisionKind.GRANT if kronor == 80_000 else DecisionKind.GRANT_IN_PART
+    revise(cashier.session, application, Ruling(kind, amounts, reasons="Fel belopp"), paragraph)
+
+
+def waive_a_cut(cashier):
+    cashier.pay(staff=80_000, rent=20_000)
+    regrant(cashier, 70_000)
+    cashier.adjust(adjusting.void_entry, row=queries.list_outstanding_claims(cashier.session)[0])
+    cashier.adjust(adjusting.waive_debt, ore=10_000 * KR)
+
+
+def list_waived(cashier):
+    return [row.ore // KR for row in queries.list_waivers(cashier.session, cashier.initiative) if not row.struck_on]
+
+
+@pytest.mark.parametrize(
+    ("is_new_decision", "granted", "waived"), [(False, 80_000, []), (True, 80_000, []), (False, 74_000, [6_000])]
+)
+def test_a_waiver_follows_the_decision_that_takes_its_debt_away(db_session, clock, is_new_decision, granted, waived):
+    cashier = Cashier(db_session, clock)
+    waive_a_cut(cashier)
+    paragraph = record_later_paragraph(db_session, cashier.agreement.application) if is_new_decision else None
+
+    with cashier.effects() as effects:
+        regrant(cashier, granted, paragraph)
+
+    assert (list_waived(cashier), effects.mail.count("En post är makulerad")) == (waived, 1)
+    cashier.accept_final_report(67_000, 20_000)
+    assert debts.sum_unclaimed(db_session, cashier.initiative) == (13_000 - sum(waived)) * KR
+    (accrual,) = list_accruals(2017, read_cost_entries(db_session, 2017))
+    assert accrual.cost == (87_000 + sum(waived)) * KR
+
+
+def test_a_waived_debt_that_is_repaid_all_the_same_does_not_cover_unused_money(db_session, clock):
+    cashier = Cashier(db_session, clock)
+    waive_a_cut(cashier)
+    cashier.adjust(adjusting.record_repayment, amounts=by_line(10_000), day=date(2017, 4, 3), to_frame=True)
+
+    cashier.accept_final_report(57_000, 20_000)
+
+    assert (list_waived(cashier), debts.sum_unclaimed(db_session, cashier.initiative)) == ([], 13_000 * KR)
+
+
+def test_a_waiver_on_several_lines_is_shown_at_the_settlement_and_voided_at_once(desk, outbox):
+    desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
+    accept_final_report(desk, 60_000, 8_000)
+    desk.enter("efterskank", amount="11 000")
+    settlement = desk.clerk.get(f"{desk.home}/pengar/slutreglera")
+    assert read_column(settlement, "Efterskänkt") == [10_000, 1_000, 11_000]
+    assert read_column(settlement, "Att återbetala") == [0, 1_000, 1_000]
+    sent = len(outbox())
+
+    shown = desk.enter(f"stryk/eftergift/{queries.list_waivers(desk.session, desk.found)[0].id}", do="all")
+
+    assert "12 000 kr är varken" in shown
+    (email,) = outbox()[sent:]
+    assert "Eftergifterna på sammanlagt 11 000 kr gäller inte längre." in " ".join(email.body.split())

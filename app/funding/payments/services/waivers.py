@@ -1,0 +1,67 @@
+"""A waiver lasts only as long as its debt, so that it never covers a later one (rule BACK)."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.payments import notifications, queries, services
+from app.funding.payments.models import Waiver
+from app.funding.payments.queries import debts
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.database import audit_log
+from app.kernel.mail.templating import render_email
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
+
+
+def lower_groundless_waivers(session: Session, initiative: Initiative) -> None:
+    """Void what is waived beyond each line's debt, the latest waiver first, and e-mail the owner.
+
+    It runs after a decision, and before a decision or a report: a repayment or a move may have taken the debt away.
+    """
+    if not queries.list_waivers(session, initiative):
+        return
+    queries.lock_initiative(session, initiative)
+    groundless = debts.map_groundless_waivers(session, initiative)
+    if not groundless:
+        return
+    amount = format_kronor(sum(groundless.values()))
+    for waiver in reversed(queries.list_waivers(session, initiative)):
+        overlap = min(groundless.get(waiver.key, 0), waiver.ore)
+        if waiver.struck_on or not overlap:
+            continue
+        groundless[waiver.key] -= overlap
+        waiver.struck_on = clock.today()
+        if overlap < waiver.ore:
+            session.add(
+                Waiver(
+                    initiative_id=initiative.id,
+                    text=waiver.text,
+                    year=waiver.year,
+                    ore=waiver.ore - overlap,
+                    note=waiver.note,
+                    made_on=clock.today(),
+                    made_by=audit_log.SYSTEM_NAME,
+                )
+            )
+    log_text = f"minskade det efterskänkta med {amount}, som inte längre är utbetalt för mycket"
+    services.record_account_change(session, None, initiative, "struck", log_text)
+    email = render_email(
+        "funding/payments/email/entry_voided.txt",
+        initiative=initiative,
+        entry=f"{amount} av det efterskänkta",
+        note="Beloppet är inte längre utbetalt för mycket, så eftergiften behövs inte. Det här är inget återkrav.",
+    )
+    notifications.queue_to_owner(session, initiative, email)
+
+
+def require_ground_for_waivers(session: Session, initiative: Initiative) -> None:
+    """Refuse a statement about costs that leaves a waiver without its debt."""
+    queries.lock_initiative(session, initiative)
+    for key, ore in debts.map_groundless_waivers(session, initiative).items():
+        raise DomainError("payment.waiver_groundless", line=key, amount=format_kronor(ore))
