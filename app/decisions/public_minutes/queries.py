@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.association.register import queries as register
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
+from app.decisions.matters.queries.appeals import has_meeting_appeals
 from app.decisions.public_minutes.domain import (
     MASK,
     Decision,
@@ -80,6 +81,8 @@ class Hit(NamedTuple):
     anchor: str
     heading: str
     text: str
+    meeting_id: int
+    has_appeals: bool  # the meeting has
 
 
 class DecidedRow(NamedTuple):
@@ -147,6 +150,8 @@ def search_paragraphs(session: Session, query: str, today: date) -> list[Hit]:
             PublishedParagraph.anchor,
             PublishedParagraph.heading,
             PublishedParagraph.text,
+            Meeting.id.label("meeting_id"),
+            has_meeting_appeals(Meeting.id).label("has_appeals"),
         )
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
@@ -236,19 +241,29 @@ def list_paragraphs_mentioning(session: Session, case_number: str, today: date) 
     return mentions
 
 
+def _list_paragraph_facts(session: Session, meeting_ids: Collection[int]) -> Sequence[Any]:
+    statement = select(
+        Paragraph.meeting_id,
+        Paragraph.number,
+        Paragraph.standing.in_(_PROCEDURAL).label("is_standing"),
+        (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label("takes_note"),
+        Paragraph.at_once,
+        has_meeting_appeals(Paragraph.meeting_id).label("has_appeals"),
+    ).where(Paragraph.meeting_id.in_(meeting_ids))
+    return db.memoize(session, f"paragraph facts of {sorted(meeting_ids)}", lambda: session.execute(statement).all())
+
+
+def filter_appealed_meetings(session: Session, meeting_ids: Collection[int]) -> set[int]:
+    """Keep the meetings that have an appealed §. It shares its statement with :func:`list_decisions`."""
+    rows = _list_paragraph_facts(session, meeting_ids) if meeting_ids else ()
+    return {row.meeting_id for row in rows if row.has_appeals}
+
+
 def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[PublishedDecision]:
     """Return the §§ of published minutes that decide a matter, in the order of the minutes."""
     if not minutes:
         return []
-    rows = session.execute(
-        select(
-            Paragraph.meeting_id,
-            Paragraph.number,
-            Paragraph.standing.in_(_PROCEDURAL).label("is_standing"),
-            (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label("takes_note"),
-            Paragraph.at_once,
-        ).where(Paragraph.meeting_id.in_([row.meeting_id for row in minutes]))
-    )
+    rows = _list_paragraph_facts(session, {row.meeting_id for row in minutes})
     formalities = {
         (row.meeting_id, row.number): Formality(row.is_standing, row.takes_note, row.at_once) for row in rows
     }

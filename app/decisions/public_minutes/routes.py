@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import format_genitive
 from app.association.register.domain import CasePanel, DecisionCited
 from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
+from app.decisions.matters.queries.appeals import map_public_doubts
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
@@ -56,10 +57,11 @@ def _wrap_mask(match: re.Match[str]) -> str:
     return match[0] if "<" in match[0] else f'<span class="masked">{match[0]}</span>'
 
 
-def render_minutes_html(snapshot: Mapping[str, Any]) -> Markup:
+def render_minutes_html(snapshot: Mapping[str, Any], court_sentences: Mapping[str, str] | None = None) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
-    text = template.render(d=snapshot, anchor=domain.build_anchor, reasons=masking.list_mask_explanations(snapshot))
+    reasons = masking.list_mask_explanations(snapshot)
+    text = template.render(d=snapshot, anchor=domain.build_anchor, reasons=reasons, in_court=court_sentences or {})
     return Markup(domain.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
 
 
@@ -122,6 +124,7 @@ def _render_search_results(query: str) -> ViewResponse:
         _SEARCH_PAGE,
         query=query,
         hits=hits[: queries.MOST_HITS],
+        in_court=map_public_doubts(db.session(), {hit.meeting_id for hit in hits if hit.has_appeals}),
         more=len(hits) > queries.MOST_HITS,
         marked=[
             spelling
@@ -175,7 +178,7 @@ def _render_version(
     page = render_template(
         "decisions/public_minutes/minutes.html",
         **context,
-        minutes=render_minutes_html(published.data),
+        minutes=render_minutes_html(published.data, _map_court_sentences(published)),
         corrected=_list_later_corrections(published),
         pdf=export.file_version if export else None,
         decided=[] if newer else _list_decision_lines(day, published),
@@ -188,6 +191,12 @@ def _list_decision_lines(day: date, published: PublishedVersion) -> list[Decisio
     """Return the decisions in published minutes, a line each."""
     row = db.from_row(queries.NewestRow, published, meeting_id=published.minutes_version.meeting_id, meeting_on=day)
     return [line for lines in services.decided_in(db.session(), row) for line in lines]
+
+
+def _map_court_sentences(published: PublishedVersion) -> dict[str, str]:
+    """Map the label of each appealed § to what the public is told of it."""
+    appealed_ids = queries.filter_appealed_meetings(db.session(), [published.minutes_version.meeting_id])
+    return {label: doubt.public_sentence for (_, label), doubt in map_public_doubts(db.session(), appealed_ids).items()}
 
 
 def _list_later_corrections(published: PublishedVersion) -> list[tuple[str, str, datetime]]:

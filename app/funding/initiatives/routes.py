@@ -223,7 +223,9 @@ def map_public_links(session: Session, application_ids: Collection[int]) -> dict
         open_data_queries.get_masked_application_ids(session),
     )
     listed = {key: public_initiatives[key] for key in application_ids if key in public_initiatives}
-    granted = read_grants(session).by_initiative(Measure.GRANTED) if listed else {}
+    ledger = read_grants(session) if listed else None
+    granted = ledger.by_initiative(Measure.GRANTED) if ledger else {}
+    returned = ledger.by_initiative(Measure.RETURNED) if ledger else {}
     ids_without_amount = {
         public_initiative.id
         for application_id, public_initiative in public_initiatives.items()
@@ -235,9 +237,12 @@ def map_public_links(session: Session, application_ids: Collection[int]) -> dict
             note = domain.STATE_WORDS[initiative.state]
         else:
             is_masked = initiative.id in ids_without_amount
-            amount = "Medel" if is_masked else format_kronor(granted.get(initiative.id, 0))
+            returned_ore = returned.get(initiative.id, 0)
+            amount = "Medel" if is_masked else format_kronor(granted.get(initiative.id, 0) - returned_ore)
             owner = mask_personal_numbers(initiative.owner)
             note = f"{amount} till och med {initiative.ends_on}, med {owner} som insatsägare"
+            if returned_ore and not is_masked:
+                note += f". Av det beviljade har {format_kronor(returned_ore)} återförts till förbundet."
         url = url_for("initiatives.show", initiative_id=initiative.id)
         links[application_id] = PanelLink(initiative.name, url, note=note)
     return links

@@ -144,7 +144,8 @@ def _build_initiative_chapters(
         if results
         else ["Det finns inga deltagare eller mål att visa ännu."]
     )
-    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, summary]))
+    court_sentences = [grant.court_sentence for grant in grants]
+    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, summary, *court_sentences]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 

@@ -1,10 +1,12 @@
 """How a decision is shown to the public: headline, awards and appeal period. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from app.decisions.notice_board.domain import AppealPeriod
+from app.decisions.matters.domain import DoubtKind
+from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes.domain import MASK, build_anchor, build_search_text
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome
@@ -142,6 +144,15 @@ def describe_appeal(period: AppealPeriod | None, today: date, *, last_day_text: 
     if last_day == today:
         return Appeal("Sista dagen att överklaga är i dag", "warning")
     return Appeal(f"Kan överklagas till {last_day_text}", "current")
+
+
+_COURT_STATES: Mapping[str, str] = {DoubtKind.ANNULLED: "Upphävt av domstol", DoubtKind.STAYED: "Får inte verkställas"}
+
+
+def add_court_word(line: DecisionLine, court_status: str, sentence: str) -> DecisionLine:
+    """Begin the line of an appealed decision with that. A stay or an annulment replaces the time to appeal."""
+    line = replace(line, note=f"{sentence} {line.note}".strip())
+    return replace(line, state=_COURT_STATES[court_status], kind="warning") if court_status in _COURT_STATES else line
 
 
 def format_paragraph_slug(label: str) -> str:

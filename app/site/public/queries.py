@@ -16,6 +16,7 @@ from app.association.register.domain.authority import BETWEEN_MEETINGS
 from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import RecordFile
 from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.queries.appeals import has_meeting_appeals
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
@@ -58,6 +59,7 @@ class AwardRow(NamedTuple):
     former_owner: str | None
     reasons: str | None
     corrected_at: datetime | None  # when the § last got a rättelse
+    has_appeals: bool  # the meeting has
 
     @property
     def award(self) -> Award:
@@ -147,6 +149,7 @@ def list_awards(
             Application.own_form[("change", "owner")].as_string().label("former_owner"),
             ApplicationDecision.reasons,
             corrected_at.label("corrected_at"),
+            has_meeting_appeals(Meeting.id).label("has_appeals"),
         )
         .join(RecordFile, RecordFile.record_id == Application.decision_record_id)
         .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)

@@ -99,6 +99,7 @@ class SearchDocument(NamedTuple):
     draft: bool = False  # it may still be the proposal, and is not to be called a decision
     page: str = ""  # of a file: "sidan 3", "bladet Budget"
     label: str = ""  # Overrides the group's label when that would be misleading
+    warning: str = ""  # shown before the excerpt, and not indexed
 
 
 class Weight(IntEnum):

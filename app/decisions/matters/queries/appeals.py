@@ -1,12 +1,12 @@
 """The recorded appeals, the decisions that can be appealed, and what doubt there is about a decision in effect."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, aliased
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain.authority import Origin
@@ -111,6 +111,12 @@ def has_appeals(case_id: SQLColumnExpression[int | None]) -> ColumnElement[bool]
     return exists().where(Appeal.case_id == case_id)
 
 
+def has_meeting_appeals(meeting_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Build a column for a statement that is run anyway, so that only an appeal costs one of its own."""
+    appealed = aliased(Paragraph)
+    return exists().where(Appeal.paragraph_id == appealed.id, appealed.meeting_id == meeting_id)
+
+
 def is_record_annulled(session: Session, record_id: int) -> bool:
     """Tell whether a court has annulled this very decision, whatever has been decided since."""
     return bool(_list_appeals(session, Appeal.record_id == record_id, Appeal.outcome == AppealOutcome.ANNULLED))
@@ -208,7 +214,20 @@ def _describe_appeals(appeals: Iterable[Appeal]) -> list[Doubt]:
     return _sort_by_gravity(filter(None, map(describe_appeal, appeals)))
 
 
-def describe_for_public(session: Session, meeting_id: int, label: str) -> Doubt | None:
-    """Return the gravest doubt that appeals cast on a §, which the end of the time to appeal would hide."""
-    doubts = _describe_appeals(appeal for appeal in list_meeting_appeals(session, meeting_id) if appeal.label == label)
-    return replace(doubts[0], reference="") if doubts else None
+def map_public_doubts(session: Session, meeting_ids: Collection[int]) -> dict[tuple[int, str], Doubt]:
+    """Map (meeting id, § label) to the gravest doubt that appeals cast. Whatever shows a § publicly asks here."""
+    if not meeting_ids:
+        return {}
+    statement = (
+        select(Appeal, Paragraph.meeting_id)
+        .join(Paragraph, Paragraph.id == Appeal.paragraph_id)
+        .where(Paragraph.meeting_id.in_(meeting_ids))
+    )
+    appeals_by_paragraph: dict[tuple[int, str], list[Appeal]] = {}
+    for appeal, meeting_id in session.execute(statement):
+        appeals_by_paragraph.setdefault((meeting_id, appeal.label), []).append(appeal)
+    return {
+        key: replace(doubts[0], reference="")
+        for key, appeals in appeals_by_paragraph.items()
+        if (doubts := _describe_appeals(appeals))
+    }

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.register.domain import DecisionCited
-from app.decisions.matters.queries.appeals import describe_for_public
+from app.decisions.matters.queries.appeals import map_public_doubts
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
@@ -190,7 +190,7 @@ def _render_decision_page(
         later=_list_later_decisions(session, meeting_row, paragraph) if paragraph else (),
         minutes=minutes_url if paragraph else "",
         appeal=describe_paragraph_appeal(appeal_periods, meeting_row.meeting_id, number, today),
-        in_court=describe_for_public(session, meeting_row.meeting_id, label),
+        in_court=map_public_doubts(session, [meeting_row.meeting_id]).get((meeting_row.meeting_id, label)),
         last_day=period.last_day if period else None,
         today=today,
         appeal_text=organisation.get_charter(session).how_to_appeal,
@@ -341,17 +341,33 @@ def build_decision_lines(
     """Return a line for each decision, the latest meeting first and then in the order of the §§."""
     meeting_ids = {published.meeting_id for published in minutes} | {award.meeting_id for award in awards}
     appeal_periods = map_appeal_periods(session, meeting_ids)
+    appealed_ids = public_minutes.filter_appealed_meetings(session, {published.meeting_id for published in minutes})
+    doubts = map_public_doubts(session, appealed_ids | {award.meeting_id for award in awards if award.has_appeals})
+
+    def tell_of_court(line: DecisionLine, meeting_id: int, label: str) -> DecisionLine:
+        doubt = doubts.get((meeting_id, label))
+        return domain.add_court_word(line, doubt.kind, doubt.public_sentence) if doubt else line
+
     sortable_lines = [
         (
             decision.minutes.meeting_on,
             decision.minutes.meeting_id,
             decision.paragraph["tal"],
-            _build_decision_line(decision, awards, appeal_periods, today),
+            tell_of_court(
+                _build_decision_line(decision, awards, appeal_periods, today),
+                decision.minutes.meeting_id,
+                decision.paragraph["nummer"],
+            ),
         )
         for decision in public_minutes.list_decisions(session, minutes)
     ]
     sortable_lines += [
-        (row.meeting_on, row.meeting_id, row.immediate or 0, _build_grant_line(row, appeal_periods, today))
+        (
+            row.meeting_on,
+            row.meeting_id,
+            row.immediate or 0,
+            tell_of_court(_build_grant_line(row, appeal_periods, today), row.meeting_id, row.label),
+        )
         for row in filter_announced_grants(awards, appeal_periods)
     ]
     sortable_lines += [
@@ -403,12 +419,13 @@ def _build_between_line(grant: PublicGrant, today: date) -> DecisionLine | None:
     award = domain.build_award(grant)
     if grant.declined_on or not award.headline:
         return None
-    return DecisionLine(
+    line = DecisionLine(
         when=_format_date_and_label(grant.decided_on, "", today).strip(),
         text=award.headline,
         href=url_for("grants.index", ar=grant.decided_on.year),
         note=f"{grant.paragraph_label}. {domain.format_decision_note((), [award])}",
     )
+    return domain.add_court_word(line, grant.court_status, grant.court_sentence)
 
 
 def _format_date_and_label(day: date, label: str, today: date) -> str:

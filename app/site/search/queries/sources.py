@@ -14,6 +14,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.queries.appeals import has_meeting_appeals, map_public_doubts
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
 from app.documents.files.models import FileVersion
@@ -284,24 +285,38 @@ def _load_people(session: Session, ids: Ids) -> Iterator[SearchDocument]:
 
 
 def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
-    rows: Select[*tuple[Any, ...]] = (
+    statement: Select[*tuple[Any, ...]] = (
         select(
             PublishedParagraph,
             PublishedVersion.body_name,
             PublishedVersion.meeting_on,
             Meeting.day.label("day"),
             literal_column(_NUMBER[session.get_bind().dialect.name]).label("number"),
+            Meeting.id.label("meeting_id"),
+            has_meeting_appeals(Meeting.id).label("has_appeals"),
         )
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .where(PublishedParagraph.id.in_(ids))
     )
-    for row in session.execute(rows):
+    rows = session.execute(statement).all()
+    doubts = map_public_doubts(session, {row.meeting_id for row in rows if row.has_appeals})
+    for row in rows:
         paragraph = row.PublishedParagraph
+        doubt = doubts.get((row.meeting_id, paragraph.label))
         text = _join_texts(paragraph.text.removeprefix(paragraph.heading).strip(), row.number)
         note, place = _format_meeting_label(row.body_name, row.day), (row.day, paragraph.anchor)
-        yield SearchDocument(paragraph.id, paragraph.heading, row.meeting_on, paragraph.label, note, text, place)
+        yield SearchDocument(
+            paragraph.id,
+            paragraph.heading,
+            row.meeting_on,
+            paragraph.label,
+            note,
+            text,
+            place,
+            warning=doubt.public_sentence if doubt else "",
+        )
 
 
 # The case number of a § as it was published, where it may have been masked.

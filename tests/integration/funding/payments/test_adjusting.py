@@ -7,6 +7,7 @@ from datetime import date
 import pytest
 
 from app.funding.agreements.domain import SignedAgreement
+from app.funding.initiatives.routes import map_public_links
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from tests.factories.economy import KR, RENT, STAFF
@@ -125,6 +126,20 @@ def test_a_settlement_sets_off_releases_and_says_what_is_left(cashier):
         ("economy.settled", f"slutreglerade insatsen och återförde 25 000 kr till ramen: {note}"),
     ]
     assert effects.mail == ["Insatsen är slutreglerad", "Medel kvar att rekvirera"]
+
+
+def test_the_public_list_counts_what_is_left_of_a_settled_grant(cashier, client):
+    cashier.pay(staff=60_000, rent=15_000)
+    cashier.accept_final_report(60_000, 15_000)
+    cashier.adjust(adjusting.settle_initiative, note="", claim=None)
+    cashier.session.commit()
+
+    with client.application.test_request_context():
+        (link,) = map_public_links(cashier.session, [cashier.initiative.application_id]).values()
+
+    note = " ".join(link.note.split())
+    assert note.startswith("75 000 kr till och med 2017-12-31, ")
+    assert note.endswith(". Av det beviljade har 25 000 kr återförts till förbundet.")
 
 
 def test_an_approved_payment_on_one_line_is_not_yet_paid_and_holds_up_the_settlement(cashier):
