@@ -69,7 +69,14 @@ def new() -> ViewResponse:
     ):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
-    return between.render_form(form, "decisions/delegated/new.html", kind_help=domain.KIND_HELP)
+    is_correction = "rattar" in request.args and getattr(form, "corrected", None) is not None
+    return between.render_form(
+        form,
+        "decisions/delegated/new.html",
+        decider_id=(form.decided_by_id.data or None) if is_correction else None,
+        is_correction=is_correction,
+        kind_help=domain.KIND_HELP,
+    )
 
 
 def _build_form(session: Session) -> DecisionForm:

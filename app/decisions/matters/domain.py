@@ -109,6 +109,10 @@ class AppealCourse:
     remedied_on: date | None = None  # when the rättelse of an annulled decision was settled without a new ruling
 
     @property
+    def is_finally_annulled(self) -> bool:
+        return self.outcome is AppealOutcome.ANNULLED and self.final_on is not None
+
+    @property
     def status(self) -> str:
         if classify_appeal(self) is DoubtKind.STAYED:
             return "Domstolen har beslutat om inhibition"
@@ -185,6 +189,10 @@ class Doubt:
     @property
     def holds(self) -> bool:
         return self.kind is not DoubtKind.APPEALED
+
+    @property
+    def is_from_court(self) -> bool:
+        return self.kind in _PUBLIC_SENTENCES
 
     @property
     def is_annulment(self) -> bool:

@@ -6,10 +6,12 @@ from app.association.register import services as register
 from app.association.register.services.readers import exposures
 from app.association.reminders import services as reminders
 from app.decisions.after_meeting.services import rows as after_meeting_rows
+from app.decisions.matters.services.appeals import hold_changed, hold_recipients
 from app.funding.applications import policies
 from app.funding.casework import cli
 from app.funding.casework.queries.tasks import select_unregistered_case_ids
 from app.funding.casework.routes import after_meeting, applicant_page, intake, lists, open_data, tasks, workspace
+from app.funding.casework.services import court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
 from app.kernel.core import hooks
@@ -29,6 +31,8 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.list_post_decision_tasks)
     hooks.tasks.subscribe(tasks.list_applicant_tasks)
     after_meeting_rows.subscribe(after_meeting.list_rows)
+    hold_changed.subscribe(court.on_hold_changed)
+    hold_recipients.subscribe(court.list_recipient_names)
     exposures.subscribe(list_exposures)
     reminders.awaited.subscribe(list_awaited)
     menu.add_item(

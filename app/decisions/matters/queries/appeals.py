@@ -17,8 +17,8 @@ from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db
-from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
+from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label
@@ -147,6 +147,15 @@ def list_awaiting_remedy(session: Session) -> list[Appeal]:
     return [appeal for appeal in appeals if not _is_before_board(session, appeal)]
 
 
+def find_open_remedy(session: Session, appeal: Appeal) -> WaitingMatter | None:
+    """Return the matter that was queued for an annulment, while it waits or is on an agenda that can be changed."""
+    matter = session.get(WaitingMatter, appeal.waiting_matter_id) if appeal.waiting_matter_id else None
+    if matter is None or matter.dropped_at:
+        return None
+    is_open = matter.waits or session.get_one(AgendaItem, matter.agenda_item_id).meeting.state in AGENDA_OPEN
+    return matter if is_open else None
+
+
 def _is_before_board(session: Session, appeal: Appeal) -> bool:
     """Tell whether the matter waits for a meeting or is on an agenda.
 
@@ -178,6 +187,12 @@ def list_decision_doubts(session: Session, case_id: int, record_id: int | None, 
         doubts += _find_waiting_corrections(session, record_id, reference)
         doubts += list_court_doubts(session, case_id, record_id)
     return _sort_by_gravity(doubts)
+
+
+def find_court_hold(session: Session, case_id: int | None) -> Doubt | None:
+    """Return the annulment or the stay that holds back the decision in effect in a case."""
+    doubts = list_decision_doubts(session, case_id, None, "") if case_id else []
+    return next((doubt for doubt in doubts if doubt.is_from_court and doubt.holds), None)
 
 
 def _sort_by_gravity(doubts: Iterable[Doubt]) -> list[Doubt]:

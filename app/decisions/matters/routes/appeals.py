@@ -33,7 +33,7 @@ from app.meetings.minutes import queries as minutes
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
-    from app.meetings.agenda.models import Meeting
+    from app.meetings.agenda.models import Meeting, WaitingMatter
 
 pages = Blueprint("appeals", __name__, url_prefix="/sammantraden")
 
@@ -84,11 +84,21 @@ def show(appeal_id: int) -> ViewResponse:
     except NotFound:
         return flash_and_redirect("Överklagandet finns inte längre.", "meetings.index")
     form = AppealForm(data=asdict(appeal.course), version=appeal.version_id)
+    remedy = queries.find_open_remedy(session, appeal)
     if form.run_on_submit(services.update_appeal, appeal_id=appeal.id):
+        if remedy and remedy.dropped_at:
+            _flash_fate(remedy)
         return flash_and_redirect("Uppgifterna om överklagandet är sparade.", "appeals.show", appeal_id=appeal.id)
+    paragraph = minutes.get_paragraph(session, appeal.paragraph_id) if appeal.paragraph_id else None
+    names_by_sender = services.hold_recipients(session, appeal.case_id) if appeal.case_id else []
     return form.render(
         "decisions/matters/appeal.html",
         appeal=appeal,
+        paragraph=paragraph,
+        meeting=agenda_queries.get_meeting(session, paragraph.meeting_id) if paragraph else None,
+        case=register.get_case(session, appeal.case_id) if appeal.case_id else None,
+        recipients=[name for names in names_by_sender for name in names],
+        remedy=remedy,
         awaits_remedy=appeal in queries.list_awaiting_remedy(session),
         back_url=_build_decision_url(session, appeal),
     )
@@ -110,10 +120,21 @@ def remove(appeal_id: int) -> ViewResponse:
     if VersionForm(version=appeal.version_id).is_stale():
         return redirect_to("appeals.show", appeal_id=appeal.id)
     back_url = _build_decision_url(db.session(), appeal)
+    remedy = queries.find_open_remedy(db.session(), appeal)
     with db.transaction() as session:
         services.remove_appeal(session, actor=require_actor(), appeal_id=appeal.id)
     flash("Överklagandet är borttaget.", "success")
+    if remedy:
+        _flash_fate(remedy)
     return cast("ViewResponse", redirect(back_url, 303))
+
+
+def _flash_fate(remedy: WaitingMatter) -> None:
+    """Say what has become of the board's matter about an annulment that is taken back."""
+    if remedy.dropped_at:
+        flash("Ärendet om rättelse är struket från de väntande ärendena.", "success")
+    else:
+        flash("Ärendet om rättelse står kvar på dagordningen. Ta bort det där, och stryk det sedan.", "warning")
 
 
 def _build_decision_url(session: Session, appeal: Appeal) -> str:

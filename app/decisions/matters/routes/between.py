@@ -99,14 +99,18 @@ def hold_for_warnings(form: Form) -> bool:
     return is_held
 
 
-def _list_warnings(form: Form) -> list[str]:
-    return list_case_warnings(db.session(), form.case_id.data) if form.case_id.data else []
+def _list_warnings(form: Form, decider_id: int | None = None) -> list[str]:
+    case_id = form.case_id.data
+    return list_case_warnings(db.session(), case_id, only_person_id=decider_id) if case_id else []
 
 
-def render_form(form: Form, template: str, **context: Any) -> ViewResponse:
-    """Render the form with its review. One that is held back for its next step is not answered as done."""
+def render_form(form: Form, template: str, *, decider_id: int | None = None, **context: Any) -> ViewResponse:
+    """Render the form with its review. One that is held back for its next step is not answered as done.
+
+    With ``decider_id``, only that person's jäv is warned of.
+    """
     context["review"] = review_form(form)
-    context["case_warnings"] = _list_warnings(form)
+    context["case_warnings"] = _list_warnings(form, decider_id)
     is_held = getattr(form, "is_held_for_frame", False) or getattr(form, "is_held_for_warnings", False)
     if is_complete(form) and not is_held:
         return form.render(template, **context)

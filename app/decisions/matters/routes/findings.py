@@ -99,6 +99,18 @@ def review(key: str) -> ViewResponse:
     )
 
 
+@pages.post("/<key>/oppna")
+@requires(REVIEW_FINDINGS)
+def reopen(key: str) -> ViewResponse:
+    """Take back the closing of a finding."""
+    try:
+        with db.transaction() as session:
+            audit.reopen_findings(session, actor=require_actor(), key=key)
+    except NotFound:
+        return flash_and_redirect("Anmärkningen finns inte längre.", "findings.index")
+    return flash_and_redirect("Anmärkningen är öppen igen.", "findings.review", key=key)
+
+
 @pages.post("/<key>/arende")
 @requires(REVIEW_FINDINGS)
 def link(key: str) -> ViewResponse:

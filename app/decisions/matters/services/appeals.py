@@ -1,18 +1,21 @@
 """Recording an appeal against a decision (laglighetsprövning), what the court does, and the way back to the board."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import asdict
 from itertools import count
 
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.decisions.matters.domain import AppealCourse, check_appeal_course
+from app.decisions.matters.domain import AppealCourse, Doubt, check_appeal_course
 from app.decisions.matters.models import Appeal
 from app.decisions.matters.queries import appeals as queries
 from app.decisions.matters.queries.appeals import Appealable
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -22,6 +25,11 @@ from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes import queries as minutes
 
 _record_audit = audit_log.Recorder("appeal")
+
+hold_changed: Hook[[Session, int, Doubt | None], None] = Hook()
+"""The court has stayed or annulled the decision in effect in a case; with None, that no longer holds."""
+hold_recipients: Hook[[Session, int], list[str]] = Hook()
+"""Name those whom ``hold_changed`` reaches by e-mail in a case."""
 
 
 def record_appeal(session: Session, *, actor: Actor, decision: Appealable, course: AppealCourse) -> Appeal:
@@ -48,8 +56,11 @@ def update_appeal(session: Session, *, actor: Actor, appeal_id: int, course: App
     check_appeal_course(course, decided_on=appeal.decided_on, today=clock.today())
     if course == appeal.course:
         return
-    for name, value in asdict(course).items():
-        setattr(appeal, name, value)
+    with _telling_of_hold(session, appeal.case_id):
+        for name, value in asdict(course).items():
+            setattr(appeal, name, value)
+    if not course.is_finally_annulled:
+        _drop_remedy(session, actor, appeal)
     _log(session, actor, appeal, "updated", "ändrade uppgifterna om överklagandet av")
 
 
@@ -57,7 +68,27 @@ def remove_appeal(session: Session, *, actor: Actor, appeal_id: int) -> None:
     """Take back an appeal that was recorded by mistake."""
     appeal = queries.get_appeal(session, appeal_id)
     _log(session, actor, appeal, "removed", "tog bort ett felaktigt registrerat överklagande av")
-    session.delete(appeal)
+    _drop_remedy(session, actor, appeal)
+    with _telling_of_hold(session, appeal.case_id):
+        session.delete(appeal)
+
+
+@contextmanager
+def _telling_of_hold(session: Session, case_id: int | None) -> Iterator[None]:
+    before = queries.find_court_hold(session, case_id)
+    yield
+    session.flush()
+    after = queries.find_court_hold(session, case_id)
+    if case_id and (before and before.kind) != (after and after.kind):
+        hold_changed(session, case_id, after)
+
+
+def _drop_remedy(session: Session, actor: Actor, appeal: Appeal) -> None:
+    """Drop the matter that an annulment queued. One that is on an agenda is the office's to take off."""
+    matter = queries.find_open_remedy(session, appeal)
+    if matter and matter.waits:
+        reason = "Uppgiften om att beslutet är slutligt upphävt har tagits tillbaka."
+        agenda_services.drop_matter(session, actor=actor, waiting_id=matter.id, reason=reason)
 
 
 def bring_back_to_board(session: Session, *, actor: Actor, appeal_id: int) -> None:

@@ -200,3 +200,19 @@ def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note
     sentence = f"avslutade kontrollen av {first.reference or 'beslutet'}: {first.note}"
     sentences = [row.sentence for row in rows]
     lifecycle.record_audit(session, actor, subject, "findings_closed", sentence, findings=sentences)
+
+
+def reopen_findings(session: Session, *, actor: Actor, key: str) -> None:
+    """Reopen a finding and those that were closed with it. The log keeps the note."""
+    related = queries.list_related(session, key, locked=True)
+    first = next(row for row in related if row.key == key)
+    if first.closed_at is None:
+        raise DomainError("matter.findings_changed")
+    rows = [row for row in related if (row.closed_at, row.note) == (first.closed_at, first.note)]
+    for row in rows:
+        row.closed_at = None
+        row.closed_by = ""
+        row.note = ""
+    subject = register_queries.get_case(session, first.case_id) if first.case_id else first
+    sentence = f"öppnade kontrollen av {first.reference or 'beslutet'} igen"
+    lifecycle.record_audit(session, actor, subject, "findings_reopened", sentence)

@@ -66,11 +66,12 @@ def name_settled_matter(session: Session, case_id: int | None) -> str:
     return f"insatsen {imported.name}" if imported else ""
 
 
-def list_case_warnings(session: Session, case_id: int) -> list[str]:
+def list_case_warnings(session: Session, case_id: int, *, only_person_id: int | None = None) -> list[str]:
     """Say what somebody who decides between meetings must know: a postponement by the board, and who may be recused."""
     hints = [
         f"{hint.name} {'är' if hint.is_recorded else 'kan vara'} jävig: {hint.reason}."
         for hint in list_recusal_hints(session, case_id)
+        if only_person_id in {None, hint.person_id}
     ]
     return [*_describe_postponement(session, case_id), *hints]
 

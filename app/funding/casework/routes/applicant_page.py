@@ -17,6 +17,7 @@ from app.funding.applications.domain.tailoring import FILES
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_attachments
 from app.funding.applications.queries.calls import find_call_changes
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applications.routes import ONE, application_view, build_section_url
 from app.funding.applying import queries as applying_queries
 from app.funding.applying.domain import completions, describe_next_steps
@@ -109,8 +110,10 @@ def render_applicant_page(session: Session, application: Application, access: do
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     decision, paragraph = effect or (None, None)
     body_name = strip_abbreviation(paragraph.body_name) if paragraph else "Styrelsen"
+    doubts = list_doubts(session, [application.id]) if application.outcome else []
     return render_template(
         "funding/casework/applicant.html",
+        doubts=[doubt for doubt in doubts if doubt.is_from_court],
         former=is_former,
         requests=payment_routes.list_former_request_links(session, application.id, actor) if is_former else (),
         application=application,

@@ -28,7 +28,9 @@ VERDICT_FIELD = "ruling_verdict"
 CONFIRM_FIELD = "bekrafta"
 PROPOSAL_FELL = "förslaget föll. Ange vad som beslutades i stället."
 KEEPS_DECISION = "Ändrar inte beslutet"
-DECIDES_NOTHING = "Paragrafen varken avgör eller ändrar beslutet om"  # stored, and read by the audit
+# Never reword this. Signed §§ store it, and the audit knows their answer by it: with other words, each of
+# them would get a finding, which holds back its payments. New wording needs a constant of its own beside this one.
+DECIDES_NOTHING = "Paragrafen varken avgör eller ändrar beslutet om"
 OPEN_PARTS = (StandingPart.NONE, StandingPart.OTHER_QUESTIONS)  # where any matter may come up
 _CHANGES_NOTHING = "Texten ändrar inte beslutet"
 _ENTER_IN_FIELDS = "Ange det i så fall i beslutets fält."

@@ -68,6 +68,16 @@ def test_letter_and_ledger_follow_a_correction(db_session, world, office, slippe
     assert "Rätta beslutet" not in read(office, first_url)
 
 
+def test_the_page_of_a_correction_names_the_decision_and_begins_with_its_amounts(office, slipped):
+    (href,) = office.get(slipped[1]).tree.xpath("//a[contains(., 'Rätta beslutet')]/@href")
+
+    page = office.get(href)
+
+    names = page.tree.xpath("//main//input/@name")
+    assert page.heading == "Rätta Delegationsbeslut 1/2017"
+    assert names.index("ruling_ore_2017_0") < names.index("kind")
+
+
 def test_a_correction_is_the_deciders_own_and_changes_something(db_session, world, office, slipped):
     application, first_url = slipped
     form = open_correction(office, first_url)

@@ -9,11 +9,13 @@ import pytest
 from openpyxl import load_workbook
 from sqlalchemy import select
 
+from app.association.accounts.models import User
 from app.decisions.matters.domain import AppealCourse, DoubtKind, FindingKind
 from app.decisions.matters.models import Appeal, DecisionFinding
 from app.decisions.matters.queries import appeals as appeal_queries
 from app.decisions.matters.routes.appeals import list_tasks
 from app.decisions.matters.services import appeals, audit
+from app.funding.applications.queries import list_collaborators
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.queries import find_initiative_for_application
@@ -23,6 +25,8 @@ from app.funding.payments.services import requesting
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.errors import DomainError
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes.models import Paragraph
 from tests.factories import board
 from tests.factories.decisions import countersign_correction, propose_correction
@@ -303,3 +307,102 @@ def test_the_public_list_tells_of_an_annulment(case):
     assert "Domstolen har upphävt beslutet (" in words
     assert json.loads(visitor.get("/beviljade-insatser.json").data)["grants"] == [before | {"courtStatus": "annulled"}]
     assert visitor.get("/beviljade-insatser.csv").data.decode("utf-8-sig").rstrip().endswith(";annulled")
+
+
+def test_a_closed_finding_is_reopened_and_holds_again(case):
+    where = (case.application.case_id, case.paragraph.id)
+    audit.store_findings(
+        case.session, [audit.Finding(key, FindingKind.VIOLATION, "I4", "Fel.", *where) for key in "ab"]
+    )
+    audit.close_findings(case.session, actor=case.office.actor, key="a", shown="a b", note="Kontrollerat.")
+    case.session.commit()
+    page = "/sammantraden/beslut/kontroll/a"
+    assert case.kinds == []
+
+    assert case.browser.post(f"{page}/oppna", data=case.browser.get(page).form(f"{page}/oppna")).status_code == 303
+
+    assert case.kinds == [DoubtKind.FINDING]
+    assert [(row.closed_at, row.note) for row in case.session.scalars(select(DecisionFinding))] == [(None, "")] * 2
+
+
+def test_the_boards_matter_goes_with_an_annulment_that_is_taken_back(case):
+    def list_waiting():
+        case.session.expire_all()
+        return [matter.waits for matter in case.session.scalars(select(WaitingMatter).order_by(WaitingMatter.id))]
+
+    def annul():
+        case.record(outcome="annulled", final_on=today())
+        assert case.browser.post(f"{case.page}/styrelsen").status_code == 303
+
+    case.appeal()
+    annul()
+    case.record(court_case="99-17")
+    assert list_waiting() == [True]
+    case.record(outcome="rejected")
+    assert list_waiting() == [False]
+    assert "är struket från de väntande ärendena" in case.browser.get(case.page).words
+
+    annul()
+    assert list_waiting() == [False, True]
+    remove = f"{case.page}/ta-bort"
+    case.browser.post(remove, data=case.browser.get(case.page).form(remove))
+    assert list_waiting() == [False, False]
+
+
+def test_the_office_is_told_that_the_matter_stays_on_an_agenda(case):
+    case.appeal()
+    case.record(outcome="annulled", final_on=today())
+    case.browser.post(f"{case.page}/styrelsen")
+    play(case.office, ["take_up"])
+
+    case.record(outcome="rejected")
+
+    assert "Ärendet om rättelse står kvar" in case.browser.get(case.page).words
+    remove = f"{case.page}/ta-bort"
+    page = case.browser.post(remove, data=case.browser.get(case.page).form(remove), follow_redirects=True)
+    assert "Ärendet om rättelse står kvar på dagordningen." in page.words
+
+
+def test_the_applicant_is_told_once_of_each_thing_that_the_court_does(case):
+    case.appeal()
+    last_id = max(case.session.scalars(select(OutboxMessage.id)), default=0)
+    case.record(stayed_on=today())
+    case.record(court_case="99-17")
+    case.record(outcome="annulled")
+    case.record(final_on=today())
+    case.record(outcome="rejected")
+
+    mails = case.session.scalars(
+        select(OutboxMessage).where(OutboxMessage.id > last_id).order_by(OutboxMessage.id)
+    ).all()
+    stopped, released = "Domstolen har stoppat beslutet", "Beslutet är inte längre stoppat"
+    assert [mail.heading.partition(":")[0] for mail in mails] == [stopped, stopped, released]
+    assert ["(inhibition)" in mail.body for mail in mails] == [True, False, False]
+    assert "Domstolen har upphävt beslutet (" in mails[1].body
+    (collaborator,) = list_collaborators(case.session, case.application.id)
+    assert f"{collaborator.person.name} får e-post" in case.browser.get(case.page).words
+
+
+def test_the_applicants_page_tells_of_a_stay(case, client, sign_in):
+    (collaborator,) = list_collaborators(case.session, case.application.id)
+    sign_in(client, case.session.scalars(select(User).filter_by(person_id=collaborator.person_id)).one())
+    case.appeal()
+    case.record(stayed_on=today())
+
+    page = client.get(f"/ansokningar/{case.application.id}")
+
+    assert "inte får verkställas tills vidare (inhibition)" in page.words
+    assert case.page not in page.tree.xpath("//a/@href")
+
+
+def test_a_stayed_agreement_has_no_button_to_send_it(case):
+    def count_send_buttons():
+        page = case.browser.get(f"/ansokningar/{case.application.id}/overenskommelse")
+        return len(page.tree.xpath("//button[contains(., 'Skicka för underskrift')]"))
+
+    board.choose_to_pay_in_advance(case.session)
+    case.session.commit()
+    case.appeal()
+    assert count_send_buttons() == 1
+    case.record(stayed_on=today())
+    assert count_send_buttons() == 0

@@ -9,6 +9,7 @@ import pytest
 from app.kernel.text.sensitive import ERASED_TEXT
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import (
+    DECIDES_NOTHING,
     confirmation_problems,
     decision_problems,
     find_confirmation_query,
@@ -219,3 +220,13 @@ def test_erased_text_is_asked_about_with_the_other_question_and_stays_out_of_wha
     )
     assert "Skriv annars om den. Förslaget föll." in upheld.question
     assert (upheld.statement, upheld.upholds) == ("Det tidigare beslutet om ansökan står fast", True)
+
+
+def test_the_answer_that_the_audit_reads_in_signed_paragraphs_keeps_its_words():
+    """Do not adapt this to a new wording: what is signed keeps the old one."""
+    facts, paragraph = matter(proposal=["tacka för informationen"])
+
+    query = find_confirmation_query(paragraph, compute_decision(facts, paragraph), "ansökan")
+
+    assert DECIDES_NOTHING == "Paragrafen varken avgör eller ändrar beslutet om"
+    assert query.statement == f"{DECIDES_NOTHING} ansökan"

@@ -1,0 +1,26 @@
+"""Telling the applicant that a court has stayed or annulled the decision, and when that ends."""
+
+from sqlalchemy.orm import Session
+
+from app.decisions.matters.domain import Doubt
+from app.funding.applications import notifications, queries
+from app.kernel.mail.templating import render_email
+
+
+def list_recipient_names(session: Session, case_id: int) -> list[str]:
+    application = queries.find_application_for_case(session, case_id)
+    recipients = notifications.list_recipients(session, application) if application else []
+    return [recipient.name or recipient.email for recipient in recipients if recipient.email]
+
+
+def on_hold_changed(session: Session, case_id: int, hold: Doubt | None) -> None:
+    application = queries.find_application_for_case(session, case_id)
+    if application is None:
+        return
+    email = render_email(
+        "funding/casework/email/court.txt",
+        application=application,
+        sentence=hold.sentence if hold else "",
+        link=notifications.build_application_url(application),
+    )
+    notifications.queue_emails(session, application, email)
