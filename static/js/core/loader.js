@@ -40,6 +40,7 @@ const MODULES = [
   ["[data-passkey]", "../forms/passkey.js"],
   ["form[data-auto-submit]", "../forms/auto-submit.js"],
   ["[data-submit-status]", "../forms/submit-status.js"],
+  ["[data-keep-unticked]", "../forms/unticked-rows.js"],
   ["[data-untouched]", "../forms/proposal-note.js"],
   ["[data-forget]", "../autosave/delete-drafts.js"],
   ["[data-ballot]", "../meetings/ballot-count.js"],

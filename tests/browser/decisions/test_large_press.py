@@ -47,6 +47,23 @@ def test_the_press_says_that_it_is_under_way_and_goes_on_by_itself(address, open
     assert (len(posts), page.evaluate("sessionStorage.getItem('status')")) == (3, "Skickar och registrerar …")
 
 
+def test_a_row_that_was_unticked_stays_so_when_the_page_is_loaded_again(address, open_page, enter):
+    page = open_page(address)
+    enter(page, Role.DIRECTOR)
+    boxes = page.locator("[name=row]:checked")
+
+    def load():
+        page.goto(f"{PAGE}?visa=other")
+        page.locator(".js-ready").wait_for()
+        return [box.get_attribute("id") for box in boxes.all()]
+
+    first, *others = load()
+    page.uncheck(f"[id='{first}']")
+    assert (len(others), load()) == (2, others)
+    page.check(f"[id='{first}']")
+    assert load() == [first, *others]
+
+
 def test_without_the_script_a_button_goes_on_and_the_page_is_accessible(address, open_page, enter, axe):
     page = open_page(address)
     page.route(

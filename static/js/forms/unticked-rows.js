@@ -1,0 +1,18 @@
+/**
+ * Keeps a row unticked when its page is loaded again, as it is to show another document or to answer a note.
+ * The page would otherwise tick it anew, and the next press would send what was meant to wait.
+ */
+import { queryAll } from "../core/dom.js";
+
+/** @param {HTMLElement} list rows whose checkboxes have lasting ids */
+export function start(list) {
+  const action = list.closest("form").getAttribute("action");
+  for (const box of queryAll(list, "[name=row]", HTMLInputElement)) {
+    const key = `unticked:${document.body.dataset.person ?? ""}:${action}:${box.id}`;
+    if (sessionStorage.getItem(key)) box.checked = false;
+    box.addEventListener("change", () => {
+      if (box.checked) sessionStorage.removeItem(key);
+      else sessionStorage.setItem(key, "1");
+    });
+  }
+}
