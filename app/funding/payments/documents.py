@@ -19,6 +19,7 @@ from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentPart, PaymentRequest
+from app.funding.payments.queries.citations import Citation, cite_latest, map_citations
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -30,20 +31,20 @@ if TYPE_CHECKING:
 ASSURANCE = "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av någon annan."
 
 
-def _cite_decisions(grants: Iterable[Application]) -> str:
-    return "; ".join(application.decision_words for application in grants)
+def _cite_decisions(citations: Iterable[Citation]) -> str:
+    return "; ".join(citation.decision_words for citation in citations)
 
 
-def list_paying_grants(session: Session, request: PaymentRequest) -> list[Application]:
-    """List the applications whose grants pay a request, or would if approved today."""
+def list_paying_decisions(session: Session, request: PaymentRequest) -> list[Citation]:
+    """List the decisions that a request was approved under, or would be today."""
     if request.payment:
-        return request.payment.grants
+        return map_citations(session, [request.payment])[request.payment.id]
     initiative = request.initiative
     paying_ids = {
         part.application_id for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
     }
-    all_grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
-    return [application for application in all_grants if application.id in paying_ids] or all_grants
+    citations = [cite_latest(grant.application) for grant in initiatives.list_grants(session, initiative)]
+    return [citation for citation in citations if citation.application_id in paying_ids] or citations
 
 
 def _sum_line_figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
@@ -113,7 +114,7 @@ def build_request_context(session: Session, request: PaymentRequest, sent: str =
         "orgnr": request.organisation_number,
         "konto": request.giro,
         "referens": request.reference,
-        "beslutet": _cite_decisions(list_paying_grants(session, request)),
+        "beslutet": _cite_decisions(list_paying_decisions(session, request)),
         **build_request_table(queries.get_account(session, initiative), request.amounts),
         "avser": [
             *parse_prose("\n\n".join([request.purpose, *_describe_invoice(request)])),
@@ -160,15 +161,29 @@ def _describe_new_account(request: PaymentRequest) -> str:
     return f"Nytt konto, avstämt av {confirmer.name}" if confirmer else ""
 
 
+def _explain_no_transfer(session: Session, payment: Payment, request: PaymentRequest) -> str:
+    """Say why a payment on a list is not to be transferred, or return ""."""
+    if payment.paid_on:
+        return f"Redan betald {payment.paid_on}: {request.amount_words}"
+    if payment.struck_on or queries.check_request(session, request):
+        return f"Ska inte betalas: {request.amount_words}"
+    if list_doubt_errors(session, payment.initiative.application_ids):
+        return f"Ska inte betalas tills vidare: {request.amount_words}"
+    return ""
+
+
+def sum_to_transfer(session: Session, payment_list: PaymentList) -> int:
+    """Sum what a list asks the accounting firm to pay now, including moms."""
+    return sum(
+        payment.gross_ore
+        for payment in payment_list.payments
+        if payment.request and not _explain_no_transfer(session, payment, payment.request)
+    )
+
+
 def _build_payment_list_row(session: Session, payment: Payment, request: PaymentRequest) -> list[Cell]:
     initiative, years = payment.initiative, list(payment.by_year)
-    remark = ""
-    if payment.paid_on:
-        remark = f"Redan betald {payment.paid_on}: {request.amount_words}"
-    elif payment.struck_on or queries.check_request(session, request):
-        remark = f"Ska inte betalas: {request.amount_words}"
-    elif list_doubt_errors(session, initiative.application_ids):
-        remark = f"Ska inte betalas tills vidare: {request.amount_words}"
+    remark = _explain_no_transfer(session, payment, request)
     shares = [f"{year}: {format_kronor(ore)}" for year, ore in payment.by_year.items()]
     return [
         request.payee,
@@ -180,7 +195,7 @@ def _build_payment_list_row(session: Session, payment: Payment, request: Payment
         initiative.case_number,
         str(request.number),
         "; ".join(shares) if years[1:] else str(years[0]),
-        _cite_decisions(payment.grants),
+        _cite_decisions(list_paying_decisions(session, request)),
         *_list_approver_names(request),
         request.approved_on,
         remark or _describe_new_account(request),
@@ -198,8 +213,7 @@ def render_payment_list(session: Session, payment_list: PaymentList) -> bytes:
         if payment.request
     ]
     column = _LIST_HEAD.index("Att betala, kr")
-    to_pay = (row[column] for row in rows)
-    total = sum(cell.ore for cell in to_pay if isinstance(cell, Ore))
+    total = sum_to_transfer(session, payment_list)
     payer = organisation.get_association(session).name
     # Beside its label, so that neither a sum of the amounts' column nor an import takes it for one more transfer.
     foot: list[list[Cell | Total]] = [["Summa att betala, kr", Total(Ore(total), column)], [f"Betalare: {payer}"]]
@@ -222,8 +236,9 @@ def _list_bank_cells(payment: Payment, part: PaymentPart) -> list[Cell]:
     return [None, None]
 
 
-def render_paid_payments(title: str, payments: Sequence[Payment]) -> bytes:
+def render_paid_payments(session: Session, title: str, payments: Sequence[Payment]) -> bytes:
     """Render paid payments in Excel, a row per line and §, to reconcile with the books and the bank."""
+    citations = map_citations(session, payments)
     rows: list[list[Cell]] = [
         [
             payment.paid_on,
@@ -235,7 +250,7 @@ def render_paid_payments(title: str, payments: Sequence[Payment]) -> bytes:
             part.year,
             Ore(part.ore),
             *_list_bank_cells(payment, part),
-            _cite_decisions([part.application]),
+            _cite_decisions(each for each in citations[payment.id] if each.application_id == part.application_id),
             *_list_approver_names(payment.request),
             None if payment.request else payment.made_by,
             payment.listed.number if payment.listed else None,

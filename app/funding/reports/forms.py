@@ -68,7 +68,7 @@ def build_statement_form(questions: Sequence[CostQuestion], **kwargs: Any) -> St
     form = StatementForm.with_fields(fields, data=proposals, **kwargs)
     for question, amount, reason in form.rows:
         amount.flags.optional = not question.earlier
-        reason.flags.optional = False  # it is needed as soon as there is an amount
+        reason.flags.optional = True
     return form
 
 

@@ -165,6 +165,7 @@ class Accrual:
     reported_to: date | None
     overspent: int = 0  # used beyond the grant
     claimed: int = 0  # for the year, whenever, and not repaid by 31 December
+    claimed_later: int = 0  # of that, what was claimed after 31 December
     claimed_earlier: int = 0  # the same for earlier years, claimed by 31 December
     claimed_for_no_year: int = 0
     requested: int = 0  # for the year, whenever, and not paid by 31 December
@@ -210,6 +211,8 @@ class Accrual:
             yield f"Årets kostnad är {format_whole_kronor(self.cost)}."
         if self.waived:
             yield f"{format_whole_kronor(self.waived)} är efterskänkt och ingår i kostnaden."
+        if self.claimed_later:
+            yield f"{format_whole_kronor(self.claimed_later)} av fordran återkrävdes efter årets slut."
         if self.claimed_earlier:
             yield f"{format_whole_kronor(self.claimed_earlier)} av fordran gäller tidigare år."
         if self.claimed_for_no_year:
@@ -237,6 +240,8 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
         used = ledger.amount(Measure.USED, year, activity)
         claimed = ledger.receivable(year, activity, last_day)
+        claims = ledger.list_at(Stage.CLAIMED, activity, year)
+        claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
         returns = ledger.list_at(Stage.RETURNED, activity, year)
         has_grant = ledger.committed(year, activity) or any(
             entry.claim_id and entry.day and entry.day > last_day for entry in returns
@@ -258,6 +263,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
                 ledger.reported_to(year, activity),
                 overspent=cost.overspent if cost else 0,
                 claimed=claimed,
+                claimed_later=min(claimed_later, claimed),
                 claimed_earlier=claimed_earlier,
                 claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
                 requested=ledger.unpaid(year, activity, last_day),

@@ -44,13 +44,18 @@ class Debt:
         return max(self.owed - self.claimed, 0)
 
     @property
-    def after_claims(self) -> Account:
-        """The account as it will be when the open claims have paid off what they can of the debt."""
+    def claimed_by_line(self) -> Counter[Key]:
+        """What the open claims will pay off of each line's debt."""
         owed = Counter({line.key: line.owed for line in self.account.lines})
         covered = Counter[Key]()
         for claim in self.claims:
             covered += _take(claim.ore, owed - covered, claim.years)
-        return self.account.with_repaid(covered)
+        return covered
+
+    @property
+    def after_claims(self) -> Account:
+        """The account as it will be when the open claims have paid off what they can of the debt."""
+        return self.account.with_repaid(self.claimed_by_line)
 
     @property
     def set_off(self) -> int:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CasePanel
+from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
@@ -21,6 +21,7 @@ from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
+from app.funding.payments.queries.citations import Citation, map_citations
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
@@ -41,11 +42,9 @@ def can_write_request(session: Session, actor: Actor, initiative: Initiative) ->
     return actor.may(WRITE_REQUEST, reports.load_writer_access(session, initiative))
 
 
-def map_decision_urls_by_application(grants: Iterable[Application]) -> dict[int, str]:
-    """Map application ids to the URL where the user can read each one's §."""
-    cited = {application.id: application.decision_cited for application in grants}
-    url_by_decision = map_decision_urls(db.session(), require_actor(), set(cited.values()))
-    return {application_id: url_by_decision.get(decision, "") for application_id, decision in cited.items()}
+def map_places(*groups: Iterable[Application | Citation]) -> dict[DecisionCited, str]:
+    """Map decisions to the URL where the user can read each one's §."""
+    return map_decision_urls(db.session(), require_actor(), {each.decision_cited for group in groups for each in group})
 
 
 def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -115,8 +114,9 @@ def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
         yield initiative.id, Task(text, url_for("reports.report", initiative_id=initiative.id, number=number))
     for claim in queries.list_outstanding_claims(session):
         text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
+        text += "" if claim.giro else ", och meddela vilket konto som gäller"
         href = url_for("money.show", initiative_id=claim.initiative_id)
-        yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
+        yield claim.initiative_id, Task(text, href, claim.due_on, others=bool(claim.giro))
 
 
 def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
@@ -161,20 +161,26 @@ def _build_next_step_task(session: Session, actor: Actor, payment_request: Payme
     """Build the actor's next task for a sent or approved request, or None."""
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     if payment_request.payment is None:
-        next_approvers = queries.list_next_approvers(session, payment_request)
-        if not next_approvers:
-            return _find_approver_task(session, actor, name)
-        is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
-        if not is_actors_turn or queries.check_overdue_reports(session, payment_request.initiative):
-            return None
-        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
-        return Task(text, payment_request.place, mine=payment_request.state is RequestState.CHECKED)
+        return _build_review_task(session, actor, payment_request, name)
     if queries.check_request(session, payment_request):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", payment_request.place, mine=True)
     if payment_list := payment_request.payment.listed:
         href = url_for("payments.show_list", number=payment_list.number)
         return Task(f"Registrera när utbetalningslista {payment_list.number} är betald", href)
     return Task("Skapa en utbetalningslista till ekonomibyrån", url_for("payments.index"))
+
+
+def _build_review_task(session: Session, actor: Actor, payment_request: PaymentRequest, name: str) -> Task | None:
+    next_approvers = queries.list_next_approvers(session, payment_request)
+    if not next_approvers:
+        return _find_approver_task(session, actor, name)
+    is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
+    if not is_actors_turn or queries.check_overdue_reports(session, payment_request.initiative):
+        return None
+    if queries.check_request(session, payment_request):
+        return Task(f"Skicka tillbaka eller avslå {name}: beloppet ryms inte längre", payment_request.place)
+    text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
+    return Task(text, payment_request.place, mine=payment_request.state is RequestState.CHECKED)
 
 
 def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) -> Iterator[Task]:
@@ -189,12 +195,17 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
         account = queries.get_account(session, initiative)
         due = queries.compute_due_now(session, initiative, account)
         is_uncertain = account.owed or queries.may_have_unrecorded_payments(session, initiative, account)
-        if due.ore and not is_uncertain and not any(queries.map_lowering_changes(session, initiative).values()):
+        if due.ore and not is_uncertain and not _may_be_lowered(session, initiative):
             href = url_for("requisitions.write", initiative_id=initiative.id)
             yield Task(f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}", href, mine=True)
     elif open_request.state in domain.WITH_OWNER:
         verb = "Ändra och skicka in" if open_request.sent_on else "Skicka in"
         yield Task(f"{verb} rekvisition {open_request.number} för {initiative.name}", open_request.place, mine=True)
+
+
+def _may_be_lowered(session: Session, initiative: Initiative) -> bool:
+    is_changing = any(queries.map_lowering_changes(session, initiative).values())
+    return is_changing or bool(list_doubt_errors(session, initiative.application_ids))
 
 
 def _explain_no_request(open_request: PaymentRequest | None, left: int) -> str:
@@ -209,10 +220,11 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     can_write = can_write_request(session, actor, initiative)
     conditions = list_conditions_in_effect(session, initiative.application_ids)
     open_request = next((each for each in payment_requests if each.state in domain.OPEN), None)
+    debt = debts.get_debt(session, initiative)
     return {
         "money": account,
         "conditions": withhold_conditions(session, actor, initiative, conditions),
-        "debt": debts.get_debt(session, initiative),
+        "debt": debt,
         "has_outdated_claim": debts.has_outdated_claim(session, initiative),
         "waiting": sum(
             payment_request.ore
@@ -220,8 +232,8 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
             if payment_request.state in domain.WITH_ASSOCIATION
         ),
         "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
-        "may_request": can_write and account.left and open_request is None,
-        "why_no_request": _explain_no_request(open_request, account.left) if can_write else "",
+        "may_request": can_write and debt.account.left and open_request is None,
+        "why_no_request": _explain_no_request(open_request, debt.account.left) if can_write else "",
         "requests": [
             _build_request_link(payment_request)
             for payment_request in payment_requests
@@ -264,9 +276,13 @@ def build_payments_panel(session: Session, case: Case, actor: Actor) -> CasePane
     """Build the case page's panel of payments funded by the case's decisions."""
     links = []
     is_visible = actor.may(domain.SEE_PAYMENTS) and initiatives.find_application_id_for_case(session, case.id)
-    for payment in queries.list_payments_for_case(session, case.id) if is_visible else ():
+    payments = queries.list_payments_for_case(session, case.id) if is_visible else ()
+    citations = map_citations(session, payments) if payments else {}
+    for payment in payments:
         case_parts = [part for part in payment.parts if part.application.case_id == case.id]
-        cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in case_parts))
+        application_ids = {part.application_id for part in case_parts}
+        decisions = [each.decision_cited for each in citations[payment.id] if each.application_id in application_ids]
+        cited = ", ".join(dict.fromkeys(decision.paragraph_label for decision in decisions))
         account_url = url_for("money.show", initiative_id=payment.initiative_id)
         links.append(
             PanelLink(

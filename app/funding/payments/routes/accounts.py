@@ -10,15 +10,18 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
+from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import queries as initiatives
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY, TIME_TO_REPAY
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.models import Payment, Waiver
 from app.funding.payments.policies import withhold_notes
 from app.funding.payments.queries import debts
+from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -47,12 +50,16 @@ def show(initiative_id: int) -> ViewResponse:
         if years and change.awaits_agreement
     ]
     summary = routes.build_money_summary(session, initiative, actor)
+    payments = queries.list_payments(session, initiative)
+    citations = map_citations(session, payments)
     return render_template(
         "funding/payments/account.html",
         initiative=initiative,
         **summary,
         unrecorded=queries.may_have_unrecorded_payments(session, initiative, summary["money"]),
-        payments=withhold_notes(session, actor, queries.list_payments(session, initiative)),
+        payments=withhold_notes(session, actor, payments),
+        citations=citations,
+        doubts=list_doubts(session, initiative.application_ids),
         paid=read_initiative(session, initiative).total(Measure.PAID_FOR_YEAR),
         changes=withhold_notes(session, actor, queries.list_line_changes(session, initiative)),
         waivers=withhold_notes(session, actor, queries.list_waivers(session, initiative)),
@@ -60,7 +67,7 @@ def show(initiative_id: int) -> ViewResponse:
         plan=initiatives.list_planned_payments(session, initiative),
         grants=grants,
         cutting=cutting,
-        places=routes.map_decision_urls_by_application([*grants, *cutting]),
+        places=routes.map_places(grants, cutting, *citations.values()),
         events=[
             entry
             for entry in initiatives.list_events(session, actor, initiative)
@@ -78,7 +85,7 @@ def workbook(initiative_id: int) -> ViewResponse:
     session, actor = db.session(), require_actor()
     initiative = initiatives.get_permitted_grant(session, actor, initiative_id, READ_MONEY)
     payments = withhold_notes(session, actor, queries.list_payments(session, initiative))
-    content = documents.render_paid_payments("Betalningar", payments)
+    content = documents.render_paid_payments(session, "Betalningar", payments)
     return download_xlsx(content, f"Betalningar {clean_filename_part(initiative.name)}")
 
 
@@ -171,9 +178,12 @@ def release(initiative_id: int) -> ViewResponse:
 
 def _offer_vat(form: forms.VatForm, initiative: Initiative, suggested_ore: int = 0) -> None:
     """Ask for moms only where the grant has had some."""
-    if not any(payment.vat_ore for payment in queries.list_payments(db.session(), initiative)):
+    payments = queries.list_payments(db.session(), initiative)
+    if not any(payment.vat_ore for payment in payments):
         del form.vat
-    elif not form.is_submitted():
+        return
+    form.vat.description += f" Insatsen har fått {format_kronor(sum_paid(payments).vat_ore)} i moms."
+    if not form.is_submitted():
         form.vat.data = suggested_ore or None
 
 
@@ -183,10 +193,13 @@ def repayment(initiative_id: int) -> ViewResponse:
     """Enter a repayment from the owner."""
     initiative, account = _load_initiative_and_account(initiative_id)
     claims = queries.list_outstanding_claims(db.session(), initiative)
-    matches_claims = not claims or sum(open_claim.outstanding for open_claim in claims) == account.owed
-    owed = {line.key: line.owed for line in account.lines if matches_claims}
-    form = forms.build_lines_form(forms.RepaymentForm, account.lines, owed)
-    _offer_vat(form, initiative, sum(open_claim.outstanding_vat for open_claim in claims if matches_claims))
+    debt = debts.get_debt_before_set_off(db.session(), initiative)
+    is_placed = debt.claimed <= debt.owed  # nothing says which lines a larger claim is about
+    owed = {line.key: line.owed for line in account.lines}
+    lines = [line for line in account.lines if line.paid or request.form.get(line.key.field)]
+    suggested = debt.claimed_by_line if claims else owed
+    form = forms.build_lines_form(forms.RepaymentForm, lines, suggested if is_placed else {})
+    _offer_vat(form, initiative, sum(open_claim.outstanding_vat for open_claim in claims if is_placed))
     if form.validate_on_submit() and _run_adjustment(
         form,
         adjusting.record_repayment,

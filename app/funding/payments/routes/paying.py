@@ -14,7 +14,9 @@ from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
 from app.funding.payments.policies import withhold_notes
 from app.funding.payments.queries import debts
-from app.funding.payments.services import requesting
+from app.funding.payments.queries.citations import map_citations
+from app.funding.payments.services import requesting, reviewing
+from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
 from app.kernel.core.hooks import PanelLink
@@ -58,6 +60,11 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     ):
         kind, label = "late", "Ryms inte längre"
     reasons = [format_error(error) for error in blockers[:1]]
+    if payment_request.state is RequestState.APPROVED and not blockers:
+        conditions = list_conditions_in_effect(session, payment_request.initiative.application_ids)
+        if sentence := reviewing.describe_unconfirmed(session, payment_request, conditions):
+            kind, label = "warning", "Läs villkoren"
+            reasons.append(sentence)
     is_unpaid = payment_request.state in {*WITH_ASSOCIATION, RequestState.APPROVED}
     doubts = list_doubts(session, payment_request.initiative.application_ids) if is_unpaid else []
     if any(doubt.holds for doubt in doubts):
@@ -76,6 +83,7 @@ def index() -> ViewResponse:
     approved = queries.list_requests_in_states(session, {RequestState.APPROVED})
     listable = [row for row in approved if requesting.can_be_listed(session, row)]
     paid = withhold_notes(session, require_actor(), queries.list_paid_in_year(session, year))
+    citations = map_citations(session, paid)
     return render_template(
         "funding/payments/index.html",
         waiting=[_build_request_link(payment_request) for payment_request in waiting],
@@ -92,7 +100,8 @@ def index() -> ViewResponse:
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
-        places=routes.map_decision_urls_by_application(grant for payment in paid for grant in payment.grants),
+        citations=citations,
+        places=routes.map_places(*citations.values()),
         year=year,
         years=[listed_year for listed_year in queries.list_payment_years(session) if listed_year <= clock.today().year],
         may_manage=require_actor().may(HANDLE_MONEY),
@@ -105,7 +114,7 @@ def workbook() -> ViewResponse:
     """Download a year's payments as an Excel file."""
     year = _get_year_or_404()
     paid = withhold_notes(db.session(), require_actor(), queries.list_paid_in_year(db.session(), year))
-    content = documents.render_paid_payments(f"Betalningar {year}", paid)
+    content = documents.render_paid_payments(db.session(), f"Betalningar {year}", paid)
     return download_xlsx(content, f"Betalningar {year}")
 
 
@@ -175,9 +184,12 @@ def list_paid(number: int) -> ViewResponse:
 
 
 def _render_list_page(payment_list: PaymentList, form: forms.PaidForm) -> ViewResponse:
+    to_pay = documents.sum_to_transfer(db.session(), payment_list)
     return form.render(
         "funding/payments/list.html",
         listed=payment_list,
+        to_pay=to_pay,
+        held=payment_list.unpaid_gross_ore - to_pay,
         rows=[_build_request_link(payment.request) for payment in payment_list.payments if payment.request],
         may_manage=require_actor().may(HANDLE_MONEY),
     )

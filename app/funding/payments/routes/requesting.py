@@ -265,7 +265,6 @@ def _render_request_page(
     )
     holds = queries.list_holds(session, initiative, account) if is_open else []
     is_unpaid = is_open or payment_request.state is RequestState.APPROVED
-    hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
     participants = queries.load_participants(session, payment_request, actor.person_id)
     reasons = {
         event: domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
@@ -279,6 +278,7 @@ def _render_request_page(
         and actor.person_id not in participants.owner_side
     ):
         errors += [DomainError("payment.no_original")] if _E.SEND in reasons else []
+    hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
     blockers_by_event = {_E.SEND: errors, _E.CHECK: errors + holds, _E.APPROVE: errors + holds}
     initial = {"version": payment_request.version_id, "day": clock.today()}
     if _E.CHECK in reasons:
@@ -294,7 +294,7 @@ def _render_request_page(
     for _, _, step_form in offered:
         if isinstance(step_form, forms.AccountForm):
             step_form.show_conditions(reviewing.compute_conditions_version(conditions))
-    grants = documents.list_paying_grants(session, payment_request)
+    grants = documents.list_paying_decisions(session, payment_request)
     is_reviewing = payment_request.state in domain.NEXT_STEP and _E.RETURN in reasons
     new_giro = is_reviewing and requesting.must_confirm_account(session, actor, payment_request)
     return next(iter(submitted_forms.values()), forms.StepForm(formdata=None)).render(
@@ -322,7 +322,7 @@ def _render_request_page(
         conditions_note=_describe_confirmation(session, payment_request, conditions) if can_read_money else "",
         asks_early_reason=is_reviewing and reviewing.needs_early_reason(payment_request),
         grants=grants,
-        places=routes.map_decision_urls_by_application(grants),
+        places=routes.map_places(grants),
         reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
         or _is_former_payee(payment_request),
         inside=can_read_money,
@@ -345,15 +345,8 @@ def _describe_confirmation(
     reviewer = payment_request.approved_by or payment_request.checked_by
     if reviewer is None or not conditions:
         return ""
-    is_approved = payment_request.approved_by is not None
-    decision_ids = payment_request.approved_conditions if is_approved else payment_request.checked_conditions
-    step_word = "attesten" if is_approved else "granskningen"
-    if not decision_ids:
-        return f"Villkoren bekräftades inte vid {step_word}."
-    confirmed_version = reviewing.compute_conditions_version(list_conditions_of(session, decision_ids))
-    if confirmed_version != reviewing.compute_conditions_version(conditions):
-        return f"Villkoren har ändrats efter {step_word}."
-    return f"{reviewer.name} bekräftade villkoren vid {step_word}."
+    confirmed = f"{reviewer.name} bekräftade villkoren vid {reviewing.name_latest_review(payment_request)}."
+    return reviewing.describe_unconfirmed(session, payment_request, conditions) or confirmed
 
 
 def _build_error_links(initiative_id: int, errors: list[DomainError]) -> list[dict[str, str]]:

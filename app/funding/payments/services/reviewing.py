@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.funding.payments import domain
 from app.funding.payments.domain.review import Review, describe_early_money
 from app.funding.payments.models import PaymentRequest
-from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect
+from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import editing
@@ -22,6 +22,22 @@ def confirm_as_shown(session: Session, row: PaymentRequest, early_reason: str = 
     """Return the review of someone who confirms the conditions that are in effect now."""
     conditions = list_conditions_in_effect(session, row.initiative.application_ids)
     return Review(compute_conditions_version(conditions), early_reason)
+
+
+def name_latest_review(row: PaymentRequest) -> str:
+    return "attesten" if row.approved_by_id else "granskningen"
+
+
+def describe_unconfirmed(session: Session, row: PaymentRequest, conditions: Sequence[DecidedConditions]) -> str:
+    """Say that the latest reviewer has not confirmed these conditions, or return ""."""
+    if not conditions:
+        return ""
+    decision_ids = row.approved_conditions if row.approved_by_id else row.checked_conditions
+    if not decision_ids:
+        return f"Villkoren bekräftades inte vid {name_latest_review(row)}."
+    if compute_conditions_version(list_conditions_of(session, decision_ids)) != compute_conditions_version(conditions):
+        return f"Villkoren har ändrats efter {name_latest_review(row)}."
+    return ""
 
 
 def needs_early_reason(row: PaymentRequest) -> bool:

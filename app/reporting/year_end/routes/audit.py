@@ -15,6 +15,7 @@ from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries import list_paid_in_or_for_year
+from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.queries.debts import list_unclaimed
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -53,8 +54,8 @@ def show(year: int) -> ViewResponse:
     report = frozen.get(PaperKind.ANNUAL)
     booked, payments = (statements.find_latest_outcome(session, year), list_paid_in_or_for_year(session, year))
     ledger = Ledger.on(read_entries(session, [year]), None)
-    cited = {grant.id: grant.decision_cited for payment in payments for grant in payment.grants}
-    decision_urls = map_decision_urls(session, require_actor(), set(cited.values()))
+    citations = map_citations(session, payments)
+    cited = {citation.decision_cited for group in citations.values() for citation in group}
     return render_template(
         "reporting/year_end/audit.html",
         year=year,
@@ -68,7 +69,8 @@ def show(year: int) -> ViewResponse:
         paid_otherwise=[payment for payment in payments if payment.paid_on and payment.paid_on.year != year],
         totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID_MEASURES],
         unclaimed=list_unclaimed(session),
-        places={key: decision_urls.get(citation, "") for key, citation in cited.items()},
+        citations=citations,
+        places=map_decision_urls(session, require_actor(), cited),
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}
             for day, body, href in sorted(_list_minutes(year, report.adopted_on if report else None))

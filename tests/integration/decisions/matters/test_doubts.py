@@ -129,6 +129,12 @@ def test_a_listed_payment_is_not_to_be_paid_during_a_stay_but_can_be_recorded(ca
 
     sheet = load_workbook(BytesIO(case.browser.get("/utbetalningar/listor/1/lista.xlsx").data), data_only=True).active
     assert ("Summa att betala, kr", 0) in [row[:2] for row in sheet.values]
+    shown = case.browser.get("/utbetalningar/listor/1").words
+    assert f"{' '.join(request.amount_words.split())} ska inte betalas nu" in shown
+    assert "återstår att betala" not in shown
+    account = f"/insatser/{request.initiative_id}/pengar"
+    assert "finns kvar, men inget betalas ut tills vidare" in case.browser.get(account).words
+    assert case.page in case.list_links(account)
     with pytest.raises(DomainError, match=r"payment\.only_in_doubt"):
         requesting.mark_list_paid(
             case.session, actor=case.office.actor, listed=request.payment.listed, day=klubba_clock.today()

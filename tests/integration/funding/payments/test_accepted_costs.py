@@ -18,6 +18,7 @@ from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
+from tests.support.html_client import form_values
 
 TRIP = "Resan hör inte till insatsen."
 GIRO = "670-6600"
@@ -293,3 +294,22 @@ def test_a_cost_that_is_accepted_after_its_money_was_released_is_named_as_such(d
         in desk.clerk.get(f"{desk.home}/pengar/slutreglera").words
     )
     assert "utöver det som återstår efter återföring" in list_accruals(desk.session, 2017)[0].remark
+
+
+@pytest.mark.parametrize(("typed", "refused"), [("12 000", 12_000), ("", 0), (None, 0)])
+def test_every_button_that_accepts_a_report_sends_what_is_typed_about_its_costs(desk, typed, refused):
+    desk.on("2018-02-01")
+    report = send_report(desk.session, desk.actors[desk.director], desk.found, {STAFF: 40_000 * KR, RENT: 0})
+    desk.session.commit()
+    url = f"{desk.home}/rapporter/1"
+    tree = desk.clerk.get(url).tree
+    (form,) = tree.xpath("//form[.//input[@name=$name]]", name=name_amount(STAFF))
+    (main_button,) = tree.xpath("//button[normalize-space()='Godkänn rapporten']")
+    assert (main_button.get("form"), form_values(form)["do"]) == (form.get("id"), "accept")
+    fields = form_values(form) | {name_amount(STAFF): typed, name_reason(STAFF): TRIP if typed else ""}
+    if typed is None:  # as 1.0.0 posted it
+        fields = {"version": report.version_id}
+
+    assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 303
+
+    assert (desk.money.disallowed, report.state) == (refused * KR, "accepted")

@@ -22,7 +22,7 @@ from app.funding.rulings.domain import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
 from app.kernel.database.db import Base
-from tests.factories.economy import KR
+from tests.factories.economy import KR, RENT, STAFF
 from tests.integration.funding.payments.cashier import Cashier, by_line, read_column, record_later_paragraph
 from tests.integration.funding.payments.test_accepted_costs import accept
 from tests.integration.funding.payments.test_entries import GIRO, TODAY, accept_final_report, void_entry
@@ -208,19 +208,18 @@ def test_paid_money_needs_its_final_report(db_session, clock):
         report_services.waive_report(db_session, number=final, reason="På papper", **report)
 
 
-def regrant(cashier, kronor, paragraph=None):
+def regrant(session, application, kronor, paragraph=None):
     """Revise the grant of 100 000 kr, so that staff gets this much."""
-    application = cashier.agreement.application
-    lines = list_applied_lines(cashier.session, application.id)
+    lines = list_applied_lines(session, application.id)
     amounts = {(2017, line.position): line.years[2017] for line in lines}
     amounts[2017, lines[0].position] -= (80_000 - kronor) * KR
     kind = DecisionKind.GRANT if kronor == 80_000 else DecisionKind.GRANT_IN_PART
-    revise(cashier.session, application, Ruling(kind, amounts, reasons="Fel belopp"), paragraph)
+    revise(session, application, Ruling(kind, amounts, reasons="Fel belopp"), paragraph)
 
 
 def waive_a_cut(cashier):
     cashier.pay(staff=80_000, rent=20_000)
-    regrant(cashier, 70_000)
+    regrant(cashier.session, cashier.agreement.application, 70_000)
     cashier.adjust(adjusting.void_entry, row=queries.list_outstanding_claims(cashier.session)[0])
     cashier.adjust(adjusting.waive_debt, ore=10_000 * KR)
 
@@ -238,7 +237,7 @@ def test_a_waiver_follows_the_decision_that_takes_its_debt_away(db_session, cloc
     paragraph = record_later_paragraph(db_session, cashier.agreement.application) if is_new_decision else None
 
     with cashier.effects() as effects:
-        regrant(cashier, granted, paragraph)
+        regrant(cashier.session, cashier.agreement.application, granted, paragraph)
 
     assert (list_waived(cashier), effects.mail.count("En post är makulerad")) == (waived, 1)
     cashier.accept_final_report(67_000, 20_000)
@@ -271,3 +270,26 @@ def test_a_waiver_on_several_lines_is_shown_at_the_settlement_and_voided_at_once
     assert "12 000 kr är varken" in shown
     (email,) = outbox()[sent:]
     assert "Eftergifterna på sammanlagt 11 000 kr gäller inte längre." in " ".join(email.body.split())
+
+
+def test_the_repayment_form_follows_a_claim_for_part_of_the_debt(desk):
+    desk.enter("tidigare", staff="70 000", vat="17 500", day=TODAY)
+    accept_final_report(desk, 60_000, 0)
+    assert "Insatsen har fått 17 500 kr i moms." in desk.clerk.get(f"{desk.home}/pengar/aterkrav").words
+    assert "Makulera kravet på 5 000 kr (varav moms 1 000 kr)" in desk.enter(
+        "aterkrav", amount="4 000", vat="1 000", giro=GIRO
+    )
+
+    offered = desk.clerk.get(f"{desk.home}/pengar/aterbetalning").form()
+
+    assert ["".join(offered[name].split()) for name in (STAFF.field, "vat")] == ["4000", "1000"]
+    assert RENT.field not in offered
+
+
+def test_the_year_end_list_says_what_was_claimed_after_the_year(cashier):
+    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+
+    (accrual,) = list_accruals(2017, read_entries(cashier.session))
+
+    assert (accrual.claimed, accrual.claimed_later) == (10_000 * KR, 7_000 * KR)
+    assert "7 000 kr av fordran återkrävdes efter årets slut." in " ".join(accrual.remark.split())

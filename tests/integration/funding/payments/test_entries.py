@@ -103,7 +103,11 @@ def test_listed_payment_exceeding_final_report_is_held(desk):
     desk.make_list()
     accept_final_report(desk, 30_000, 10_000)
     assert "Stoppa rekvisition 1" in desk.clerk.get(desk.home).words
-    assert desk.fill(desk.clerk, "/utbetalningar/listor/1", day=TODAY).status_code == 422
+    shown = desk.clerk.get("/utbetalningar/listor/1").words
+    assert "50 000 kr ska inte betalas nu" in shown
+    assert [words for words in ("återstår att betala", "skicka den till ekonomibyrån") if words in shown] == []
+    refusal = desk.clerk.post("/utbetalningar/listor/1", data={"day": TODAY})
+    assert (refusal.status_code, desk.row.payment.paid_on) == (422, None)
     assert "är inte betald" in desk.enter("slutreglera")
     desk.step(desk.clerk, "pay", day=TODAY)
     assert "10 000 kr som har betalats ut för mycket är efterskänkt" in desk.enter("slutreglera?utan-krav=1")

@@ -2,7 +2,10 @@
 
 from app.funding.initiatives.queries import list_planned_payments
 from app.funding.payments.domain import RequestState
+from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.swedish import format_day
+from tests.integration.funding.payments.cashier import read_column
+from tests.integration.funding.payments.test_entries import TODAY, accept_final_report
 
 
 def test_one_sentence_stands_in_the_place_of_the_button_while_a_request_is_open(desk):
@@ -26,3 +29,23 @@ def test_the_form_names_the_next_planned_payment(desk):
     words = desk.owner.get(f"{desk.home}/rekvirera").words
 
     assert f"Nästa är planerad till den {format_day(second.due_on)}." in words
+
+
+def test_the_office_is_told_that_its_request_needs_the_owners_own(desk):
+    page = desk.write(desk.clerk)
+
+    assert format_error(DomainError("payment.no_original")) in page.words
+    assert (desk.row.state, page.tree.xpath("//button[@value='send']")) == (RequestState.DRAFT, [])
+
+
+def test_what_is_left_of_the_budget_is_told_from_what_can_be_requested(desk):
+    desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
+    accept_final_report(desk, 60_000, 12_000)
+
+    page = desk.owner.get(f"{desk.home}/pengar")
+
+    assert read_column(page, "Kvar av budgeten") == [10_000, 10_000, 20_000]
+    assert read_column(page, "Kan rekvireras") == [0, 2_000, 2_000]
+    assert "18 000 kr av budgeten kan inte rekvireras" in page.words
+    assert "ut. 0 kr finns kvar att rekvirera" in page.words
+    assert "Rekvirera medel" not in page.words

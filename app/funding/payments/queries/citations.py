@@ -1,0 +1,85 @@
+"""The decisions that payments rested on when they were made. A later decision does not change that."""
+
+from collections.abc import Iterable, Sequence
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, aliased
+
+from app.association.register.domain import DecisionCited
+from app.funding.applications.domain import cite_decision
+from app.funding.applications.models import Application
+from app.funding.payments.models import Payment
+from app.funding.rulings.domain import OUTCOMES
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.kernel.core import clock
+from app.kernel.database import db
+
+
+class Citation(NamedTuple):
+    """A decision about an application, under the names that the application has for its latest."""
+
+    application_id: int
+    decision_words: str
+    decision_cited: DecisionCited
+
+
+class _Replaced(NamedTuple):
+    citation: Citation
+    replaced_on: date
+
+
+def cite_latest(application: Application) -> Citation:
+    return Citation(application.id, application.decision_words, application.decision_cited)
+
+
+def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, list[Citation]]:
+    """Map each payment's id to the decisions in effect at its approval, or else on the day it was paid."""
+    replaced = db.memoize(session, "replaced decisions", lambda: _list_replaced(session))
+    return {
+        payment.id: [citation for grant in payment.grants for citation in _list_in_effect(payment, grant, replaced)]
+        for payment in payments
+    }
+
+
+def _list_in_effect(payment: Payment, grant: Application, replaced: Sequence[_Replaced]) -> list[Citation]:
+    """On the day of a change, the document that was approved says which applied. Without one, both are cited."""
+    day = payment.made_on if payment.request_id else payment.paid_on or payment.made_on
+    history = [row for row in replaced if row.citation.application_id == grant.id]
+    at_end_of_day = next((row.citation for row in history if row.replaced_on > day), cite_latest(grant))
+    citations = list(dict.fromkeys([*(row.citation for row in history if row.replaced_on == day), at_end_of_day]))
+    if citations[1:] and payment.request:
+        approved = payment.request.frozen.get("beslutet", "").split("; ")
+        return [citation for citation in citations if citation.decision_words in approved] or citations
+    return citations
+
+
+def _list_replaced(session: Session) -> list[_Replaced]:
+    """List every replaced decision, oldest first. They are rare, so all are read at once."""
+    return [
+        _Replaced(
+            Citation(
+                row.application_id,
+                cite_decision(row.paragraph_label, row.meeting_on),
+                DecisionCited(row.record_id, row.paragraph_label),
+            ),
+            clock.local_date(row.replaced_at),
+        )
+        for row in db.execute(session, _select_replaced())
+    ]
+
+
+@db.prepared
+def _select_replaced() -> db.Statement:
+    decision = ApplicationDecision
+    later = aliased(ApplicationDecision)
+    columns = decision.application_id, RecordedDecision.record_id, RecordedDecision.paragraph_label
+    return (
+        select(*columns, RecordedDecision.meeting_on, func.min(later.written_at).label("replaced_at"))
+        .join_from(decision, RecordedDecision, RecordedDecision.record_id == decision.former_record_id)
+        .join(later, (later.application_id == decision.application_id) & (later.id > decision.id) & (later.cause != ""))
+        .where(decision.kind.in_(sorted(OUTCOMES)))
+        .group_by(decision.id, *columns, RecordedDecision.meeting_on)
+        .order_by(decision.id)
+    )
