@@ -1,6 +1,5 @@
 """The two presses of a note: confirming its value, and taking that back."""
 
-import re
 from typing import cast
 
 from flask import Blueprint, flash, redirect, request
@@ -9,10 +8,9 @@ from app.documents.confirmations import services
 from app.documents.confirmations.domain import CONFIRM
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import ViewResponse
+from app.kernel.http.web import ViewResponse, sanitize_redirect_url
 
 pages = Blueprint("confirmations", __name__, url_prefix="/svar-i-marginalen")
-_OWN_PATH = re.compile(r"/(?!/)[^\\\s\x00-\x1f]*")
 
 
 @pages.post("")
@@ -38,5 +36,4 @@ def _read_note() -> dict[str, str]:
 
 
 def _return_to_page() -> ViewResponse:
-    path = request.form.get("next", "")
-    return cast("ViewResponse", redirect(path if _OWN_PATH.fullmatch(path) else "/", 303))
+    return cast("ViewResponse", redirect(sanitize_redirect_url(request.form.get("next")), 303))

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from http import HTTPStatus
 from os import fstat
 from typing import Any, Protocol, cast
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit
 
 import flask
 from flask import Flask, Response, current_app, jsonify, render_template, request, url_for
@@ -102,6 +102,16 @@ def init_app(app: Flask) -> None:
 def redirect_to(endpoint: str, **values: Any) -> Response:
     """Redirect with 303 See Other, as after a POST."""
     return cast("Response", flask.redirect(url_for(endpoint, **values), HTTPStatus.SEE_OTHER))
+
+
+def sanitize_redirect_url(url: str | None, default: str = "/") -> str:
+    """Return the URL if it is a path within this site, otherwise the default."""
+    if not url or not url.startswith("/") or url.startswith(("//", "/\\")):
+        return default
+    if re.search(r"[\x00-\x20\\]", url):
+        return default
+    parts = urlsplit(url)
+    return default if parts.scheme or parts.netloc else url
 
 
 def flash_and_redirect(message: str, endpoint: str, /, **values: Any) -> Response:

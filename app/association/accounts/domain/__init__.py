@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from enum import StrEnum
-from urllib.parse import quote, urlencode, urlsplit
+from urllib.parse import quote, urlencode
 
 from app.kernel.core.actor import is_auditor, is_office, is_signed_in, permission
 from app.kernel.core.limits import DAY, HOUR, Limit
@@ -340,16 +340,6 @@ def _find_repeated_word(text: str) -> str:
     """Return the word that the text repeats: "sommarsommar" gives "sommar"."""
     match = re.fullmatch(r"(.+?)\1+", text)
     return match[1] if match else text
-
-
-def sanitize_redirect_url(url: str | None, default: str = "/") -> str:
-    """Return the URL if it is a path within this site, otherwise the default."""
-    if not url or not url.startswith("/") or url.startswith(("//", "/\\")):
-        return default
-    if re.search(r"[\x00-\x20\\]", url):
-        return default
-    parts = urlsplit(url)
-    return default if parts.scheme or parts.netloc else url
 
 
 _BROWSERS = (("Edg", "Edge"), ("OPR", "Opera"), ("Firefox", "Firefox"), ("Chrome", "Chrome"), ("Safari", "Safari"))

@@ -19,7 +19,7 @@ from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain import LAST_SEEN_INTERVAL, KnownBrowser, sanitize_redirect_url
+from app.association.accounts.domain import LAST_SEEN_INTERVAL, KnownBrowser
 from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
 from app.association.accounts.services import published_password, sessions
 from app.association.organisation import queries as organisation
@@ -29,7 +29,7 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, SessionUser, current_actor, requires
 from app.kernel.http.rate_limits import client_network
-from app.kernel.http.web import ViewResponse, redirect_to
+from app.kernel.http.web import ViewResponse, redirect_to, sanitize_redirect_url
 
 _COOKIE = "klubba-webblasare"
 _YEAR = 365 * 24 * 3600

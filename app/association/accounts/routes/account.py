@@ -17,7 +17,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, sanitize_redirect_url
 
 
 @pages.get("/mitt-konto")
@@ -103,7 +103,7 @@ def second_factors() -> ViewResponse:
 
 def _get_onward_url() -> str:
     """Return the page within the site that the user is on her way to, or ""."""
-    return domain.sanitize_redirect_url(request.args.get("next"), "")
+    return sanitize_redirect_url(request.args.get("next"), "")
 
 
 @pages.route(f"{_BASE}/kodapp/ny", methods=GET_POST)
@@ -140,7 +140,7 @@ def _render_totp_confirmation(form: AppCodeForm) -> ViewResponse:
 
 def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResponse:
     """Show new recovery codes once, or flash the message and redirect if there are none."""
-    next_url = domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.second_factors"))
+    next_url = sanitize_redirect_url(request.args.get("next"), url_for("accounts.second_factors"))
     if codes:
         return render_template(
             "association/accounts/recovery_codes.html", message=message, codes=codes, onward=next_url

@@ -16,7 +16,7 @@ from app.kernel.core.hooks import Task
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, sanitize_redirect_url
 
 # The proxy does not log /svara/ (docs/operations/security.md).
 _BY_LINK = "/svara/koppla/<any(invitation, entry_link):kind>/<token>"
@@ -41,7 +41,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
                 factors=queries.load_second_factors(db.session(), user_id),
                 ask=url_for("accounts.ask_link_passkey", kind=kind, token=token),
             )
-    target = domain.sanitize_redirect_url(request.args.get("next"), "")
+    target = sanitize_redirect_url(request.args.get("next"), "")
     return visits.redirect_to_provider(provider_id, purpose, Continuation(target, link_token=token))
 
 

@@ -17,7 +17,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.rate_limits import client_network
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, sanitize_redirect_url
 from app.kernel.text.swedish import join_words
 
 _PEOPLE = "/forbundet/personer"
@@ -66,7 +66,7 @@ def new_person() -> ViewResponse:
     ):
         _warn_of_shared_address(created_person.id, created_person.email)
         message = f"{created_person.name} finns nu i personregistret."
-        if return_url := domain.sanitize_redirect_url(request.args.get("next"), ""):
+        if return_url := sanitize_redirect_url(request.args.get("next"), ""):
             flash(message, "success")
             return redirect_within_site(f"{return_url}?person={created_person.id}")
         return flash_and_redirect(message, "accounts.person", person_id=created_person.id)
@@ -132,7 +132,7 @@ def invite_all() -> ViewResponse:
     with_email = [row for row in candidates if row.email]
     form = InviteAllForm(people=[str(row.id) for row in with_email if row.login is LoginState.NONE])
     form.people.choices = {str(row.id): row.label for row in with_email}
-    return_url, links = (domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")), None)
+    return_url, links = (sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")), None)
     if form.validate_on_submit():
         person_ids = sorted({int(person_id) for person_id in form.people.data or ()})
         links = form.run_for_result(services.invite_all, actor=require_actor(), person_ids=person_ids)

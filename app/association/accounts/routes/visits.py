@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError, LimitReached, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.rate_limits import client_network
-from app.kernel.http.web import ViewResponse
+from app.kernel.http.web import ViewResponse, sanitize_redirect_url
 
 _CREDENTIALS = {"password", "present", "again", "code", "assertion", "eid_choice", "eid_reference"}
 
@@ -117,7 +117,7 @@ def redirect_to_eid_confirmation(confirmation: ConfirmationNeeded) -> ViewRespon
 @requires(PUBLIC)
 def begin_outside_login(provider_id: str) -> ViewResponse:
     """Start a login at a provider, carrying along any form saved by "Logga in igen"."""
-    target = domain.sanitize_redirect_url(request.form.get("again-target") or request.args.get("next"), "")
+    target = sanitize_redirect_url(request.form.get("again-target") or request.args.get("next"), "")
     writer_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
     fields = None
     if writer_id and target and "again-target" in request.form:

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, cast
 
 from flask import flash, redirect, render_template, request, url_for
 
-from app.association.accounts.domain import sanitize_redirect_url
 from app.association.accounts.services.send_check import check_before_send
 from app.kernel.core.actor import Actor, permission
 from app.kernel.core.errors import NotFound
@@ -15,7 +14,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to, sanitize_redirect_url
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS

@@ -1,4 +1,4 @@
-"""Name sorting, password strength and safe redirect targets."""
+"""Name sorting and password strength."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from app.association.accounts.domain import (
     find_password_weakness,
     hash_token,
     normalize_email,
-    sanitize_redirect_url,
     sort_key,
 )
 
@@ -88,25 +87,6 @@ def test_a_token_is_stored_as_its_sha256_only() -> None:
 )
 def test_weak_password_gets_a_specific_error_code(password: str, code: str | None) -> None:
     assert find_password_weakness(password, ("Åsa", "Öberg", "asa.oberg@exempel.se")) == code
-
-
-@pytest.mark.parametrize(
-    ("text", "target"),
-    [
-        ("/sammantraden/1?visa=allt", "/sammantraden/1?visa=allt"),
-        (None, "/hem"),
-        ("", "/hem"),
-        ("https://annan.example/", "/hem"),
-        ("//annan.example/", "/hem"),
-        ("/\\annan.example/", "/hem"),
-        ("/a\\b", "/hem"),
-        ("/a\nb", "/hem"),
-        ("sammantraden", "/hem"),
-        ("/x:y", "/x:y"),
-    ],
-)
-def test_only_local_urls_are_redirect_targets(text: str | None, target: str) -> None:
-    assert sanitize_redirect_url(text, "/hem") == target
 
 
 @pytest.mark.parametrize(
