@@ -74,19 +74,14 @@ def _rows(keys: str, *rows: tuple[object, ...], **shared: str) -> tuple[dict[str
     return tuple(dict(zip(keys.split(), row, strict=True), **shared) for row in rows)
 
 
-STEPS = _rows(
-    "label date state",
-    ("Planerat", "12 dec", "done"),
-    ("Dagordning", "8 feb", "done"),
-    ("Kallelse", "senast 10 feb", "current"),
-    ("Sammanträde", "24 feb", "coming"),
-    ("Protokoll", "3 mar", "coming"),
-    ("Justering", "10 mar", "coming"),
-    ("Anslag", "13 mar", "coming"),
-    ("Klart", "4 apr", "coming"),
-    note="",
+MEETING_STEPS = (
+    ("agenda", {"label": "Dagordning", "state": "done", "note": "12 ärenden", "date": ""}, "#innehall"),
+    ("summons", {"label": "Kallelse", "state": "current", "note": "senast", "date": "10 feb"}, "#innehall"),
+    ("minutes", {"label": "Protokoll", "state": "coming", "note": "", "date": ""}, ""),
+    ("signing", {"label": "Justering", "state": "coming", "note": "", "date": ""}, ""),
+    ("after", {"label": "Efter mötet", "state": "coming", "note": "", "date": ""}, ""),
 )
-STEPS_SHORT = _rows(
+APPLICATION_STEPS = _rows(
     "label date state note",
     ("Inskickad", "16 jan", "done", ""),
     ("Komplettering", "", "skipped", "behövdes inte"),
