@@ -100,6 +100,12 @@ def nowrap_dates(text: object) -> Markup:
     return Markup(html)  # noqa: S704 -- escaped above
 
 
+def nowrap_spans(label: str) -> Markup:
+    """Keep "§§ 57–70" on one line in a button. The outer element keeps the label one item of the button's flexbox."""
+    html = re.sub(r"§+ \d[\d–/]*,?", r'<span class="nowrap">\g<0></span>', str(escape(label)))
+    return Markup(f"<span>{html}</span>")  # noqa: S704 -- escaped above
+
+
 def event_rows(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
     """Convert audit log entries for the ``event_list`` macro, with the texts they replaced."""
     wordings = ((entry, *link_acts.shorten(entry.actor_name, entry.sentence)) for entry in entries)
@@ -138,6 +144,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "cells": show_cells,
     "lines": join_lines,
     "whole_dates": nowrap_dates,
+    "whole_spans": nowrap_spans,
     "att_first": put_att_first,
     "att_word": get_att_word,
     "group_conditions": group_conditions,

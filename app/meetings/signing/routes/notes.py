@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.text.notes import Answer, Note, NoteKind
+from app.meetings.minutes.domain.terms import label_to_anchor
 from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
@@ -35,8 +36,8 @@ def list_signer_notes(
 
 def _build_note(version: MinutesVersion, topic: str, place: int, title: str, text: str, link: str = "") -> Note:
     """Build a note at a §, or above the document for the front page. ``link`` leads to that place in the review."""
-    number = review.map_labels_by_place(version.data).get(place, "").replace("§", "").strip()
-    within = "" if place == review.FRONT else "p" + number.replace(" ", "-").replace("/", "-")
+    label = review.map_labels_by_place(version.data).get(place, "")
+    within = "" if place == review.FRONT else label_to_anchor(label)
     href = url_for("review.review", day=version.meeting.day, version_id=version.id, _anchor=f"granska-{place}")
     answers = (Answer(link, href),) if link else ()
     return Note(f"{topic}:{place}", NoteKind.WARNING, title, text, within=within, answers=answers)
