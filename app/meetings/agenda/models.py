@@ -205,7 +205,7 @@ class AgendaItem(Base):
 
     @property
     def is_close(self) -> bool:
-        return is_close(self.standing, self.heading, subordinate=self.subordinate)
+        return is_close(self, subordinate=self.subordinate)
 
     @property
     def ruling_texts(self) -> tuple[str, ...]:

@@ -34,6 +34,7 @@ from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.agenda import is_close
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.minutes.domain import terms
 
@@ -263,6 +264,10 @@ class Paragraph(Base):
     def texts(self) -> tuple[str, ...]:
         """Return the att-satser of the decision."""
         return tuple(clause.text for clause in self.clauses)
+
+    @property
+    def is_close(self) -> bool:
+        return is_close(self, subordinate=self.is_lettered)
 
 
 class DecisionClause(Base):

@@ -123,9 +123,25 @@ def is_closing_heading(heading: str) -> bool:
     return _CLOSING_HEADING.fullmatch(heading) is not None
 
 
-def is_close(standing: StandingPart, heading: str, *, subordinate: bool = False) -> bool:
+class ItemOrParagraph(Protocol):
+    """What decides whether an agenda item or a § is the close."""
+
+    @property
+    def heading(self) -> str: ...
+    @property
+    def standing(self) -> StandingPart: ...
+    @property
+    def clauses(self) -> Sequence[object]: ...
+
+
+def is_close_by_heading(item: ItemOrParagraph, *, subordinate: bool) -> bool:
+    """Return whether its heading makes an item or § the close. It never does so for a sub-item or with att-satser."""
+    return not subordinate and is_closing_heading(item.heading) and not item.clauses
+
+
+def is_close(item: ItemOrParagraph, *, subordinate: bool) -> bool:
     """Return whether an item or § is the close: it was made one, or its heading says so."""
-    return standing is StandingPart.CLOSING or (not subordinate and is_closing_heading(heading))
+    return item.standing is StandingPart.CLOSING or is_close_by_heading(item, subordinate=subordinate)
 
 
 def format_meeting_dates(meeting_starts: Sequence[tuple[date, time]]) -> tuple[str, ...]:

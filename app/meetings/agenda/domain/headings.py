@@ -111,7 +111,14 @@ def read_agenda(text: str) -> list[PastedItem]:
             _settle_kind(item, group_kind)
             parent = (line, item)
         items.append(item)
-    return items
+    return [_settle_close(item) for item in items]
+
+
+def _settle_close(item: PastedItem) -> PastedItem:
+    """Make an item that is headed as the close an ordinary one, if the lines below it gave it att-satser."""
+    if item.standing is StandingPart.CLOSING and any(item.clauses):
+        item.standing = StandingPart.NONE
+    return item
 
 
 def _split_lines(text: str) -> list[_Line]:

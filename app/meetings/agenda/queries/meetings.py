@@ -107,7 +107,7 @@ class ItemRow(NamedTuple):
 
     @property
     def is_close(self) -> bool:
-        return is_close(self.standing, self.heading, subordinate=self.subordinate)
+        return is_close(self, subordinate=self.subordinate)
 
     @property
     def settled_word(self) -> str:
@@ -236,13 +236,6 @@ class StoryRow(NamedTuple):
     sentence: str
 
 
-@dataclass(frozen=True, slots=True)
-class Story:
-    """What has happened to a meeting, the newest first."""
-
-    events: tuple[StoryRow, ...]
-
-
 class SentPapers(NamedTuple):
     """The contents of one sent summons, as pages show them."""
 
@@ -276,7 +269,7 @@ class MeetingWhole:
     sent: SentPapers | None  # what the rest of it is read from, unless it is being written
     convened: Convened
     summonses: tuple[SummonsRow, ...]  # newest first
-    story: Story
+    events: tuple[StoryRow, ...]  # newest first
 
 
 def get_meeting(session: Session, meeting_id: int) -> Meeting:

@@ -29,7 +29,6 @@ from app.meetings.agenda.queries.meetings import (
     Convenee,
     MeetingWhole,
     RecipientRow,
-    Story,
     StoryRow,
     SummonsRow,
     list_meetings_where,
@@ -220,10 +219,10 @@ def _select_history(*, meeting_id: int) -> Statement:
     )
 
 
-def load_history(session: Session, meeting: Meeting) -> Story:
+def load_history(session: Session, meeting: Meeting) -> tuple[StoryRow, ...]:
     """Return a meeting's latest audit events; one query."""
     rows = db.fetch_rows(session, _select_history(meeting_id=meeting.id))
-    return Story(tuple(StoryRow(row.at, row.who, row.action, row.sentence) for row in rows))
+    return tuple(StoryRow(row.at, row.who, row.action, row.sentence) for row in rows)
 
 
 def load_meeting_whole(session: Session, meeting: Meeting, *, as_draft: bool = True) -> MeetingWhole:
@@ -236,7 +235,7 @@ def load_meeting_whole(session: Session, meeting: Meeting, *, as_draft: bool = T
         *load_papers(session, meeting, as_draft=as_draft),
         convened=load_convened(session, meeting),
         summonses=list_summonses(session, meeting.id) if meeting.state not in UNSENT else (),
-        story=load_history(session, meeting),
+        events=load_history(session, meeting),
     )
 
 

@@ -1,5 +1,6 @@
 """Routes for agenda headings: adding them, undoing a paste, and changing one's words or kind."""
 
+from collections.abc import Sequence
 from datetime import date
 
 from flask import flash, request
@@ -8,7 +9,7 @@ from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.headings import quote_headings
@@ -40,25 +41,43 @@ def add_headings(day: date) -> web.ViewResponse:
         names = quote_headings(added.skipped[:_MAX_NAMED] if is_long else added.skipped)
         more = " med flera" if is_long else ""
         flash(f"{names}{more} finns redan på dagordningen.", "info")
+    can_undo = bool(added.items) and len(form.lines) > 1
+    _flash_merges(added.merged, can_undo=can_undo)
     if added.is_reordered:
         flash("Ordningen är en annan än i din text, eftersom de fasta ärendena står kvar på sina platser.", "info")
     return web.redirect_to(
         "meetings.agenda",
         day=day,
         under="ovriga" if under else None,
-        nya=[item.id for item in added.items] if len(form.lines) > 1 else None,
+        nya=[item.id for item in added.items] if can_undo else None,
         _anchor="nytt-arende",
     )
+
+
+def _flash_merges(merged: Sequence[headings.MergedItem], *, can_undo: bool) -> None:
+    """Say what the fixed items got from the text, and what of it was not used."""
+    if sentences := [
+        f"”{item.heading}” har fått {join_words(item.filled_fields)} ur din text."
+        for item in merged
+        if item.filled_fields
+    ]:
+        flash(" ".join(sentences) + (" Ångra tar bara bort de nya ärendena." if can_undo else ""), "info")
+    if sentences := [
+        f"”{item.heading}” behåller {join_words(item.unchanged_fields)} som redan stod där."
+        for item in merged
+        if item.unchanged_fields
+    ]:
+        flash(" ".join(sentences) + " Öppna ärendet om det ska stå som i din text.", "warning")
 
 
 @pages.post("/<day:day>/dagordning/angra")
 @requires(PLAN_MEETINGS)
 def undo_paste(day: date) -> web.ViewResponse:
-    """Remove the still empty items of one paste; they can be restored later."""
+    """Remove the items that one paste added, unless somebody has written in them. They can be restored later."""
     meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
     item_ids = request.form.getlist("item_id", type=int)
     kept_headings = form.run_for_result(
-        headings.remove_empty_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
+        headings.remove_untouched_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
     )
     if kept_headings:
         names = quote_headings(kept_headings)

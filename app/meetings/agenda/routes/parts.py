@@ -36,7 +36,7 @@ def _check_summons_outdated(whole: MeetingWhole) -> tuple[bool, list[str]]:
     newest = whole.summonses[0]
     recipient_ids = {recipient.person_id for recipient in newest.recipients}
     names_by_id = {convenee.person_id: convenee.name for convenee in whole.convened.everybody}
-    later_actions = {event.action for event in whole.story.events if event.at > newest.sent_at}
+    later_actions = {event.action for event in whole.events if event.at > newest.sent_at}
     if "meeting.edited" in later_actions and plan_revision(db.session(), whole.meeting, clock.today()) is None:
         later_actions.remove("meeting.edited")  # it has been taken back, or needs only a notice
     was_edited = any(action.startswith(AGENDA_CHANGE_ACTIONS) for action in later_actions)

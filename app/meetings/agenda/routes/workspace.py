@@ -150,7 +150,7 @@ def events(day: date) -> ViewResponse:
 
 def _list_visible_events(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     """Return the meeting's events; a reader of the summons does not see later agenda edits."""
-    events = whole.story.events  # the newest first
+    events = whole.events  # the newest first
     if whole.sent is None:
         return events
     summons_index = next((n for n, event in enumerate(events) if event.action == _SUMMON_ACTION), len(events))

@@ -267,13 +267,13 @@ def add_item(
     else:
         ensure_agenda_open(session, actor, meeting)
     item = models.AgendaItem(meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **columns)
-    if item.is_close and not ruling:
-        item.standing = domain.StandingPart.CLOSING
-        item.kind = domain.ItemKind.INFORMATION
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
     item.ruling = ruling_to_json(ruling)
     item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
+    if item.is_close:
+        item.standing = domain.StandingPart.CLOSING
+        item.kind = domain.ItemKind.INFORMATION
     item.annex_references = CitingText(Wording(""), ()).edit(item.wording, shown_annexes, {}).to_json()
     _insert_item(session, meeting, item, index)
     origin = {"item": item.id, "form": once} if once else {}

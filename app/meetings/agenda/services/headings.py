@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.kernel.core.actor import Actor
+from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain.agenda import STANDING_KINDS, ItemDetails, StandingPart, default_proposal
@@ -18,11 +19,20 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
 
 
+class MergedItem(NamedTuple):
+    """A fixed item that a line named: the fields that the line filled, and those where it had to yield."""
+
+    heading: str
+    filled_fields: list[str]
+    unchanged_fields: list[str]
+
+
 class AddedHeadings(NamedTuple):
     """The new items, the headings that the agenda already had, and whether the lines now stand in another order."""
 
     items: list[AgendaItem]
     skipped: list[str]
+    merged: list[MergedItem]
     is_reordered: bool = False
 
 
@@ -46,13 +56,13 @@ def add_headings(
     new_headings = [line.heading for line, match in zip(lines, matches, strict=True) if not match]
     earlier_items = items if len(new_headings) > 1 else items[:index][-1:]
     if new_headings and set(new_headings) <= {item.heading for item in earlier_items}:
-        return AddedHeadings([], [line.heading for line in lines])
+        return AddedHeadings([], [line.heading for line in lines], [])
     leading_items = items[:index]
-    added = AddedHeadings([], [])
+    added = AddedHeadings([], [], [])
     previous = None
     for n, (line, match) in enumerate(zip(lines, matches, strict=True)):
         if match:
-            _merge(session, actor, match, line)
+            added.merged.append(_merge(session, actor, match, line, fixed_headings))
             added.skipped.append(line.heading)
             previous = match
             if match not in leading_items and not match.is_close:
@@ -118,26 +128,57 @@ def _add(
     )
 
 
-def _merge(session: Session, actor: Actor | None, item: AgendaItem, line: PastedItem) -> None:
-    """Give a fixed item whatever its line says beyond naming it."""
+def _merge(
+    session: Session, actor: Actor | None, item: AgendaItem, line: PastedItem, fixed_headings: Collection[str]
+) -> MergedItem:
+    """Give a fixed item what its line says beyond naming it, but never in place of what somebody has typed there."""
+    filled_fields: list[str] = []
+    unchanged_fields: list[str] = []
+
+    def fills(field: str, *, is_typed: bool) -> bool:
+        (unchanged_fields if is_typed else filled_fields).append(field)
+        return not is_typed
+
     values: agenda.ItemValues = {}
-    if line.standing is not StandingPart.NONE and not read_standing_part(line.heading)[1]:
+    has_longer_heading = line.standing is not StandingPart.NONE and not read_standing_part(line.heading)[1]
+    is_renamed = item.heading.casefold() not in fixed_headings
+    if has_longer_heading and line.heading != item.heading and fills("rubrik", is_typed=is_renamed):
         values["heading"] = line.heading
-    if line.presenter:
+    if line.presenter not in {"", item.presenter} and fills("föredragande", is_typed=bool(item.presenter)):
         values["presenter"] = line.presenter
-    if line.minutes:
-        values["details"] = replace(agenda.get_item_details(item), planned_minutes=line.minutes)
+    details = agenda.get_item_details(item)
+    has_other_minutes = line.minutes and line.minutes != details.planned_minutes
+    if has_other_minutes and fills("minuter", is_typed=bool(details.planned_minutes)):
+        values["details"] = replace(details, planned_minutes=line.minutes)
     if blocks := [block for block in _list_blocks(line) if block["stycke"] not in item.background]:
+        filled_fields.append("bakgrund")
         values["background"] = item.background.append(*blocks)
-    clauses = [*filter(None, line.clauses)] or None
-    if values or clauses:
-        version = item.version_id
+    pasted_clauses = tuple(split_att_clauses(line.clauses))
+    has_other_clauses = pasted_clauses not in {(), tuple(item.free_texts)}
+    fills_clauses = has_other_clauses and fills("att-satser", is_typed=_has_typed_clauses(session, item))
+    if filled_fields:
         agenda.edit_item(
-            session, actor=actor, meeting=item.meeting, item_id=item.id, version=version, clauses=clauses, **values
+            session,
+            actor=actor,
+            meeting=item.meeting,
+            item_id=item.id,
+            version=item.version_id,
+            clauses=pasted_clauses if fills_clauses else None,
+            **values,
         )
+    return MergedItem(item.heading, filled_fields, unchanged_fields)
 
 
-def remove_empty_items(
+def _has_typed_clauses(session: Session, item: AgendaItem) -> bool:
+    """Return whether an item has other att-satser than those that a new agenda is given."""
+    previous_name = agenda.map_previous_meeting_names(session, item.meeting.body_id).get(item.meeting, "")
+    return not set(item.free_texts) <= {
+        *default_proposal(item.standing, previous_name),
+        *default_proposal(item.standing, ""),
+    }
+
+
+def remove_untouched_items(
     session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]
 ) -> list[str]:
     """Remove the given items that nobody has written in since they were added; return the other items' headings."""

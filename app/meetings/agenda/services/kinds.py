@@ -6,7 +6,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_close
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_close_by_heading
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
@@ -22,7 +22,7 @@ def change_kind(session: Session, *, actor: Actor | None, meeting: Meeting, item
     """
     queries.lock_meeting(session, meeting.id)
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
-    if is_close(StandingPart.NONE, item.heading, subordinate=item.subordinate):
+    if is_close_by_heading(item, subordinate=item.subordinate):
         raise DomainError("agenda.heading_closes")
     agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item_id, version=item.version_id, kind=kind)
     if item.standing is StandingPart.CLOSING:

@@ -3,8 +3,7 @@
 from dataclasses import replace
 from datetime import date, time
 
-from app.kernel.text.rich_text import RichText
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.closing import place_closing
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.sentences import closing_sentence
@@ -15,21 +14,10 @@ def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -
     closed = replace(facts, closed_at=closed_at, closed_on=closed_on if closed_on != facts.held_on else None)
     if facts.called_off or not facts.paragraphs:
         return closed
-    sentence = closing_sentence(closed_at, closed.hours.other_day)
-    target = _find_closing_paragraph(facts)
-    if target.standing is StandingPart.CLOSING and not target.background:
-        written = replace(target, background=sentence)
-    elif isinstance(target.notes, RichText):
-        written = replace(target, notes=target.notes.append({"stycke": sentence}))
-    else:
-        written = replace(target, notes=f"{target.notes}\n{sentence}".strip())
-    return replace(closed, paragraphs=tuple(written if each is target else each for each in facts.paragraphs))
-
-
-def _find_closing_paragraph(facts: MinutesFacts) -> ParagraphFacts:
-    """Return the § that gets the closing sentence: an empty closing §, else the last one."""
-    empty = (each for each in facts.paragraphs if each.standing is StandingPart.CLOSING and not each.background)
-    return next(empty, facts.paragraphs[-1])
+    closing = place_closing(facts.paragraphs, closing_sentence(closed_at, closed.hours.other_day))
+    paragraphs = list(facts.paragraphs)
+    paragraphs[closing.offset] = replace(paragraphs[closing.offset], background=closing.background, notes=closing.notes)
+    return replace(closed, paragraphs=tuple(paragraphs))
 
 
 def notes_nothing(paragraph: ParagraphFacts) -> bool:

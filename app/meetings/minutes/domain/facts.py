@@ -16,6 +16,7 @@ from app.association.organisation.domain import Charter
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
+from app.meetings.agenda.domain.agenda import is_close
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.drafts import Draft, draft_from_text
 from app.meetings.minutes.domain.endings import Ending
@@ -259,6 +260,10 @@ class ParagraphFacts:
     presented_by: str = ""  # printed; ``presenter`` is what the agenda planned
     sub_items: tuple[tuple[int, str], ...] = ()  # (id, heading) of the agenda's sub-items that share it
     is_lettered: bool = False  # its item has sub-items, or is one
+
+    @property
+    def is_close(self) -> bool:
+        return is_close(self, subordinate=self.is_lettered)
 
     @property
     def has_text(self) -> bool:

@@ -143,7 +143,8 @@ def _check_immediate_paragraph(paragraph: ParagraphFacts, differing: Sequence[st
     if paragraph.at_once and paragraph.immediate_version is None:
         yield paragraph.warning(
             "immediate_not_frozen",
-            "paragrafen ska justeras omedelbart men är inte låst för det. Lås den först om den ska justeras för sig.",
+            "paragrafen ska justeras omedelbart men är inte låst för det. Lås den först om den ska justeras för sig. "
+            "Annars justeras den med resten av protokollet, fast det står att den justeras omedelbart.",
         )
     if paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is None:
         yield paragraph.problem(

@@ -67,7 +67,8 @@ def name_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFa
     if motion.kind is MotionKind.REJECTION:
         return name + endings.format_parts(list_part_texts(paragraph, motion.keys))
     if facts.keeps_old_wording(paragraph) or motion.id not in namesake_ids:
-        return f"{name} att {motion.text or ' och att '.join(_ruling_clauses(motion))}"
+        words = motion.text or " och att ".join(text for text in _ruling_clauses(motion) if not is_labelled(text))
+        return f"{name} att {words}" if words else name
     movers, _, noun = name.rpartition(" ")
     return f"{movers} {format_ordinal(namesake_ids.index(motion.id))} {noun}"
 

@@ -3,13 +3,14 @@
 from enum import StrEnum
 
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.agenda.domain.agenda import is_close
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import compute_progress_mark
 
 NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."
 NO_INFORMATION = "Inga informationsärenden anmäls."
+ROLL_CALL = "Närvaron antecknas i protokollet."
+_ROLL_CALL_HEADINGS = frozenset({"upprop", "närvaro", "närvarande", "upprop och närvaro"})
 _INFORMATION_HEADINGS = frozenset({"informationsärenden", "informationspunkter"})
 
 
@@ -17,11 +18,16 @@ class Shortcut(StrEnum):
     AS_PROPOSED = "as_proposed"
     NO_QUESTIONS = "no_questions"
     NO_INFORMATION = "no_information"
+    ROLL_CALL = "roll_call"
     NOTED = "noted"
     AS_WRITTEN = "as_written"
 
 
-SENTENCES_BY_SHORTCUT = {Shortcut.NO_QUESTIONS: NO_OTHER_QUESTIONS, Shortcut.NO_INFORMATION: NO_INFORMATION}
+SENTENCES_BY_SHORTCUT = {
+    Shortcut.NO_QUESTIONS: NO_OTHER_QUESTIONS,
+    Shortcut.NO_INFORMATION: NO_INFORMATION,
+    Shortcut.ROLL_CALL: ROLL_CALL,
+}
 
 
 def is_untouched(paragraph: ParagraphFacts) -> bool:
@@ -40,13 +46,19 @@ def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
 
 def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:
     """Return the one-click outcome for an untouched § that lacks nothing else, or None."""
-    is_open = is_untouched(paragraph) and not is_close(paragraph.standing, paragraph.heading)
+    is_open = is_untouched(paragraph) and not paragraph.is_close
     if not is_open or compute_progress_mark(facts, paragraph).state != "draft":
         return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
     if paragraph.background or paragraph.notes:
         return Shortcut.AS_WRITTEN
+    return _find_shortcut_without_text(facts, paragraph)
+
+
+def _find_shortcut_without_text(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut:
+    if paragraph.heading.casefold() in _ROLL_CALL_HEADINGS:
+        return Shortcut.ROLL_CALL
     if paragraph.heading.casefold() in _INFORMATION_HEADINGS:
         following = next((other for other in facts.paragraphs if other.place == paragraph.place + 1), None)
         is_followed_by_items = following and following.standing is StandingPart.NONE

@@ -12,7 +12,7 @@ from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import KIND_WORDS, is_close
+from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -149,7 +149,7 @@ class NewParagraphForm(forms.Form):
 
         It also comes before Övriga frågor, until something has been written there.
         """
-        before_closing = [p for p in facts.paragraphs if not is_close(p.standing, p.heading)]
+        before_closing = [p for p in facts.paragraphs if not p.is_close]
         last = before_closing[-1] if len(before_closing) > 1 else None
         if last and last.standing is StandingPart.OTHER_QUESTIONS and not (last.background or last.notes):
             before_closing.pop()

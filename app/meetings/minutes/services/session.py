@@ -22,6 +22,7 @@ from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPa
 from app.meetings.agenda.services.agenda import syncing_previous_minutes
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences, sittings
+from app.meetings.minutes.domain.closing import place_closing
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.duties import changes_settled_duties
 from app.meetings.minutes.domain.elections import read_elections
@@ -302,8 +303,8 @@ def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str
         meeting_id=item.meeting_id,
         agenda_item_id=item.id,
         position=position,
-        kind=ItemKind.INFORMATION if item.is_close and not ruling else item.kind,
-        standing=StandingPart.CLOSING if item.is_close and not ruling else item.standing,
+        kind=ItemKind.INFORMATION if item.is_close and not proposal else item.kind,
+        standing=StandingPart.CLOSING if item.is_close else item.standing,
         heading=item.heading,
         case_id=item.case_id,
         presented_by=item.presenter,
@@ -399,13 +400,13 @@ def format_closing_sentence(meeting: Meeting, minutes: Minutes | MinutesFacts) -
 
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
-    """Put the closing sentence in an empty closing §, else in the last §'s notes."""
-    paragraphs = queries.list_paragraphs(session, meeting.id)
-    last = next((p for p in paragraphs if p.standing is StandingPart.CLOSING), None)
-    if last is not None and not last.background:
-        last.background = sentence
-    elif paragraphs:
-        paragraphs[-1].notes = paragraphs[-1].notes.append({"stycke": sentence})
+    if rows := queries.list_paragraphs(session, meeting.id):
+        closing = place_closing(rows, sentence)
+        row = rows[closing.offset]
+        if row.background != closing.background:
+            row.background = closing.background
+        if row.notes != closing.notes:
+            row.notes = closing.notes
 
 
 def _rewrite_closing(session: Session, meeting: Meeting, old_sentence: str, new_sentence: str) -> None:

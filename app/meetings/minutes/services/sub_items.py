@@ -73,11 +73,12 @@ def separate_sub_item(
     after_id = (earlier or [paragraph])[-1].id
     closed_doors = secrecy.Ground(secrecy.CLOSED_DOORS, shared.__tablename__, shared.id)
     is_closed = closed_doors in secrecy.list_grounds(session, shared)
-    own = add_paragraph(session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id)
+    own = add_paragraph(
+        session, actor=actor, meeting=meeting, heading=item.heading, kind=item.kind, after_id=after_id, is_lettered=True
+    )
     own.agenda_item_id = item.id
     own.case_id = item.case_id
     own.presented_by = item.presenter
-    own.is_lettered = True
     set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=own.id, closed=is_closed)
     own.background = RichText.from_blocks(blocks[start + 1 : end])
     shared.background = RichText.from_blocks([*blocks[:start], *blocks[end:]])

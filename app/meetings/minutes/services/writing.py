@@ -19,7 +19,7 @@ from app.kernel.text.clauses import format_clause
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import is_close, move_in_order, strip_heading_number
+from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_number
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision, with_ruling
 from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
@@ -156,10 +156,11 @@ def add_paragraph(
     heading: str,
     kind: ItemKind = ItemKind.DECISION,
     after_id: int | None = None,
+    is_lettered: bool = False,
 ) -> Paragraph:
     """Add a § for something that came up at the meeting, after another one or last, but before the close.
 
-    It comes after every § that has its number already (rule NUM).
+    It comes after every § that has its number already (rule NUM). ``is_lettered``: it is a sub-item's own §.
 
     Raises:
         DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
@@ -170,13 +171,14 @@ def add_paragraph(
     rows = queries.list_paragraphs(session, meeting.id)
     ids = [row.id for row in rows]
     index = ids.index(after_id) + 1 if after_id in ids else len(rows)
-    if rows and is_close(rows[-1].standing, rows[-1].heading):
+    if rows and rows[-1].is_close:
         index = min(index, len(rows) - 1)
     index = max(index, sum(row.number is not None for row in rows))
     paragraph = Paragraph(
         meeting_id=meeting.id, position=index + 1, kind=kind, heading=strip_heading_number(heading), from_proposal=False
     )
-    if is_close(StandingPart.NONE, paragraph.heading):
+    paragraph.is_lettered = is_lettered
+    if paragraph.is_close:
         paragraph.standing = StandingPart.CLOSING
         paragraph.kind = ItemKind.INFORMATION
         index = len(rows)
@@ -202,7 +204,7 @@ def move_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, p
     numbered_ids = [row_id for row_id, row in rows.items() if row.number is not None]
     movable_ids = [row_id for row_id, row in rows.items() if row.number is None]
     moved_ids = move_in_order(movable_ids, paragraph.id, step)
-    order = (*numbered_ids, *sorted(moved_ids, key=lambda n: is_close(rows[n].standing, rows[n].heading)))
+    order = (*numbered_ids, *sorted(moved_ids, key=lambda n: rows[n].is_close))
     if order == tuple(rows):
         return
     _require_spans_stay_ordered(session, meeting, order)

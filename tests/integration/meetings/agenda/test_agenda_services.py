@@ -137,11 +137,11 @@ def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meet
 
 def test_autosave_is_not_listed_among_the_meeting_events(db_session, meeting, add, edit):
     item = add("Budget")
-    events = len(sending.load_history(db_session, meeting).events)
+    events = len(sending.load_history(db_session, meeting))
 
     edit(item, background="Halvvägs", autosaved=True)
 
-    assert len(sending.load_history(db_session, meeting).events) == events
+    assert len(sending.load_history(db_session, meeting)) == events
     assert next(iter(audit_log.list_entries(db_session, item))).action == agenda.AUTOSAVED
 
 

@@ -94,7 +94,7 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
         annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
 
     assert list_numbered_titles(db_session, meeting) == ["1 Budget 2018"]
-    renamed = [e for e in sending.load_history(db_session, meeting).events if "döpte om" in e.sentence]
+    renamed = [e for e in sending.load_history(db_session, meeting) if "döpte om" in e.sentence]
     assert len(renamed) == 1
 
 

@@ -287,5 +287,5 @@ def test_emails_are_sent_without_an_unavailable_packet(db_session, world, direct
         names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf"}
         file = files.store(db_session, actor=None, media_type="application/pdf", content=content, **names)
         by_link.attach(db_session, meeting, file)
-        assert "utan handlingspaketet" in sending.load_history(db_session, meeting).events[0].sentence
+        assert "utan handlingspaketet" in sending.load_history(db_session, meeting)[0].sentence
     assert {(email.next_try_at <= time.now(), len(email.attachments)) for email in emails} == {(True, 1)}

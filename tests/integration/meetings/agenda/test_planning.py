@@ -108,7 +108,7 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
         **get_meeting_fields(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
     )
 
-    event = sending.load_history(db_session, meeting).events[0]
+    event = sending.load_history(db_session, meeting)[0]
     assert event.sentence == "ändrade starttiden, platsen och detaljerna"
     assert (meeting.place, meeting.starts_at) == ("Norsjö", time(10))
 
@@ -130,7 +130,7 @@ def test_changing_only_the_convener_is_logged(db_session, director, meeting):
         **get_meeting_fields(meeting, convener_id=director.person_id),
     )
 
-    assert sending.load_history(db_session, meeting).events[0].sentence == "ändrade sammankallande"
+    assert sending.load_history(db_session, meeting)[0].sentence == "ändrade sammankallande"
 
 
 def test_concurrent_change_of_place_raises_a_conflict(db_session, director, meeting):
@@ -220,9 +220,9 @@ def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director
     assert [p.text for p in convened.others] == ["Gun Gäst, revisor"]
     assert [p.name for p in convened.for_information] == ["Maj Lindell"]
 
-    events = len(sending.load_history(db_session, meeting).events)
+    events = len(sending.load_history(db_session, meeting))
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
-    assert len(sending.load_history(db_session, meeting).events) == events
+    assert len(sending.load_history(db_session, meeting)) == events
 
 
 def test_opening_changes_the_meeting_state_and_is_logged(db_session, world, meeting):

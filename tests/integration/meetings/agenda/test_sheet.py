@@ -155,3 +155,40 @@ def test_a_paste_says_when_its_order_was_changed(office, meeting, lines, is_said
     page = office.post(f"{AGENDA}/rubriker", data={"headings": lines}, follow_redirects=True)
 
     assert ("Ordningen är en annan än i din text" in page.words) == is_said
+
+
+def test_a_paste_fills_a_fixed_item_but_replaces_nothing_typed(office, db_session, meeting):
+    path = f"{AGENDA}/{item_id(db_session, meeting, '4')}"
+    typed = {"heading": "Justerare i dag", "presenter": "Åsa Öberg", "planned_minutes": "5", "clauses-0": "utse Bo Alm"}
+    office.post(path, data=item_form(office, path) | typed)
+    lines = (
+        "1. Godkännande av dagordningen, 3 min (föredragande: Eva Ek)\n"
+        "Förslag till beslut:\natt fastställa dagordningen\n"
+        "2. Val av justerare och tid, 10 min (föredragande: Eva Ek)\nFörslag till beslut:\natt utse Eva Ek\n3. Budget"
+    )
+
+    page = office.post(f"{AGENDA}/rubriker", data={"headings": lines}, follow_redirects=True)
+    office.post(f"{AGENDA}/angra", data=page.form(f"{AGENDA}/angra"))
+
+    rows = {row.standing: row for row in agenda.load_agenda(db_session, meeting.id)}
+    filled = rows["agenda"]
+    attesters = rows["attesters"]
+    assert (filled.presenter, filled.details.planned_minutes) == ("Eva Ek", 3)
+    assert filled.clauses == ("fastställa dagordningen",)
+    assert (attesters.heading, attesters.presenter) == ("Justerare i dag", "Åsa Öberg")
+    assert (attesters.details.planned_minutes, attesters.clauses) == (5, ("utse Bo Alm",))
+    assert (
+        f"”{filled.heading}” har fått föredragande, minuter och att-satser ur din text. "
+        "Ångra tar bara bort de nya ärendena."
+    ) in page.words
+    assert "”Justerare i dag” behåller rubrik, föredragande, minuter och att-satser som redan stod där." in page.words
+
+
+def test_a_pasted_closing_heading_with_a_proposal_is_a_decision(office, db_session, meeting):
+    lines = "1. Avslutning\nFörslag till beslut:\natt avsluta projektet\n2. Budget"
+
+    office.post(f"{AGENDA}/rubriker", data={"headings": lines})
+
+    row = agenda.load_agenda(db_session, meeting.id)[4]
+    assert (row.heading, row.kind, row.clauses) == ("Avslutning", "decision", ("avsluta projektet",))
+    assert (row.standing, row.is_close) == ("none", False)

@@ -259,7 +259,7 @@ def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(db_session
 
     sent = make.send_summons(db_session, world, seed, late_accepted=True)
     assert sent.late
-    event = sending.load_history(db_session, seed).events[0]
+    event = sending.load_history(db_session, seed)[0]
     assert event.sentence == ("skickade kallelsen till 12 personer, senare än arbetsordningen säger")
 
 
@@ -289,7 +289,7 @@ def test_log_spells_out_a_single_recipient(db_session, world, meeting):
 
     make.send_summons(db_session, world, meeting)
 
-    assert sending.load_history(db_session, meeting).events[0].sentence == ("skickade kallelsen till en person")
+    assert sending.load_history(db_session, meeting)[0].sentence == ("skickade kallelsen till en person")
 
 
 def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(db_session, world, director, seed, outbox):

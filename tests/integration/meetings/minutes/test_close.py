@@ -1,9 +1,18 @@
 """The close stays last in the minutes, and neither it nor unused information gets a decision."""
 
-from app.meetings.agenda.domain import StandingPart
+from datetime import time
+
+import pytest
+
+from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.services import agenda
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.shortcuts import NO_INFORMATION
+from app.meetings.minutes.domain.assumed import with_closing
+from app.meetings.minutes.domain.shortcuts import NO_INFORMATION, Shortcut, find_shortcut
 from app.meetings.minutes.services import shortcuts, writing
+from app.meetings.minutes.services.session import close_meeting
+
+CLOSED = "Ordföranden avslutar sammanträdet kl. 14.00."
 
 
 def test_the_close_stays_last_and_is_not_decided(opened):
@@ -19,3 +28,57 @@ def test_the_close_stays_last_and_is_not_decided(opened):
     assert [row.id for row in queries.list_paragraphs(opened.session, opened.meeting.id)][-2:] == [unused.id, close.id]
     assert (unused.background, unused.clauses) == (NO_INFORMATION, [])
     assert (close.standing, close.clauses) == (StandingPart.CLOSING, [])
+
+
+@pytest.mark.parametrize(
+    ("clauses", "expected"),
+    [((), (StandingPart.CLOSING, ItemKind.INFORMATION)), (("avsluta",), (StandingPart.NONE, ItemKind.DECISION))],
+)
+def test_an_item_with_a_proposal_is_not_made_the_close_by_its_heading(opened, clauses, expected):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+
+    item = agenda.add_item(opened.session, heading="Avslutning", clauses=clauses, added_late=True, **about)
+
+    assert (item.standing, item.kind) == expected
+
+
+def test_a_sub_items_own_paragraph_is_not_the_close(opened):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    first, second, *others = (paragraph.id for paragraph in opened.facts.paragraphs)
+    own = writing.add_paragraph(
+        opened.session, heading="Avslutning", kind=ItemKind.INFORMATION, after_id=first, is_lettered=True, **about
+    )
+    own.from_proposal = True
+
+    writing.move_paragraph(opened.session, paragraph_id=own.id, step=1, **about)
+
+    facts = opened.facts
+    assert [paragraph.id for paragraph in facts.paragraphs] == [first, second, own.id, *others]
+    assert (own.standing, find_shortcut(facts, facts.by_id(own.id))) == (StandingPart.NONE, Shortcut.NOTED)
+
+
+@pytest.mark.parametrize(
+    ("background", "expected"),
+    [("", (CLOSED, "")), ("Tack för i dag.", ("Tack för i dag.", CLOSED))],
+    ids=["empty", "written"],
+)
+def test_the_closing_sentence_is_stored_where_the_preview_had_it(opened, background, expected):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    writing.add_paragraph(opened.session, heading="Avslutning", **about).background = "Ordföranden tackar."
+    writing.add_paragraph(opened.session, heading="Mötet avslutas", **about).background = background
+    preview = with_closing(opened.facts, time(14), None)
+
+    close_meeting(opened.session, closed_at=time(14), **about)
+
+    for facts in (preview, opened.facts):
+        assert [(p.background, p.notes) for p in facts.paragraphs[-2:]] == [("Ordföranden tackar.", ""), expected]
+
+
+def test_the_roll_call_notes_the_attendance_and_decides_nothing(opened):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    roll_call = writing.add_paragraph(opened.session, heading="Upprop", kind=ItemKind.INFORMATION, **about)
+    roll_call.from_proposal = True
+
+    shortcuts.apply_shortcut(opened.session, paragraph_id=roll_call.id, shortcut=Shortcut.ROLL_CALL, **about)
+
+    assert (roll_call.background, roll_call.clauses) == ("Närvaron antecknas i protokollet.", [])

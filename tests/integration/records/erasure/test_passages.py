@@ -153,7 +153,7 @@ def test_a_summons_is_made_again_and_its_unsent_email_is_stopped(db_session, wor
     blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
 
     assert item.heading == f"Brev från {ERASED_TEXT}"
-    latest = load_history(db_session, meeting).events[0]
+    latest = load_history(db_session, meeting)[0]
     assert (latest.action, latest.who) == ("erasure.erased", director.name)
     assert item.background.blocks[0]["utseende"] == [{"fran": 6, "till": 6 + len(ERASED_TEXT), "fet": True}]
     assert summons.file_version.sha256 != old_sha256

@@ -6,8 +6,11 @@ from dataclasses import replace
 
 import pytest
 
+from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.kernel.text.clauses import CONDITION_LABEL
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.facts import PropositionFacts
+from app.meetings.minutes.domain.motions import name_motion
 from app.meetings.minutes.domain.options import (
     MAIN_QUESTION,
     POINT_OF_ORDER,
@@ -169,3 +172,12 @@ def test_a_point_of_order_is_not_worded_as_a_question_on_the_proposal():
     assert {word_option(facts, paragraph, POINT_OF_ORDER, side) for side in POINT_OF_ORDER.sides} == {
         Wording("", "", "")
     }
+
+
+def test_a_withdrawn_motion_is_named_by_its_att_satser_and_not_by_its_conditions():
+    ruling = MatterRuling(Verdict.ADOPT, {}, ("bevilja 100 kr", f"{CONDITION_LABEL}Rapport lämnas."))
+    withdrawn = motion(7, MotionKind.AMENDMENT, ruling=ruling, withdrawn=True)
+
+    name = name_motion(*matter(LOWER, withdrawn), withdrawn)
+
+    assert name == "Karin Wallmarks ändringsyrkande att bevilja 100 kr"

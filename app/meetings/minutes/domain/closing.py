@@ -1,0 +1,37 @@
+"""Where the sentence on the closing goes. The lock's preview and the stored minutes both ask here. Pure."""
+
+from collections.abc import Sequence
+from typing import NamedTuple, Protocol
+
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.domain import StandingPart
+
+
+class ParagraphText(Protocol):
+    """A §, as a row or as facts."""
+
+    @property
+    def standing(self) -> StandingPart: ...
+    @property
+    def background(self) -> str: ...
+    @property
+    def notes(self) -> str: ...
+
+
+class ClosingText(NamedTuple):
+    """The § that gets the sentence, by its place in the list, and its texts with the sentence in them."""
+
+    offset: int
+    background: str
+    notes: str
+
+
+def place_closing(paragraphs: Sequence[ParagraphText], sentence: str) -> ClosingText:
+    """Put the sentence in an empty closing §, else last in the notes of the last §. There must be a §."""
+    for offset, paragraph in enumerate(paragraphs):
+        if paragraph.standing is StandingPart.CLOSING and not paragraph.background:
+            return ClosingText(offset, sentence, paragraph.notes)
+    last = paragraphs[-1]
+    if isinstance(last.notes, RichText):
+        return ClosingText(len(paragraphs) - 1, last.background, last.notes.append({"stycke": sentence}))
+    return ClosingText(len(paragraphs) - 1, last.background, f"{last.notes}\n{sentence}".strip())
