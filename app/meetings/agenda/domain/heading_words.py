@@ -8,14 +8,15 @@ _APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |(?:
 _STANDING_PHRASES = {
     StandingPart.OPENING: (
         rf"{MEETING_WORD} öppna(?:s|nde)|öppnandet? av {MEETING_WORD}|(?:ordföranden? )?öppnar? {MEETING_WORD}"
-        r"|öppnande$"
+        r"|(?:\w*(?:fullmäktiges|styrelsens|nämndens|utskottets) )?öppnande$"
     ),
     StandingPart.AGENDA: (
         rf"{_APPROVAL}(?:dagordning|föredragningslist|ärendelist)\w*|(?:dagordning|föredragningslist)\w*"
         r"(?: godkänns| fastställs| godkännande| fastställande)?$"
     ),
     StandingPart.ATTESTERS: (
-        r"(?:val av|utse(?:ende av)?) (?:\w+ )?(?:\w*juster(?:are|ing)\w*|\w+ att (?:\w+ ){0,4}justera)"
+        r"(?:val av|utse(?:ende av)?) (?:\w+ )?(?:\w*juster(?:are|ande|ing)\w*|\w+ att (?:\w+ ){0,4}justera)"
+        r"|justering av (?:dagens )?protokoll(?:et)?(?=$| och| samt)"
         r"|(?:protokollets |protokolls?)?juster(?:are|ing)$"
     ),
     StandingPart.PREVIOUS_MINUTES: (
@@ -24,18 +25,21 @@ _STANDING_PHRASES = {
     ),
     StandingPart.OTHER_QUESTIONS: r"(?:eventuella |ev\. )?övriga frågor|(?:övriga ärenden|övrigt)$",
 }
+_OPENING_PARTS = {StandingPart.OPENING, StandingPart.AGENDA, StandingPart.ATTESTERS}
+_FORMALITY = re.compile(r"upprop|närvaro|välkom|inledning|presentation|anmälan av övriga frågor")
 _KIND_PHRASES = {  # the first match wins
-    ItemKind.ELECTION: r"^(?:fyllnads|om|ny)?val(?:$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)",
+    ItemKind.ELECTION: r"^(?:eventuella |ev\. )?(?:fyllnads|om|ny)?val(?:$|ärenden?$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)",
     ItemKind.NOTIFICATION: (
-        r"^(?:(?:anmälan|redovisning) av )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)|^anmälningar"
+        r"^(?:(?:anmälan|redovisning) (?:av|om) )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)"
+        r"|^anmälning(?:ar|särenden?)|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut)\b"
     ),
     ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
     ItemKind.INFORMATION: (
-        r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er)?\b|lägesrapport|återrapport|läget\b"
+        r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er)?\b|rapportering|lägesrapport|återrapport|läget\b"
         r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
-        r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|upprop$|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
-        r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser)$"
-        r"|\b(?:informerar|rapporterar|har ordet)\b|^\w+ (?:information|rapport)$"
+        r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|muntlig|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
+        r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser|upprop)$|^upprop (?:och|samt) (?:anmälan|närvaro)"
+        r"|\b(?:informerar|rapporterar|har ordet|frågestund)\b|^\w+ (?:information|rapport)(?:$|/| \()"
     ),
 }
 
@@ -48,7 +52,9 @@ def read_standing_part(heading: str) -> tuple[StandingPart, bool]:
     for part, phrase in _STANDING_PHRASES.items():
         if match := re.match(rf"(?:{phrase})\b", words):
             return part, match.end() == len(words)
-    return StandingPart.NONE, False
+    _, *later_parts = re.split(" och | samt ", words, maxsplit=1)  # "Upprop och val av justerare"
+    part, is_plain = read_standing_part(later_parts[0]) if later_parts else (StandingPart.NONE, False)
+    return part if is_plain and part in _OPENING_PARTS and _FORMALITY.match(words) else StandingPart.NONE, False
 
 
 def read_kind(heading: str) -> ItemKind | None:

@@ -16,13 +16,14 @@ _BULLET = re.compile(r"(?:[•·▪◦●○■\uf0b7\uf0a7]|[-–*](?=\s+[^\d\s
 # A space and three digits continue an amount ("1 000 kr"), and four digits are a year.
 _NUMBER = re.compile(
     r"(?P<sign>§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?! [0-9]{3}\b)"
-    r"(?:\s?(?P<letter>[a-z])(?:[.)]|(?=\t| [A-ZÅÄÖ]))|(?P<stop>[.):]| §)?)\s+(?=\S)"
+    r"(?:\s?(?P<letter>[a-z])(?:[.)]|(?=\t| [A-ZÅÄÖ]))|(?P<stop>[.):]| §)?)"
+    r"(?:\s+(?=\S)|(?<=\d[.)])(?=[A-ZÅÄÖ][a-zåäö]))"
 )
 _LETTER = re.compile(r"(?:\(?[a-zA-Z]\)|[a-z]\.)\s+(?=\S)")
 _TIME = r"(?:[01]?\d|2[0-3])[.:][0-5]\d"
 _CLOCK = rf"(?:ca )?(?:kl\.? ?)?{_TIME}(?: ?[-–] ?{_TIME})?"
 _LEADING_CLOCK = re.compile(rf"(?i)({_CLOCK})\s+(?:[-–] )?(?=\S)")
-_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|\t\d{1,3}$")
+_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|(?:\t|(?:\.{3}|…) ?|(?<=\d\)) )\d{1,3}$")
 _KIND_MARKS = {
     "beslut": ItemKind.DECISION,
     "information": ItemKind.INFORMATION,
@@ -43,11 +44,13 @@ _MARK_START = re.compile(r"(?i)(?:[,.;]| [-–—]) | (?=[(\[]|föredragande:|(?
 _LEADING_KIND = re.compile(rf"(?i)\[?{_KIND}(?:s?(?:ärende|punkt))?[:\]] (?=(?-i:[A-ZÅÄÖ]))")
 _GROUP = re.compile(rf"(?i)(?:ärenden )?{_KIND}(?P<plural>s?(?:ärenden|punkter))?:?")
 _TITLE = re.compile(
-    r"(?i)(?:(?:förslag till )?(?:dagordning|föredragningslista|ärendelista|innehåll(?:sförteckning)?"
-    r"|nr|ärenden?|bilag(?:a|or)|föredragande|tid|sida):?\s*)+"
+    r"(?i)(?:(?:förslag till |preliminär )?(?:dagordning|föredragningslista|ärende(?:lista|förteckning)|agenda"
+    r"|innehåll(?:sförteckning)?|nr|punkt|paragraf|§|ärenden(?: som behandlas| till behandling)?|ärende|rubrik|dnr"
+    r"|bilag(?:a|or)|föredragande|tid|sida|sid):?\s*)+"
 )
 _PROPOSAL_LEAD = re.compile(r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?")
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
+_NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
 
 @dataclass(slots=True)
@@ -148,7 +151,25 @@ def _split_lines(text: str) -> list[_Line]:
             line.has_letter = bool(number["letter"])
             line.text = line.text[number.end() :].removeprefix("– ").removeprefix("- ")
             _take_clock(line)
+    _number_gaps(lines)
     return lines
+
+
+def _number_gaps(lines: Sequence[_Line]) -> None:
+    """Number the headings between 5 and 8 if they are exactly two. A copy from a PDF file can lose numbers."""
+    places = [place for place, line in enumerate(lines) if line.number]
+    for first, last in pairwise(places):
+        between = lines[first + 1 : last]
+        start = lines[first].number[0]
+        if len(between) == lines[last].number[0] - start - 1 and all(map(_may_be_heading, between)):
+            for number, line in enumerate(between, start + 1):
+                line.number = (number,)
+
+
+def _may_be_heading(line: _Line) -> bool:
+    text = line.text
+    is_marked = line.has_letter or line.has_bullet or any(each.fullmatch(text) for each in _NOT_HEADINGS)
+    return not is_marked and text[0].isupper() and not text.endswith((".", ":"))
 
 
 def _is_next_sub_number(text: str, previous: str) -> bool:

@@ -17,6 +17,8 @@ def split_headings(text):
         (" \n\t\n•", ()),
         ("Budget\r\n\r\n  Ny   lokal ", ("Budget", "Ny lokal")),
         ("•\tBudget\n· Lokal", ("Budget", "Lokal")),
+        ("Ärendeförteckning Sida\nBudget... 3\nLokal (2027/12) 4\nEtapp 2", ("Budget", "Lokal (2027/12)", "Etapp 2")),
+        ("1.Budget\n2)Lokal", ("Budget", "Lokal")),
         ("1\tBudget\n2\tny lokal", ("Budget", "ny lokal")),
         ("§ 9 Budget\n§ 10 Lokal\n§ 14 Val", ("Budget", "Lokal", "Val")),
         ("Ekonomi\n5. Budget\n5.1 Ram\n6) 2027 års plan", ("Ekonomi", "Budget", "Ram", "2027 års plan")),
@@ -59,7 +61,34 @@ def test_marks_are_read_and_other_text_is_kept():
     assert close.standing == "closing"
 
 
-@pytest.mark.parametrize("heading", ["Avslutning av projektet", "Budgetjustering", "Öppnande av mottagningen"])
+@pytest.mark.parametrize(
+    ("between", "last", "headings"),
+    [
+        ("Lokal\nResa", 8, ("Budget", "Lokal", "Resa", "Avtal")),
+        ("Lokal\nResa", 7, ("Budget", "Avtal")),
+        ("Ramen är oförändrad.", 7, ("Budget", "Avtal")),
+        ("Bilaga 2", 7, ("Budget", "Avtal")),
+    ],
+)
+def test_headings_that_fill_a_gap_in_the_numbers_are_items(between, last, headings):
+    assert split_headings(f"5. Budget\n{between}\n{last}. Avtal") == headings
+
+
+@pytest.mark.parametrize(
+    ("heading", "standing"),
+    [
+        ("Upprop och val av justerare", "attesters"),
+        ("Styrelsens öppnande", "opening"),
+        ("Budget och dagordning", "none"),
+    ],
+)
+def test_a_standing_item_is_found_after_a_formality(heading, standing):
+    assert [item.standing for item in read_agenda(heading)] == [standing]
+
+
+@pytest.mark.parametrize(
+    "heading", ["Avslutning av projektet", "Budgetjustering", "Öppnande av mottagningen", "Mottagningens öppnande"]
+)
 def test_a_matter_is_not_taken_for_a_standing_item(heading):
     assert [(item.standing, item.kind) for item in read_agenda(heading)] == [("none", "decision")]
 
