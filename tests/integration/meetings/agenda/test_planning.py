@@ -230,7 +230,7 @@ def test_opening_changes_the_meeting_state_and_is_logged(db_session, world, meet
 
     history = sending.load_history(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
-    assert history.events[0].sentence == "öppnade"
+    assert history[0].sentence == "öppnade"
     assert (
         MeetingEvent.OPEN
         in db_session.scalars(select(StateChange.event).filter_by(subject_type="meeting", subject_id=meeting.id)).all()
