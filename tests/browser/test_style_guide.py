@@ -77,6 +77,8 @@ def test_high_contrast_mode_keeps_the_shapes(guide, open_page, axe):
     visit(page, guide + "sammantrade")
 
     axe(page)
+    expect(page.locator(".meeting-step", has_text="Kallelse").locator(".mark")).to_be_visible()
+    visit(page, guide)
     expect(page.locator(".step-current .mark")).to_be_visible()
 
 
