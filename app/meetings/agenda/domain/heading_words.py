@@ -28,14 +28,17 @@ _STANDING_PHRASES = {
 _OPENING_PARTS = {StandingPart.OPENING, StandingPart.AGENDA, StandingPart.ATTESTERS}
 _FORMALITY = re.compile(r"upprop|närvaro|välkom|inledning|presentation|anmälan av övriga frågor")
 _KIND_PHRASES = {  # the first match wins
-    ItemKind.ELECTION: r"^(?:eventuella |ev\. )?(?:fyllnads|om|ny)?val(?:$|ärenden?$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)",
+    ItemKind.ELECTION: (
+        r"^(?:eventuella |ev\. )?(?:fyllnads|om|ny)?val"
+        r"(?:$|ärenden?$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)"
+    ),
     ItemKind.NOTIFICATION: (
         r"^(?:(?:anmälan|redovisning) (?:av|om) )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)"
         r"|^anmälning(?:ar|särenden?)|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut)\b"
     ),
     ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
     ItemKind.INFORMATION: (
-        r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er)?\b|rapportering|lägesrapport|återrapport|läget\b"
+        r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er|ering)?\b|lägesrapport|återrapport|läget\b"
         r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
         r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|muntlig|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
         r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser|upprop)$|^upprop (?:och|samt) (?:anmälan|närvaro)"

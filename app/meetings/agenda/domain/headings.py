@@ -263,6 +263,8 @@ def _read_item(line: _Line) -> PastedItem:
         for start in reversed(list(_MARK_START.finditer(heading))):
             if start.start() and _apply_mark(item, heading[start.end() :]):
                 heading = heading[: start.start()]
+    if line.text.endswith(")") and heading.count("(") > heading.count(")"):  # "Budget (utkast, 5 min)"
+        heading += ")"
     item.heading = strip_heading_number(heading)
     return item
 

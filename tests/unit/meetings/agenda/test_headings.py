@@ -18,6 +18,7 @@ def split_headings(text):
         ("Budget\r\n\r\n  Ny   lokal ", ("Budget", "Ny lokal")),
         ("•\tBudget\n· Lokal", ("Budget", "Lokal")),
         ("Ärendeförteckning Sida\nBudget... 3\nLokal (2027/12) 4\nEtapp 2", ("Budget", "Lokal (2027/12)", "Etapp 2")),
+        ("Budget (utkast, 5 min)", ("Budget (utkast)",)),
         ("1.Budget\n2)Lokal", ("Budget", "Lokal")),
         ("1\tBudget\n2\tny lokal", ("Budget", "ny lokal")),
         ("§ 9 Budget\n§ 10 Lokal\n§ 14 Val", ("Budget", "Lokal", "Val")),
