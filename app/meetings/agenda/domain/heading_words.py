@@ -7,7 +7,7 @@ from app.meetings.agenda.domain.agenda import MEETING_WORD, ItemKind, StandingPa
 _APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |(?:godkänna|fastställa) )"
 _STANDING_PHRASES = {
     StandingPart.OPENING: (
-        rf"{MEETING_WORD} öppna(?:s|nde)|öppnandet? av {MEETING_WORD}|(?:ordföranden? )?öppnar? {MEETING_WORD}"
+        rf"{MEETING_WORD} öppna(?:s|nde)|öppn(?:andet?|ing) av {MEETING_WORD}|(?:ordföranden? )?öppnar? {MEETING_WORD}"
         r"|(?:\w*(?:fullmäktiges|styrelsens|nämndens|utskottets) )?öppnande$"
     ),
     StandingPart.AGENDA: (
@@ -29,20 +29,22 @@ _OPENING_PARTS = {StandingPart.OPENING, StandingPart.AGENDA, StandingPart.ATTEST
 _FORMALITY = re.compile(r"upprop|närvaro|välkom|inledning|presentation|anmälan av övriga frågor")
 _KIND_PHRASES = {  # the first match wins
     ItemKind.ELECTION: (
-        r"^(?:eventuella |ev\. )?(?:fyllnads|om|ny)?val"
+        r"^(?:eventuella |ev\.? )?(?:fyllnads|om|ny|in)?val"
         r"(?:$|ärenden?$|:| av\b(?! (?:\w*leverantör|bank|\w*system|lokal))| till\b)"
     ),
     ItemKind.NOTIFICATION: (
         r"^(?:(?:anmälan|redovisning) (?:av|om) )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)"
-        r"|^anmälning(?:ar|särenden?)|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut)\b"
+        r"|^anmälning(?:ar|särenden?)|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut|motioner|interpellationer)\b"
     ),
     ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
     ItemKind.INFORMATION: (
         r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er|ering)?\b|lägesrapport|återrapport|läget\b"
         r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
-        r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång)|muntlig|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
+        r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång|redogörelse)|muntlig|föredragning"
+        r"|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
         r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser|upprop)$|^upprop (?:och|samt) (?:anmälan|närvaro)"
         r"|\b(?:informerar|rapporterar|har ordet|frågestund)\b|^\w+ (?:information|rapport)(?:$|/| \()"
+        r"|^\w+s information\b"
     ),
 }
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, strip_heading_number
+from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_closing_heading, strip_heading_number
 from app.meetings.agenda.domain.heading_words import read_kind, read_standing_part
 
 MAX_HEADINGS = 60  # in one paste
@@ -17,13 +17,13 @@ _BULLET = re.compile(r"(?:[•·▪◦●○■\uf0b7\uf0a7]|[-–*](?=\s+[^\d\s
 _NUMBER = re.compile(
     r"(?P<sign>§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?! [0-9]{3}\b)"
     r"(?:\s?(?P<letter>[a-z])(?:[.)]|(?=\t| [A-ZÅÄÖ]))|(?P<stop>[.):]| §)?)"
-    r"(?:\s+(?=\S)|(?<=\d[.)])(?=[A-ZÅÄÖ][a-zåäö]))"
+    r"(?:\s+(?=\S)|(?:(?<=\d[.)])|(?(sign)|(?!)))(?=[A-ZÅÄÖ][a-zåäö]))"
 )
 _LETTER = re.compile(r"(?:\(?[a-zA-Z]\)|[a-z]\.)\s+(?=\S)")
 _TIME = r"(?:[01]?\d|2[0-3])[.:][0-5]\d"
 _CLOCK = rf"(?:ca )?(?:kl\.? ?)?{_TIME}(?: ?[-–] ?{_TIME})?"
 _LEADING_CLOCK = re.compile(rf"(?i)({_CLOCK})\s+(?:[-–] )?(?=\S)")
-_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|(?:\t|(?:\.{3}|…) ?|(?<=\d\)) )\d{1,3}$")
+_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|(?:\t|(?:\.{3}|…) ?|(?<=\d\)) )\d{1,3}[ _]*$")
 _KIND_MARKS = {
     "beslut": ItemKind.DECISION,
     "information": ItemKind.INFORMATION,
@@ -41,12 +41,13 @@ _MARK = (
 )
 _WHOLE_MARK = re.compile(rf"(?i)[(\[]?{_MARK}[)\]]?\.?")
 _MARK_START = re.compile(r"(?i)(?:[,.;]| [-–—]) | (?=[(\[]|föredragande:|(?:besluts|informations)ärende\.?$)")
+_CLOSE_WITH_CLOCK = re.compile(rf"(?i)(.+?) ({_CLOCK})")
 _LEADING_KIND = re.compile(rf"(?i)\[?{_KIND}(?:s?(?:ärende|punkt))?[:\]] (?=(?-i:[A-ZÅÄÖ]))")
 _GROUP = re.compile(rf"(?i)(?:ärenden )?{_KIND}(?P<plural>s?(?:ärenden|punkter))?:?")
 _TITLE = re.compile(
     r"(?i)(?:(?:förslag till |preliminär )?(?:dagordning|föredragningslista|ärende(?:lista|förteckning)|agenda"
     r"|innehåll(?:sförteckning)?|nr|punkt|paragraf|§|ärenden(?: som behandlas| till behandling)?|ärende|rubrik|dnr"
-    r"|bilag(?:a|or)|föredragande|tid|sida|sid):?\s*)+"
+    r"|bilag(?:a|or)|föredragande|tid|sida|sid|\d{4}-\d\d-\d\d):?\s*)+"
 )
 _PROPOSAL_LEAD = re.compile(r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?")
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
@@ -151,8 +152,22 @@ def _split_lines(text: str) -> list[_Line]:
             line.has_letter = bool(number["letter"])
             line.text = line.text[number.end() :].removeprefix("– ").removeprefix("- ")
             _take_clock(line)
+    lines = _join_wrapped(lines)
     _number_gaps(lines)
     return lines
+
+
+def _join_wrapped(lines: Iterable[_Line]) -> list[_Line]:
+    """Join a heading in a table of contents with its second line, which has the page number."""
+    joined: list[_Line] = []
+    for line in lines:
+        is_rest = not (line.number or line.has_letter or line.has_bullet) and _PAGE_NUMBER.search(line.text)
+        if is_rest and joined and joined[-1].number and not _PAGE_NUMBER.search(joined[-1].text):
+            start = joined[-1].text
+            joined[-1].text = start + ("" if re.search(r"\w-$", start) else " ") + line.text
+        else:
+            joined.append(line)
+    return joined
 
 
 def _number_gaps(lines: Sequence[_Line]) -> None:
@@ -265,6 +280,8 @@ def _read_item(line: _Line) -> PastedItem:
                 heading = heading[: start.start()]
     if line.text.endswith(")") and heading.count("(") > heading.count(")"):  # "Budget (utkast, 5 min)"
         heading += ")"
+    if (timed := _CLOSE_WITH_CLOCK.fullmatch(heading)) and is_closing_heading(timed[1]) and _apply_mark(item, timed[2]):
+        heading = timed[1]
     item.heading = strip_heading_number(heading)
     return item
 
