@@ -261,6 +261,7 @@ def test_a_waiver_on_several_lines_is_shown_at_the_settlement_and_voided_at_once
     accept_final_report(desk, 60_000, 8_000)
     desk.enter("efterskank", amount="11 000")
     settlement = desk.clerk.get(f"{desk.home}/pengar/slutreglera")
+    assert read_column(settlement, "Godtagen kostnad") == [60_000, 8_000, 68_000]
     assert read_column(settlement, "Efterskänkt") == [10_000, 1_000, 11_000]
     assert read_column(settlement, "Att återbetala") == [0, 1_000, 1_000]
     sent = len(outbox())

@@ -45,7 +45,7 @@ def test_what_is_left_of_the_budget_is_told_from_what_can_be_requested(desk):
     page = desk.owner.get(f"{desk.home}/pengar")
 
     assert read_column(page, "Kvar av budgeten") == [10_000, 10_000, 20_000]
-    assert read_column(page, "Kan rekvireras") == [0, 2_000, 2_000]
+    assert read_column(page, "Kan rekvireras före avräkning") == [0, 2_000, 2_000]
     assert "18 000 kr av budgeten kan inte rekvireras" in page.words
     assert "ut. 0 kr finns kvar att rekvirera" in page.words
     assert "Rekvirera medel" not in page.words
