@@ -7,15 +7,17 @@ from app.meetings.agenda.domain.agenda import MEETING_WORD, ItemKind, StandingPa
 _APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |(?:godkänna|fastställa) )"
 _STANDING_PHRASES = {
     StandingPart.OPENING: (
-        rf"{MEETING_WORD} öppna(?:s|nde)|öppn(?:andet?|ing) av {MEETING_WORD}|(?:ordföranden? )?öppnar? {MEETING_WORD}"
+        rf"{MEETING_WORD} öppna(?:s|nde)|öppn(?:andet?|ing) av (?:dagens )?{MEETING_WORD}"
+        rf"|(?:ordföranden? )?öppnar? {MEETING_WORD}|ordföranden? hälsar (?:alla )?välkom\w+$"
         r"|(?:\w*(?:fullmäktiges|styrelsens|nämndens|utskottets) )?öppnande$"
     ),
     StandingPart.AGENDA: (
-        rf"{_APPROVAL}(?:dagordning|föredragningslist|ärendelist)\w*|(?:dagordning|föredragningslist)\w*"
-        r"(?: godkänns| fastställs| godkännande| fastställande)?$"
+        rf"{_APPROVAL}(?:\w+ och )?(?:dagordning|föredragningslist|ärendelist)\w*"
+        r"|(?:dagordning|föredragningslist)\w*(?: godkänns| fastställs| godkännande| fastställande)?$"
     ),
     StandingPart.ATTESTERS: (
-        r"(?:val av|utse(?:ende av)?) (?:\w+ )?(?:\w*juster(?:are|ande|ing)\w*|\w+ att (?:\w+ ){0,4}justera)"
+        r"(?:val av|utse(?:ende av)?|förslag (?:på|till)(?= justerare)) (?:\w+ )?"
+        r"(?:\w*juster(?:are|ande|ing)\w*|\w+ att (?:\w+ ){0,4}justera)"
         r"|justering av (?:dagens )?protokoll(?:et)?(?=$| och| samt)"
         r"|(?:protokollets |protokolls?)?juster(?:are|ing)$"
     ),
@@ -23,7 +25,7 @@ _STANDING_PHRASES = {
         rf"{_APPROVAL}?(?:(?:föregående|förra|senaste|tidigare) (?:{MEETING_WORD} )?\w*protokoll\w*"
         rf"|protokoll(?:et)? från (?:föregående|förra|senaste) {MEETING_WORD})"
     ),
-    StandingPart.OTHER_QUESTIONS: r"(?:eventuella |ev\. )?övriga frågor|(?:övriga ärenden|övrigt)$",
+    StandingPart.OTHER_QUESTIONS: r"(?:eventuella |ev\. )?övriga frågor|(?:övriga ärenden|övrigt)(?=$| \()",
 }
 _OPENING_PARTS = {StandingPart.OPENING, StandingPart.AGENDA, StandingPart.ATTESTERS}
 _FORMALITY = re.compile(r"upprop|närvaro|välkom|inledning|presentation|anmälan av övriga frågor")
@@ -39,7 +41,7 @@ _KIND_PHRASES = {  # the first match wins
     ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
     ItemKind.INFORMATION: (
         r"^(?:info\b|information(?:er|särenden?|spunkter)?\b|rapport(?:er|ering)?\b|lägesrapport|återrapport|läget\b"
-        r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|diskussion"
+        r"|nuläge|redogörelse|presentation|besök|(?:\w+ )?meddelanden?\b|delgivning|inkomna skrivelser|\w*diskussion"
         r"|aktuellt|ekonomisk (?:rapport|lägesrapport|genomgång|redogörelse)|muntlig|föredragning"
         r"|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
         r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser|upprop)$|^upprop (?:och|samt) (?:anmälan|närvaro)"

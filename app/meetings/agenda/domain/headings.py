@@ -102,7 +102,7 @@ def read_agenda(text: str) -> list[PastedItem]:
                 continue
             if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number)):
                 continue
-        elif line.has_bullet and not (line.number or line.has_letter) and parent and items[-1].notes:
+        elif line.has_bullet and not (line.number or line.has_letter) and parent and _is_in_notes(items[-1]):
             items[-1].notes.append(f"– {line.text}")
             continue
         item = _read_item(line)
@@ -116,6 +116,11 @@ def read_agenda(text: str) -> list[PastedItem]:
             parent = (line, item)
         items.append(item)
     return [_settle_close(item) for item in items]
+
+
+def _is_in_notes(item: PastedItem) -> bool:
+    """Return whether a dash goes on with the item's text. After a sub-item it begins the next one."""
+    return bool(item.notes) and not item.subordinate
 
 
 def _settle_close(item: PastedItem) -> PastedItem:
@@ -274,14 +279,14 @@ def _read_item(line: _Line) -> PastedItem:
     if leading := _LEADING_KIND.match(heading):
         _apply_mark(item, leading["kind"])
         heading = heading[leading.end() :]
+    if (timed := _CLOSE_WITH_CLOCK.fullmatch(heading)) and is_closing_heading(timed[1]) and _apply_mark(item, timed[2]):
+        heading = timed[1]
     if len(heading) <= 2 * MAX_HEADING_LENGTH:  # a longer one is refused anyway
         for start in reversed(list(_MARK_START.finditer(heading))):
             if start.start() and _apply_mark(item, heading[start.end() :]):
                 heading = heading[: start.start()]
     if line.text.endswith(")") and heading.count("(") > heading.count(")"):  # "Budget (utkast, 5 min)"
         heading += ")"
-    if (timed := _CLOSE_WITH_CLOCK.fullmatch(heading)) and is_closing_heading(timed[1]) and _apply_mark(item, timed[2]):
-        heading = timed[1]
     item.heading = strip_heading_number(heading)
     return item
 
