@@ -61,7 +61,7 @@ STANDING_KINDS = {
 }
 MEETING_WORD = r"\w*(?:möte|sammanträde|stämma)(?:t|n)?s?"
 _CLOSING_HEADING = re.compile(
-    rf"(?i)(?:{MEETING_WORD} avslut(?:as|ande|ning)|(?:avslut(?:ande|ning)? av|(?:ordföranden? )?avslutar?)"
+    rf"(?i)(?:{MEETING_WORD} avslut(?:as|ades|ande|ning)|(?:avslut(?:ande|ning)? av|(?:ordföranden? )?avslutar?)"
     rf" {MEETING_WORD}|avslut(?:ande|ning)?)\.?"
 )
 _NEXT_MEETING = re.compile(rf"(?i)nästa {MEETING_WORD}\b")

@@ -4,16 +4,16 @@ import re
 
 from app.meetings.agenda.domain.agenda import MEETING_WORD, ItemKind, StandingPart, is_closing_heading
 
-_APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |(?:godkänna|fastställa) )"
+_APPROVAL = r"(?:(?:godkännande|fastställande|genomgång|uppföljning) av |beslut om |(?:godkänna|fastställa) )"
 _STANDING_PHRASES = {
     StandingPart.OPENING: (
-        rf"{MEETING_WORD} öppna(?:s|nde)|öppn(?:andet?|ing) av (?:dagens )?{MEETING_WORD}"
+        rf"{MEETING_WORD} öppna(?:s|des|nde)|öppn(?:andet?|ing) av (?:dagens )?{MEETING_WORD}"
         rf"|(?:ordföranden? )?öppnar? {MEETING_WORD}|ordföranden? hälsar (?:alla )?välkom\w+$"
         r"|(?:\w*(?:fullmäktiges|styrelsens|nämndens|utskottets) )?öppnande$"
     ),
     StandingPart.AGENDA: (
         rf"{_APPROVAL}(?:\w+ och )?(?:dagordning|föredragningslist|ärendelist)\w*"
-        r"|(?:dagordning|föredragningslist)\w*(?: godkänns| fastställs| godkännande| fastställande)?$"
+        r"|(?:dagordning|föredragningslist)\w*(?: godkän(?:ns|des)| faststäl(?:ls|ldes)| godkännande| fastställande)?$"
     ),
     StandingPart.ATTESTERS: (
         r"(?:val av|utse(?:ende av)?|förslag (?:på|till)(?= justerare)) (?:\w+ )?"
@@ -36,7 +36,8 @@ _KIND_PHRASES = {  # the first match wins
     ),
     ItemKind.NOTIFICATION: (
         r"^(?:(?:anmälan|redovisning) (?:av|om) )?(?:delegations|delegerings|ordförande)(?:beslut|ärenden)"
-        r"|^anmälning(?:ar|särenden?)|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut|motioner|interpellationer)\b"
+        r"|^(?:övriga )?anmälning(?:ar|särenden?)"
+        r"|^anmälan (?:av|om) (?:nya|inkomna|protokoll|beslut|motioner|interpellationer)\b"
     ),
     ItemKind.DECISION: r"^(?:beslut|förslag|ansökan|godkännande|fastställande|antagande|yttrande|remiss)",
     ItemKind.INFORMATION: (

@@ -19,6 +19,10 @@ _NUMBER = re.compile(
     r"(?:\s?(?P<letter>[a-z])(?:[.)]|(?=\t| [A-ZÅÄÖ]))|(?P<stop>[.):]| §)?)"
     r"(?:\s+(?=\S)|(?:(?<=\d[.)])|(?(sign)|(?!)))(?=[A-ZÅÄÖ][a-zåäö]))"
 )
+# A table's first cells, copied as a line above the heading.
+_NUMBER_ABOVE = re.compile(
+    r"(?m)^([ \t]*(?:• ?)?(?:§ ?\d{1,3}|\d{1,3}[.)])(?: Dnr:? [\w /:.-]{1,25}\d)?)[ \t\r]*\n\s*(?=[A-ZÅÄÖ])"
+)
 _LETTER = re.compile(r"(?:\(?[a-zA-Z]\)|[a-z]\.)\s+(?=\S)")
 _TIME = r"(?:[01]?\d|2[0-3])[.:][0-5]\d"
 _CLOCK = rf"(?:ca )?(?:kl\.? ?)?{_TIME}(?: ?[-–] ?{_TIME})?"
@@ -134,7 +138,7 @@ def _split_lines(text: str) -> list[_Line]:
     """Take the list marks off the lines. A bare number is a mark only if the lines count upward."""
     lines = []
     numbered: list[tuple[_Line, re.Match[str]]] = []
-    for raw in text.splitlines():
+    for raw in _NUMBER_ABOVE.sub(r"\1\t", text).splitlines():
         words = re.sub(r" ?\t\s*", "\t", re.sub(r"[^\S\t]+", " ", raw)).strip()
         line = _Line(words, len(raw) - len(raw.lstrip()))
         if bullet := _BULLET.match(words):

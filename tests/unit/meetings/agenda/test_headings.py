@@ -22,6 +22,7 @@ def split_headings(text):
         ("2027-02-05\n§1Budget\n§2 Avslutning kl. 15.00", ("Budget", "Avslutning")),
         ("§ 1 Avtal om ny\nLokal ... 4\n§ 2 Budget ... 5 ___", ("Avtal om ny Lokal", "Budget")),
         ("1. Ekonomi\n- Budget, bilaga 2\n- Lokal", ("Ekonomi", "Budget", "Lokal")),
+        ("• 1.\r\n  Budget\r\n§ 2 Dnr 2027/12\r\nLokal .... 4", ("Budget", "Lokal")),
         ("1.Budget\n2)Lokal", ("Budget", "Lokal")),
         ("1\tBudget\n2\tny lokal", ("Budget", "ny lokal")),
         ("§ 9 Budget\n§ 10 Lokal\n§ 14 Val", ("Budget", "Lokal", "Val")),
