@@ -259,13 +259,15 @@ def following_revision(
         yield
         return
     terms = drafts.get_draft_terms(session, application, agreement)
-    before = None if drafts.lacks_initiative(session, application) else drafts.build_default_terms(session, application)
+    rhythm = drafts.find_matching_rhythm(session, application, terms)
+    has_defaults = not drafts.lacks_initiative(session, application)
+    before = drafts.build_terms_paid_by(session, application, rhythm) if has_defaults else None
     yield
     if only_citation_changes:
         if agreement.state is AgreementState.OFFERED:
             recall_agreement(session, actor=actor, application_id=application.id)
     elif before and agreement.state is AgreementState.DRAFT and not drafts.check_agreement_is_due(application):
-        after = drafts.build_default_terms(session, application)
+        after = drafts.build_terms_paid_by(session, application, rhythm)
         _replace_terms(session, agreement, domain.follow_ruling(terms, before, after))
     else:
         give_up_agreement(session, actor=actor, application_id=application.id)

@@ -368,21 +368,33 @@ def build_default_reports(
     return (*map(PlannedReport, interim_days), PlannedReport(ends_on + timedelta(days=rules.final_days), final=True))
 
 
-def build_default_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
+def build_default_payments(
+    granted: Mapping[int, int], starts_on: date, ends_on: date | None
+) -> tuple[PlannedPayment, ...]:
     """Plan one payment a year, early in the year but not before the initiative starts."""
-    return tuple(PlannedPayment(max(starts_on, date(year, 2, 15)), ore) for year, ore in sorted(granted.items()))
+    return tuple(
+        PlannedPayment(max(starts_on, _choose_advance_day(year, ends_on)), ore) for year, ore in sorted(granted.items())
+    )
+
+
+def _choose_advance_day(year: int, ends_on: date | None) -> date:
+    """Return 15 February, or New Year's Day if the initiative ends between the two."""
+    first_day = date(year, 1, 1)
+    usual_day = date(year, 2, 15)
+    return first_day if ends_on and first_day <= ends_on < usual_day else usual_day
 
 
 def build_payments(
-    granted: Mapping[int, int], starts_on: date, ends_on: date, rhythm: PaymentRhythm
+    granted: Mapping[int, int], starts_on: date, ends_on: date | None, rhythm: PaymentRhythm
 ) -> tuple[PlannedPayment, ...]:
     """Plan the payments of each year's grant in the way that the association pays."""
     if rhythm is PaymentRhythm.YEAR_IN_ADVANCE:
-        return build_default_payments(granted, starts_on)
+        return build_default_payments(granted, starts_on, ends_on)
+    last_day = max(starts_on, ends_on or starts_on)
     return tuple(
         PlannedPayment(day, share)
         for year, ore in sorted(granted.items())
-        for day, share in divide_year(year, ore, starts_on, max(starts_on, ends_on), months=MONTHS_IN_ARREARS[rhythm])
+        for day, share in divide_year(year, ore, starts_on, last_day, months=MONTHS_IN_ARREARS[rhythm])
     )
 
 
@@ -459,7 +471,8 @@ def build_changed_payments(
 def follow_ruling(draft: Terms, before: Terms, after: Terms) -> Terms:
     """Move a draft from the defaults of one ruling to those of the next.
 
-    A part that the office has changed stays as it is, and is an open point if it no longer adds up.
+    A budget or payment plan that the office has changed stays as it is, and is an open point if it no longer
+    adds up. Reports follow day by day.
     """
     budget = draft.budget
     if set(sum_granted_lines([budget])) == set(sum_granted_lines([before.budget])):
@@ -469,10 +482,24 @@ def follow_ruling(draft: Terms, before: Terms, after: Terms) -> Terms:
     return replace(
         draft,
         budget=budget,
-        reports=after.reports if draft.reports == before.reports else draft.reports,
+        reports=_follow_reports(draft.reports, before.reports, after.reports),
         payments=after.payments if draft.payments == before.payments else draft.payments,
         confirmed_amounts=(),  # they were compared with the earlier ruling
     )
+
+
+def _follow_reports(
+    draft: Sequence[PlannedReport], before: Sequence[PlannedReport], after: Sequence[PlannedReport]
+) -> tuple[PlannedReport, ...]:
+    """Return the new default reports, with the days that the office has added and without those it has removed."""
+    if before and not draft:
+        return ()
+    added = set(draft) - set(before)
+    removed = set(before) - set(draft)
+    has_own_final = any(report.final for report in added | removed)
+    followed = {report for report in after if report not in removed and not (report.final and has_own_final)}
+    reports = sorted(followed | added, key=lambda report: (report.due_on, report.final))
+    return tuple({report.due_on: report for report in reports}.values())  # on a shared day the final report wins
 
 
 def merge_terms(texts: Sequence[RichText]) -> str:

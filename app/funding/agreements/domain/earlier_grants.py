@@ -44,7 +44,7 @@ class EarlierGrant:
         return domain.Terms(
             budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
             reports=domain.build_default_reports(self.starts_on, self.ends_on),
-            payments=domain.build_default_payments(years, self.starts_on),
+            payments=domain.build_default_payments(years, self.starts_on, self.ends_on),
             # The starting text for the agreement on a later change.
             terms=domain.USUAL_TERMS,
         )

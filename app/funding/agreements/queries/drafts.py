@@ -101,7 +101,10 @@ def _map_payment_plans(
     change = application.form.change
     if change is None:
         granted = sum_granted_by_year(session, application)
-        return {rhythm: domain.build_payments(granted, *get_period(application), rhythm) for rhythm in PaymentRhythm}
+        starts_on, _ = get_period(application)
+        return {
+            rhythm: domain.build_payments(granted, starts_on, application.ends_on, rhythm) for rhythm in PaymentRhythm
+        }
     current = in_force.find_in_force_in_chain(session, application)
     if current is None:
         return {}
@@ -131,11 +134,14 @@ def find_assumed_rhythm(session: Session, application: Application, terms: Terms
 
 def find_plan_rhythm(session: Session, application: Application, terms: Terms) -> PaymentRhythm | None:
     """Return the way to pay that the whole plan follows. A change keeps earlier payments, and follows none."""
-    if application.form.change:
-        return None
+    return None if application.form.change else find_matching_rhythm(session, application, terms)
+
+
+def find_matching_rhythm(session: Session, application: Application, terms: Terms) -> PaymentRhythm | None:
+    """Return the way to pay whose default plan the terms have; None if the plan is the office's own."""
     plans = _map_payment_plans(session, application)
     candidates = (_get_payment_rhythm(session), *PaymentRhythm)
-    return next((rhythm for rhythm in candidates if plans[rhythm] == terms.payments), None)
+    return next((rhythm for rhythm in candidates if plans.get(rhythm) == terms.payments), None)
 
 
 def get_conditions(session: Session, application: Application) -> Conditions:
@@ -178,6 +184,12 @@ def build_default_terms(session: Session, application: Application) -> Terms:
         owner_signatory=signatory_text,
         our_signatory=signatory_queries.propose_signatory(session, application),
     )
+
+
+def build_terms_paid_by(session: Session, application: Application, rhythm: PaymentRhythm | None) -> Terms:
+    """Build the default terms with another way to pay than the association's, if one is given."""
+    terms = build_default_terms(session, application)
+    return replace(terms, payments=_map_payment_plans(session, application)[rhythm]) if rhythm else terms
 
 
 def _build_changed_terms(session: Session, application: Application, change: Change) -> Terms:

@@ -17,13 +17,14 @@ from app.funding.agreements.domain import Terms
 from app.funding.agreements.domain.named_days import find_named_days, is_about_reporting
 from app.funding.agreements.forms import find_part
 from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries.late_days import find_late_days
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.notes import Answer, Note, NoteKind
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 if TYPE_CHECKING:
     from app.funding.rulings.models import ApplicationDecision
@@ -68,6 +69,7 @@ def list_agreement_notes(
     notes = [
         *_note_period(application),
         *([payment_question] if payment_question else []),
+        *_note_late_days(session, application, terms),
         *_note_named_days(session, application, terms, back or {}),
         *_note_signatory(session, application, terms),
     ]
@@ -126,6 +128,32 @@ def find_payment_question(
         within="utbetalning",
         answers=(*presses, _link("Egen plan för den här insatsen", application, "utbetalning")),
     )
+
+
+def _note_late_days(session: Session, application: Application, terms: Terms) -> Iterator[Note]:
+    late = None if drafts.lacks_initiative(session, application) else find_late_days(session, application, terms)
+    if late is None:
+        return
+    for part, noun, label, days in (
+        ("redovisning", "rapport", "Ändra rapportdatum", late.reports),
+        ("utbetalning", "utbetalning", "Ändra utbetalningarna", late.payments),
+    ):
+        if not days:
+            continue
+        named_days = join_words(f"den {format_day(day)}" for day in days)
+        passages = tuple(day.isoformat() for day in days)
+        yield Note(
+            f"late_days:{part}",
+            NoteKind.WARNING,
+            f"Sen {noun} i planen",
+            f"Insatsen slutar den {format_day(late.ends_on)}, men planen har en {noun} {named_days}.",
+            passages=passages,
+            within=part,
+            answers=(_link(label, application, part),),
+            confirm_label="Låt vara",
+            confirms_last=True,
+            value=" ".join((late.ends_on.isoformat(), *passages)),
+        )
 
 
 def _note_named_days(

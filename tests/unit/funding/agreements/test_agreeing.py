@@ -65,7 +65,7 @@ def test_rule_agr_everything_that_does_not_add_up_is_named(changes, codes):
 
 def test_the_usual_days_and_payments_fit():
     ends = date(2018, 6, 30)
-    reports, payments = build_default_reports(STARTS, ends), build_default_payments(GRANTED, STARTS)
+    reports, payments = build_default_reports(STARTS, ends), build_default_payments(GRANTED, STARTS, ends)
     assert [report.due_on for report in reports] == [date(2017, 8, 15), date(2018, 1, 15), date(2018, 8, 29)]
     assert [report.final for report in reports] == [False, False, True]
     assert payments == (PlannedPayment(STARTS, 300), PlannedPayment(date(2018, 2, 15), 100))
@@ -84,3 +84,38 @@ def test_the_payment_plan_is_summed():
     payments = (PlannedPayment(date(2017, 3, 1), 300), PlannedPayment(date(2017, 9, 1), 50))
 
     assert Terms(ApplicationBudget(), payments=payments).planned_ore == 350
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "day"),
+    [
+        (None, date(2018, 2, 15)),
+        (date(2018, 2, 15), date(2018, 2, 15)),
+        (date(2018, 2, 14), date(2018, 1, 1)),
+        (date(2018, 1, 1), date(2018, 1, 1)),
+    ],
+)
+def test_no_advance_is_planned_after_the_last_day(ends_on, day):
+    assert build_default_payments(GRANTED, STARTS, ends_on) == (PlannedPayment(STARTS, 300), PlannedPayment(day, 100))
+
+
+def _reports(days: str) -> tuple[PlannedReport, ...]:
+    """Read days of 2018, with "!" after a final report."""
+    return tuple(PlannedReport(date.fromisoformat(f"2018-{day[:5]}"), day.endswith("!")) for day in days.split())
+
+
+@pytest.mark.parametrize(
+    ("draft", "followed"),
+    [
+        ("01-15 08-15 12-01!", "01-15 06-01!"),
+        ("01-15 03-01 08-15 12-01!", "01-15 03-01 06-01!"),
+        ("08-15 12-01!", "06-01!"),
+        ("01-15 08-15 11-01!", "01-15 11-01!"),
+        ("01-15 06-01 08-15 12-01!", "01-15 06-01!"),
+        ("", ""),
+    ],
+)
+def test_default_reports_follow_a_new_ruling_beside_the_offices_own(draft, followed):
+    terms = (replace(WHOLE, reports=_reports(days)) for days in (draft, "01-15 08-15 12-01!", "01-15 06-01!"))
+
+    assert follow_ruling(*terms).reports == _reports(followed)
