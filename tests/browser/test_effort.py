@@ -375,11 +375,11 @@ def announce_and_send(director):
     director.link("Jag har sparat koderna", "Efter mötet")
     director.press("Varje kvartal i efterskott", "Efter mötet")
     director.press("Det stämmer", "Efter mötet")
-    director.link("Läs beslutsmeddelandet", "Efter mötet")
+    director.press("Läs beslutsmeddelandet", "Efter mötet")
     director.expect_text(re.compile(r"med högst 500\s000\skr"))
     director.choose("Anslaget är uppsatt")
     director.press("Skicka och registrera det markerade")
-    director.expect_text("Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet.")
+    director.expect_text("Klart: anslag, beslutsmeddelande, överenskommelse och utskick av protokollet.")
 
 
 def publish(director):

@@ -1,5 +1,6 @@
 """The rows of the page after a meeting, and which of them a press carries out. Pure."""
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
@@ -10,7 +11,7 @@ from app.kernel.core.actor import is_office, permission
 from app.kernel.core.hooks import Task
 from app.kernel.mail.statuses import UNDELIVERED_STATES, DeliveryStatus, MailState
 from app.kernel.text.notes import Note
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
 class Topic(StrEnum):
@@ -26,6 +27,28 @@ class Topic(StrEnum):
     EXTRACT = "protokollsutdrag"
     MINUTES = "utskick av protokollet"
     PUBLICATION = "publicering"
+
+
+# One row of a topic, and several.
+_COUNTED_WORDS = {
+    Topic.NOTICE: ("ett anslag", "anslag"),
+    Topic.OFFICES: ("ett uppdrag efter val", "uppdrag efter val"),
+    Topic.LETTER: ("ett beslutsmeddelande", "beslutsmeddelanden"),
+    Topic.AGREEMENT: ("en överenskommelse", "överenskommelser"),
+    Topic.EXTRACT: ("ett protokollsutdrag", "protokollsutdrag"),
+    Topic.MINUTES: ("ett utskick av protokollet", "utskick av protokollet"),
+    Topic.PUBLICATION: ("en publicering", "publiceringar"),
+}
+_SINGULAR = {Topic.LETTER: "beslutsmeddelande", Topic.AGREEMENT: "överenskommelse"}
+
+
+def _name_topic(topic: Topic, count: int) -> str:
+    return _SINGULAR.get(topic, topic.value) if count == 1 else topic.value
+
+
+def join_topics(topics: Iterable[Topic]) -> str:
+    """Name the topics of some rows, each once."""
+    return join_words(_name_topic(topic, count) for topic, count in Counter(topics).items())
 
 
 class Stage(StrEnum):
@@ -131,6 +154,12 @@ def choose_shown_row(rows: Sequence[Row], key: str = "") -> Row | None:
     return next(iter(asked_for + questioned + readable), None)
 
 
+def keep_choices(rows: Sequence[Row], choices: Collection[str]) -> list[str]:
+    """Return the ticks that stand when the page is shown again. A changed row keeps its tick only by default."""
+    ticked_keys = {choice.partition(":")[0] for choice in choices}
+    return [row.choice for row in rows if row.choice in choices or (row.key in ticked_keys and row.is_ticked)]
+
+
 def describe_mail(statuses: Sequence[DeliveryStatus]) -> tuple[str, str, bool]:
     """Return the icon and word of the e-mail that has fared worst, and whether the office is done with them all."""
     failed = [status for status in statuses if status.state in UNDELIVERED_STATES]
@@ -192,13 +221,31 @@ class Press:
     done: list[Topic] = field(default_factory=list)
     left: list[tuple[Topic, str]] = field(default_factory=list)
     done_keys: set[str] = field(default_factory=set)  # in this request
+    left_rows: list[tuple[Row, str]] = field(default_factory=list)  # in this request
     turn_size: int = 1
+
+    def name_left(self, reason: str) -> str:
+        """Name what was left for a reason, so that it is told from what was done.
+
+        Only the minutes' rows are named by title. The others' can be secret, and the message travels in a cookie.
+        """
+        titles = [row.title for row, why in self.left_rows if why == reason and row.topic is Topic.MINUTES]
+        names: list[str] = []
+        for topic, count in Counter(topic for topic, why in self.left if why == reason).items():
+            if topic not in self.done:
+                names.append(_name_topic(topic, count))
+            elif topic is Topic.MINUTES and len(titles) == count:
+                names += [title[:1].lower() + title[1:] for title in titles]
+            else:
+                names.append(pluralize(count, *_COUNTED_WORDS[topic]))
+        return join_words(names)
 
     def record(self, turn: Plan) -> None:
         """Note a committed turn. The next builds one row more than this had time for, so a slow server builds few."""
         self.done += [row.topic for row in turn.to_run]
         self.done_keys |= {row.key for row in turn.to_run}
         self.left += [(row.topic, reason) for row, reason in turn.left]
+        self.left_rows += turn.left
         settled_keys = self.done_keys | {row.key for row, _ in turn.left}
         self.pending = [row for row in self.pending if row.key not in settled_keys]
         self.turn_size = min(ROWS_PER_TURN, len(turn.to_run) + 1)

@@ -46,8 +46,9 @@ def read_press(plan: Plan) -> Press:
     pairs = (value.partition(":")[::2] for value in request.form.getlist("left"))
     left = [(topics[name], reasons[number]) for name, number in pairs if name in topics and number in reasons]
     is_continued = bool(done or left)
-    left += [(row.topic, reason) for row, reason in plan.left if not (is_continued and reason == NOT_TICKED)]
-    return Press(plan.to_run, done, left)
+    left_rows = [(row, reason) for row, reason in plan.left if not (is_continued and reason == NOT_TICKED)]
+    left += [(row.topic, reason) for row, reason in left_rows]
+    return Press(plan.to_run, done, left, left_rows=left_rows)
 
 
 def list_continuing_fields(press: Press) -> list[tuple[str, str]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -11,7 +11,7 @@ from sqlalchemy.exc import OperationalError
 
 from app.association.accounts.services.send_check import check_before_send
 from app.decisions.after_meeting import domain, forms, services
-from app.decisions.after_meeting.domain import Press, Row, Stage, Topic
+from app.decisions.after_meeting.domain import Press, Row, Stage, join_topics
 from app.decisions.after_meeting.forms import PressForm
 from app.decisions.notice_board import queries as notice_board
 from app.kernel.core.errors import NotFound
@@ -19,7 +19,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
-from app.kernel.text.swedish import capfirst, join_words
+from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import NOT_OVER, Panel, journey
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS
@@ -47,7 +47,10 @@ def index(day: date) -> ViewResponse:
 @pages.post("/utfor")
 @requires(domain.CARRY_OUT)
 def carry_out(day: date) -> ViewResponse:
-    """Do what is ticked, and say what was left. Only the turns hold the database's write lock."""
+    """Do what is ticked, and say what was left. Only the turns hold the database's write lock.
+
+    With ``visa`` nothing is done: the page shows that row's document, and keeps what is ticked and typed.
+    """
     with db.without_lock() as session:
         meeting = agenda_queries.get_meeting_on(session, day)
         authorize(domain.CARRY_OUT, meeting)
@@ -55,6 +58,9 @@ def carry_out(day: date) -> ViewResponse:
             raise NotFound
         rows = services.list_rows(session, meeting, require_actor())
         form = PressForm.of(rows, is_sent=True)
+        if "visa" in request.args:
+            form.choices = domain.keep_choices(rows, form.choices)
+            return render_page(meeting, press=form, is_reading=True)
         is_valid = form.validate_on_submit()
     press = forms.read_press(domain.plan_press(rows, form.choices))
     is_stalled = is_valid and not _take_turns(form, meeting.id, press)
@@ -74,8 +80,8 @@ def carry_out(day: date) -> ViewResponse:
             meeting=meeting,
             press=press,
             total=len(press.done) + len(press.pending),
-            done_topics=_join_topics(press.done),
-            pending_topics=_join_topics(row.topic for row in press.pending),
+            done_topics=join_topics(press.done),
+            pending_topics=join_topics(row.topic for row in press.pending),
             continuing_fields=forms.list_continuing_fields(press),
             unsent_lines=unsent_lines,
             is_stalled=is_stalled,
@@ -135,22 +141,16 @@ def _render_refusal(
 
 
 def _flash_outcome(press: Press) -> None:
-    """Name topics and not rows, since the messages travel in a cookie."""
     if press.done and press.pending:
         count = f"{len(press.done)} av {len(press.done) + len(press.pending)}"
-        flash(f"{count} rader är utförda ({_join_topics(press.done)}). De övriga är fortfarande markerade.", "warning")
+        flash(f"{count} rader är utförda ({join_topics(press.done)}). De övriga är fortfarande markerade.", "warning")
     elif press.done:
-        flash(f"Klart: {_join_topics(press.done)}.", "success")
+        flash(f"Klart: {join_topics(press.done)}.", "success")
     elif not press.left:
         flash("Inget är markerat. Svara på frågorna, eller markera det som ska skickas eller registreras.", "info")
     for reason in dict.fromkeys(reason for _, reason in press.left):
-        topics = _join_topics(topic for topic, why in press.left if why == reason)
         category = "info" if reason in {domain.ALREADY_DONE, domain.NOT_TICKED} else "warning"
-        flash(f"{capfirst(topics)} lämnades utan åtgärd. {reason}", category)
-
-
-def _join_topics(topics: Iterable[Topic]) -> str:
-    return join_words(dict.fromkeys(map(str, topics)))
+        flash(f"{capfirst(press.name_left(reason))} lämnades utan åtgärd. {reason}", category)
 
 
 def _has_attested(meeting: Meeting) -> bool:
@@ -158,14 +158,18 @@ def _has_attested(meeting: Meeting) -> bool:
 
 
 def render_page(
-    meeting: Meeting, *, press: PressForm | None = None, refused: Mapping[str, Form] | None = None
+    meeting: Meeting,
+    *,
+    press: PressForm | None = None,
+    refused: Mapping[str, Form] | None = None,
+    is_reading: bool = False,
 ) -> ViewResponse:
     """Render the page; with status 422 if the press, or a form in one of its sections, was refused."""
     session, actor = db.session(), require_actor()
     has_attested = _has_attested(meeting)
     rows = services.list_rows(session, meeting, actor) if has_attested else []
     by_stage = {stage.value: [row for row in rows if row.stage is stage] for stage in Stage}
-    invalid_form = press or next(iter((refused or {}).values()), None)
+    invalid_form = None if is_reading else press or next(iter((refused or {}).values()), None)
     panels = workspace_panels(session, meeting, actor)
     here = url_for(_ENDPOINT, day=meeting.day)
     page = render_template(

@@ -100,6 +100,12 @@ def nowrap_dates(text: object) -> Markup:
     return Markup(html)  # noqa: S704 -- escaped above
 
 
+def nowrap_numbers(text: str | None) -> Markup:
+    """Keep each organisation number and giro number in plain text on one line."""
+    html = re.sub(r"\d[\d ]*-\d+", r'<span class="nowrap">\g<0></span>', str(escape(text or "")))
+    return Markup(html)  # noqa: S704 -- escaped above
+
+
 def nowrap_spans(label: str) -> Markup:
     """Keep "§§ 57–70" on one line in a button. The outer element keeps the label one item of the button's flexbox."""
     html = re.sub(r"§+ \d[\d–/]*,?", r'<span class="nowrap">\g<0></span>', str(escape(label)))
@@ -144,6 +150,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "cells": show_cells,
     "lines": join_lines,
     "whole_dates": nowrap_dates,
+    "whole_numbers": nowrap_numbers,
     "whole_spans": nowrap_spans,
     "att_first": put_att_first,
     "att_word": get_att_word,

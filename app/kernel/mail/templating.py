@@ -23,7 +23,7 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage, SecretTextError, queue_mail
 from app.kernel.text import swedish
-from app.kernel.text.clauses import format_clause
+from app.kernel.text.clauses import format_clause, list_clause_lines
 from app.kernel.text.sensitive import mask_personal_numbers
 
 
@@ -77,6 +77,7 @@ def _environment() -> Environment:
     environment.filters.update(
         capfirst=swedish.capfirst,
         clause=format_clause,
+        clause_lines=list_clause_lines,
         datetime=swedish.format_datetime,
         day=swedish.format_day,
         day_month=partial(swedish.format_day, pattern="d MMMM"),

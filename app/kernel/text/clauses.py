@@ -62,6 +62,15 @@ def format_clause(clause: str) -> str:
     return clause if is_labelled(clause) else f"att {clause}"
 
 
+def list_clause_lines(clauses: Iterable[str]) -> list[str]:
+    """Return a decision as lines of plain text, with several conditions as a list under one label."""
+    lines = []
+    for text in map(_get_text, group_conditions(clauses)):
+        conditions = [f"– {condition}" for condition in list_grouped_conditions(text)]
+        lines += [CONDITION_LABEL.rstrip(), *conditions] if conditions else [format_clause(text)]
+    return lines
+
+
 def join_clauses(clauses: Iterable[str], separator: str = " ") -> str:
     """Run att-satser together, without a last full stop. ``separator`` comes before and after a paragraph."""
     text = ""

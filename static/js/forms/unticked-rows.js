@@ -1,5 +1,5 @@
 /**
- * Keeps a row unticked when its page is loaded again, as it is to show another document or to answer a note.
+ * Keeps a row unticked when its page is loaded again, as it is after an answer to a note.
  * The page would otherwise tick it anew, and the next press would send what was meant to wait.
  */
 import { queryAll } from "../core/dom.js";

@@ -108,7 +108,7 @@ def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_se
 
     after = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
 
-    assert "Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet." in after.words
+    assert "Klart: anslag, beslutsmeddelande, överenskommelse och utskick av protokollet." in after.words
     assert list(map_rows(after, DONE)) == [letter, agreement, *minutes]
     assert list(map_rows(after, WAITING)) == ["minutes-no-address", "publication"]
     assert meeting.state is MeetingState.POSTED
@@ -160,7 +160,7 @@ def test_two_people_who_press_at_once_send_everything_once(db_session, world, gr
 def test_a_notice_is_registered_only_when_somebody_says_that_it_is_up(db_session, world, granted, as_user):
     after = press(as_user(world.director), PAGE)
 
-    assert ("Klart: beslutsmeddelanden" in after.words, "utan åtgärd" in after.words) == (True, False)
+    assert ("Klart: beslutsmeddelande, " in after.words, "utan åtgärd" in after.words) == (True, False)
     assert len(notice_board.list_waiting_boards(db_session, kernel_clock.today())) == 3
 
 
@@ -192,7 +192,7 @@ def test_what_has_changed_or_needs_a_choice_is_left_with_its_reason(db_session, 
     waiting = map_rows(after, WAITING)
     assert "Brevet anger ingen domstol" in waiting[f"letter-{application.id}"]
     assert f"agreement-{application.id}" in waiting
-    assert "Utskick av protokollet lämnades utan åtgärd. Uppgifterna har ändrats" in after.words
+    assert "Protokollet till medlemmarna lämnades utan åtgärd. Uppgifterna har ändrats" in after.words
     assert "kontor@myndighet.example" in map_rows(after, READY)["minutes-members"]
     assert db_session.scalars(select(Circulation.audience).order_by(Circulation.id)).all() == ["body", "auditors"]
     assert count(db_session, DecisionLetter) == count(db_session, Agreement) == 0

@@ -18,7 +18,7 @@ world = test_press.world
 granted = test_press.granted
 
 PRESS = f"{PAGE}/utfor"
-ALL_DONE = "Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet."
+ALL_DONE = "Klart: anslag, beslutsmeddelande, överenskommelse och utskick av protokollet."
 LINES = "Välkomna till uppstarten."
 
 
@@ -93,7 +93,7 @@ def test_a_letter_that_changes_between_two_turns_is_left_and_its_lines_are_shown
 
     assert (LINES in stopped.words, stopped.tree.xpath("//form[@data-auto-submit]")) == (True, [])
     last = go_on(office, go_on(office, stopped))
-    assert "Beslutsmeddelanden lämnades utan åtgärd. Uppgifterna har ändrats" in last.words
+    assert "Beslutsmeddelande lämnades utan åtgärd. Uppgifterna har ändrats" in last.words
     assert count_sent(db_session) == [0, 0, 5]
 
 

@@ -184,7 +184,9 @@ def test_no_page_sends_an_agreement_until_somebody_has_said_how_to_pay(db_sessio
         [],
         [],
     ]
-    assert len(office.get(url).tree.xpath("//*[@class='holding-question']//button")) == 3
+    for page in map(office.get, (url, PAGE)):
+        assert len(page.tree.xpath("//input[@name='rhythm']")) == 3
+        assert page.tree.xpath("//a[.='hur ni betalar ut']/@href") == ["#utbetalning"]
 
     answer(office, url, "payment_rhythm", "Varje kvartal i efterskott")
     press_every_button(office, url)

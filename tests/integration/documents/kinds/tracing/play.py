@@ -38,10 +38,10 @@ class Typist(Newcomer):
         row.find(".//button").text = heading
         self.press(f".*{heading}")
 
-    def show(self, link):
-        """Bring a document forward on Efter mötet. The one that is shown has no link."""
-        if link in self.page.words:
-            self.follow(link)
+    def show(self, label):
+        """Bring a document forward on Efter mötet. The one that is shown has no button."""
+        if label in self.page.words:
+            self.press(label)
 
     def fill(self, answers):
         """Return the form values for some labels. ``True`` ticks a box."""
@@ -189,4 +189,4 @@ class Play:
         rows = director.page.tree.xpath("//input[@name='row'][@checked]/@value")
         notice = director.find_field("Anslaget är uppsatt").get("value")
         director.press("Skicka och registrera det markerade", row=[notice, *rows])
-        assert "Klart: anslag, beslutsmeddelanden, överenskommelser" in director.page.words
+        assert "Klart: anslag, beslutsmeddelande, överenskommelse och" in director.page.words
