@@ -1,5 +1,6 @@
 """Agenda rules: item kinds and numbering, att-satser and waiting matters. Pure."""
 
+import itertools
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence
@@ -251,43 +252,44 @@ def compute_item_labels(subordinate: Sequence[bool], sent_labels: Sequence[str] 
     """Number the items 1, 2, 2 a, 2 b, 3; a subordinate item is lettered under the one before.
 
     ``sent_labels`` has each item's number in the summons, empty for an item added since. Those
-    numbers are kept, and a new item is lettered under the one it follows ("4 a").
+    numbers are kept, and a new item is lettered under the one it follows ("4 a"). Its own
+    sub-items are "4 a 1" and "4 a 2".
     """
     if any(sent_labels):
-        return _labels_after_summons(sent_labels)
+        return _labels_after_summons(subordinate, sent_labels)
     labels: list[str] = []
     number = letter = 0
     for is_subordinate in subordinate:
         if is_subordinate and number:
             letter += 1
-            labels.append(f"{number} {_number_to_letters(letter)}")
+            labels.append(f"{number} {number_to_letters(letter)}")
         else:
             number, letter = number + 1, 0
             labels.append(str(number))
     return tuple(labels)
 
 
-def _labels_after_summons(sent_labels: Sequence[str]) -> tuple[str, ...]:
+def _labels_after_summons(subordinate: Sequence[bool], sent_labels: Sequence[str]) -> tuple[str, ...]:
     """Keep the numbers in the summons, and give each item added since a free letter."""
     used_labels = set(sent_labels)
     previous_label = next(label for label in sent_labels if label)  # for what is put in before the first one
+    parent_label = ""
     labels = []
-    for label in sent_labels:
-        assigned_label = label or _next_free_label(previous_label.split()[0], used_labels)
+    for is_subordinate, label in zip(subordinate, sent_labels, strict=True):
+        if is_subordinate and " " in parent_label:
+            candidates = (f"{parent_label} {n}" for n in itertools.count(1))
+        else:
+            candidates = (f"{previous_label.split()[0]} {number_to_letters(n)}" for n in itertools.count(1))
+        assigned_label = label or next(candidate for candidate in candidates if candidate not in used_labels)
+        if not is_subordinate:
+            parent_label = assigned_label
         used_labels.add(assigned_label)
         labels.append(assigned_label)
         previous_label = assigned_label
     return tuple(labels)
 
 
-def _next_free_label(number: str, used_labels: set[str]) -> str:
-    letter = 1
-    while f"{number} {_number_to_letters(letter)}" in used_labels:
-        letter += 1
-    return f"{number} {_number_to_letters(letter)}"
-
-
-def _number_to_letters(number: int) -> str:
+def number_to_letters(number: int) -> str:
     """Return a, b … z, aa, ab for 1, 2 …."""
     text = ""
     while number:

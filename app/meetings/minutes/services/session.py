@@ -260,8 +260,6 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
     }
     secret = secrecy.map_grounds(session, "agenda_item")
     items = writing.list_agenda_items(session, meeting.id)
-    labels = agenda.compute_item_labels([item.subordinate for item in items], [item.sent_as for item in items])
-    labels_by_id = {item.id: label for item, label in zip(items, labels, strict=True)}
     groups: list[list[AgendaItem]] = []
     for item in items:
         _link_proposal(session, meeting, item)
@@ -279,8 +277,8 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
             if is_heading:
                 paragraph.heading = f"{parent.heading}: {item.heading}"
                 paragraph.presented_by = item.presenter or parent.presenter
-            for part in parts if item is parent else ():
-                heading = {"mellanrubrik": sub_items.format_subheading(part, labels_by_id[part.id])}
+            for place, part in enumerate(parts if item is parent else (), start=1):
+                heading = {"mellanrubrik": sub_items.format_subheading(part, place)}
                 paragraph.background = paragraph.background.append(heading, *part.background.blocks)
             paragraphs.append(paragraph)
     return paragraphs

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
-from typing import TYPE_CHECKING
+import re
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -12,6 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.agenda import number_to_letters
 from app.meetings.agenda.queries.agenda import get_item
 from app.meetings.minutes import queries
 from app.meetings.minutes.services.access import get_editable_paragraph, require_writable
@@ -38,10 +40,9 @@ def is_only_heading(item: AgendaItem, annexed_ids: Container[int | None]) -> boo
     return item.standing is StandingPart.NONE and not has_content
 
 
-def format_subheading(item: AgendaItem, label: str) -> str:
-    """Return "a) Rapport från Timrå" for the item "7 a", with its presenter."""
-    letter = label.partition(" ")[2]
-    heading = f"{letter}) {item.heading}" if letter else item.heading
+def format_subheading(item: AgendaItem, place: int) -> str:
+    """Return "a) Rapport från Timrå" for the first sub-item in a §, with its presenter."""
+    heading = f"{number_to_letters(place)}) {item.heading}"
     return f"{heading} (föredragande: {item.presenter})" if item.presenter else heading
 
 
@@ -81,8 +82,20 @@ def separate_sub_item(
     own.presented_by = item.presenter
     set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=own.id, closed=is_closed)
     own.background = RichText.from_blocks(blocks[start + 1 : end])
-    shared.background = RichText.from_blocks([*blocks[:start], *blocks[end:]])
+    shared.background = RichText.from_blocks([*_reletter([*blocks[:start], *blocks[end:]], headings)])
     return own
+
+
+def _reletter(blocks: Iterable[Mapping[str, Any]], headings: Sequence[str]) -> Iterator[dict[str, Any]]:
+    """Letter the sub-items' subheadings from a) again."""
+    place = 0
+    for block in blocks:
+        lettered = re.fullmatch(r"[a-z]+\) (.+)", block.get("mellanrubrik", ""))
+        if lettered and _names(lettered[0], headings):
+            place += 1
+            yield {**block, "mellanrubrik": f"{number_to_letters(place)}) {lettered[1]}"}
+        else:
+            yield dict(block)
 
 
 def _names(subheading: str, headings: Sequence[str]) -> bool:

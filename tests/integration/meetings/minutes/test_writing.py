@@ -11,6 +11,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Minutes, Paragraph
@@ -103,6 +104,31 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
     assert own.behind_closed_doors
     assert "Timrå" not in seed_meeting.facts.at(14).background
     assert [heading for _, heading in seed_meeting.facts.at(14).sub_items] == ["Rapport från Sollefteå"]
+    assert seed_meeting.facts.at(14).background.blocks[-2] == {"mellanrubrik": "a) Rapport från Sollefteå"}
+
+
+def test_sub_items_added_after_the_summons_are_lettered_from_a(db_session: Session) -> None:
+    seed_meeting = seed_minutes_summoned(db_session)
+    for item in list_item_entities(db_session, seed_meeting.meeting.id):
+        item.sent_as = str(item.position)
+    for index, heading in enumerate(("Rapporter", "Hyran", "Ekonomi", "Presidiet"), start=7):
+        agenda.add_item(
+            db_session,
+            actor=seed_meeting.actor,
+            meeting=seed_meeting.meeting,
+            index=index,
+            heading=heading,
+            kind=ItemKind.DECISION if heading == "Hyran" else ItemKind.INFORMATION,
+            subordinate=heading != "Rapporter",
+        )
+
+    open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
+
+    assert list_headings(seed_meeting)[7:9] == ["Rapporter", "Hyran"]
+    assert seed_meeting.facts.at(8).background.blocks == [
+        {"mellanrubrik": "a) Ekonomi"},
+        {"mellanrubrik": "b) Presidiet"},
+    ]
 
 
 def test_paragraphs_move_up_and_down_but_not_out(opened: SeedMeeting) -> None:

@@ -15,6 +15,15 @@ def test_items_added_after_the_summons_are_lettered_and_sent_numbers_are_kept():
     assert compute_item_labels(NOT_SUBORDINATE[:7], sent) == ("1", "2", "3", "4", "4 a", "4 b", "5")
 
 
+def test_sub_items_of_an_item_added_after_the_summons_keep_their_level():
+    subordinate = [False, False, True, True, False, False, True]
+
+    labels = compute_item_labels(subordinate, ["7", "", "", "", "", "8", ""])
+
+    assert labels == ("7", "7 a", "7 a 1", "7 a 2", "7 b", "8", "8 a")
+    assert compute_item_labels(subordinate[:4], ["7", "7 a", "", "7 a 1"]) == ("7", "7 a", "7 a 2", "7 a 1")
+
+
 def test_a_new_item_never_takes_a_letter_that_was_sent():
     assert compute_item_labels(NOT_SUBORDINATE[:4], ["4", "", "4 a", ""]) == ("4", "4 b", "4 a", "4 c")
 
