@@ -13,13 +13,13 @@ from app.funding.preparation.routes import agenda, assigning, by_link, group_mee
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import leavers
 from app.funding.preparation.services import rounds as round_services
-from app.funding.preparation.services.briefs import renew_briefs
+from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
 from app.funding.preparation.services.handover import attach_report
 from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
-from app.meetings.agenda.services import annex_offers, matter_taken_up, summons_leaving
+from app.meetings.agenda.services import annex_offers, matter_taken_up, outdated_annexes, summons_leaving
 
 
 def init_app(app: Flask) -> None:
@@ -38,5 +38,6 @@ def init_app(app: Flask) -> None:
     register.recusal_hints.subscribe(round_services.map_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
+    outdated_annexes.subscribe(list_outdated_briefs)
     summons_leaving.subscribe(renew_briefs)
     outgoing_files.subscribe(select_attached_file_ids)

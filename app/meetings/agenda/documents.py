@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from datetime import time
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -32,12 +32,14 @@ HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gälle
 _PUBLIC_MEETING_NOTICE = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
 
 
-def build_summons_context(session: Session, meeting: Meeting, previous_summons: Summons | None) -> Context:
+def build_summons_context(
+    session: Session, meeting: Meeting, previous_summons: Summons | None, outdated: Container[str] = ()
+) -> Context:
     """Build the context for the summons template (KALLELSE) from the current meeting.
 
     With ``previous_summons`` it is a revised summons, and the differences are marked. Each item
     also has its ``id``, for comparing with the next revision, and the extra fields that the web
-    page shows.
+    page shows. Annexes whose checksums are ``outdated`` count as changed.
     """
     association = organisation_queries.get_association(session)
     charter = organisation_queries.get_charter(session)
@@ -71,12 +73,13 @@ def build_summons_context(session: Session, meeting: Meeting, previous_summons: 
         context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.announced_details}".strip()
     if previous_summons and (previous_context := previous_summons.data):
         is_old_secret = bool(secrecy.map_file_grounds(session, [db.require(previous_summons.file_version).sha256]))
-        marks = changes.mark_changes(previous_context, context)
+        leaving_context = changes.forget_checksums(context, outdated)
+        marks = changes.mark_changes(previous_context, leaving_context)
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
         told_context = {**previous_context, "tid": _add_undone_notices(session, meeting, previous_context["tid"])}
-        context["andringar"] = changes.describe_changes(told_context, context, is_old_secret=is_old_secret)
+        context["andringar"] = changes.describe_changes(told_context, leaving_context, is_old_secret=is_old_secret)
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context

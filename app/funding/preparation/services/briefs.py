@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -104,15 +104,33 @@ def find_sent_brief(session: Session, application: Application) -> FileVersion |
     return placed_queries.find_sent_brief(session, sent_item) if sent_item else None
 
 
-def renew_attached_brief(session: Session, actor: Actor | None, application: Application, item: AgendaItem) -> None:
-    """Make an item's brief anew, if it has one and that would say anything else today."""
+class _OutdatedBrief(NamedTuple):
+    attached: FileVersion
+    present_context: Context
+
+
+def _find_outdated_brief(session: Session, application: Application, item: AgendaItem) -> _OutdatedBrief | None:
     attached = placed_queries.find_attached_brief(session, item.id)
     stored = attached and queries.find_stored_brief(session, application.case_id or 0)
     if attached is None or stored is None or attached.document_id != stored.document_id:
-        return
+        return None
     context = build_brief(session, application)
-    if not _says_the_same(attached, context):
-        brief = _store_brief(session, actor, application, context)
+    return None if _says_the_same(attached, context) else _OutdatedBrief(attached, context)
+
+
+def list_outdated_briefs(session: Session, meeting: Meeting) -> list[str]:
+    """List the checksums of the briefs that ``renew_briefs`` would make anew."""
+    return [
+        outdated.attached.sha256
+        for item, application in placed_queries.list_application_items(session, meeting.id)
+        if (outdated := _find_outdated_brief(session, application, item))
+    ]
+
+
+def renew_attached_brief(session: Session, actor: Actor | None, application: Application, item: AgendaItem) -> None:
+    """Make an item's brief anew, if it has one and that would say anything else today."""
+    if outdated := _find_outdated_brief(session, application, item):
+        brief = _store_brief(session, actor, application, outdated.present_context)
         papers = [("Beredningsunderlag", brief.id, "")]
         attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 

@@ -1,6 +1,6 @@
 """Describe in Swedish what a revised summons changes (rule SUM). Pure, on frozen contexts."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from typing import Any
 
 from app.kernel.text.swedish import join_words
@@ -57,6 +57,15 @@ def only_convened_changed(old: Context, new: Context) -> bool:
     # The new one may also take back something that was told between the two.
     sentences = {*describe_changes(old, new), *new.get("andringar", ())}
     return same_convener and sentences == set(_describe_convened_changes(old, new))
+
+
+def forget_checksums(context: Context, checksums: Container[str]) -> Context:
+    """Return a summons that compares as it will once the items' annexes with these checksums are made anew."""
+
+    def forget(annex: Mapping[str, str]) -> Mapping[str, str]:
+        return {**annex, "sha256": ""} if annex["sha256"] in checksums else annex
+
+    return {**context, "arenden": [{**item, "bilagor": [*map(forget, item["bilagor"])]} for item in context["arenden"]]}
 
 
 def has_removed_items(old: Context, new: Context) -> bool:

@@ -24,7 +24,7 @@ from app.kernel.mail import statuses
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.text.notes import Note
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import documents, domain, queries, services
+from app.meetings.agenda import domain, queries, services
 from app.meetings.agenda.domain import changes, journey, replying
 from app.meetings.agenda.domain.withdrawing import hide_withdrawn_titles
 from app.meetings.agenda.forms import SendForm
@@ -166,9 +166,7 @@ def _build_send_form(meeting: Meeting) -> SendForm:
     If the summons has been sent since the page was shown, the submitted version is accepted.
     """
     session = db.session()
-    context = documents.build_summons_context(
-        session, meeting, queries.find_last_summons_with_document(session, meeting.id)
-    )
+    context = summoning.build_draft_context(session, meeting)
     form = SendForm(version=editing.content_version(context))
     newest = sending.find_last_summons(session, meeting.id)
     if newest and newest.version > (form.after_version.data or 0):
@@ -181,7 +179,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     session = db.session()
     newest = sending.find_last_summons(session, meeting.id)
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
-    context = documents.build_summons_context(session, meeting, previous_summons)
+    context, renewed_annexes = summoning.build_draft(session, meeting, previous_summons)
     changed = previous_summons is None or bool(context["andringar"])
     summons_days = organisation_queries.get_charter(session).summons_days
     whole = sending.load_meeting_whole(session, meeting)
@@ -234,6 +232,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         context=previous_summons.data if previous_summons and not changed else context,
         before=previous_summons,
         changed=changed,
+        renewed_annexes=renewed_annexes,
         awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
         last_day=domain.last_summons_day(meeting.day, summons_days),

@@ -28,6 +28,7 @@ from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
 from app.meetings.agenda.services.summoning import (
     build_draft_context,
+    outdated_annexes,
     render_draft_summons,
     summons_leaving,
     summons_sent,

@@ -52,6 +52,9 @@ if TYPE_CHECKING:
 summons_leaving: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called just before a summons is frozen, to renew the annexes that Klubba has made."""
 
+outdated_annexes: Hook[[Session, Meeting], list[str]] = Hook()
+"""Answers with the checksums of the annexes that ``summons_leaving`` would renew."""
+
 summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when a summons, a revised one or a cancellation has been sent, here or outside."""
 
@@ -166,8 +169,7 @@ def send_summons(
     context = documents.build_summons_context(session, meeting, previous_summons)
     if previous_summons and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
-    # A summons that only adds or removes people goes to them alone, so its papers must stay.
-    if previous_summons is None or not changes.only_convened_changed(previous_summons.data, context):
+    if _renews_annexes(previous_summons, context):
         unseen_files = _renew_annexes(session, actor, meeting, unseen_files)
         context = documents.build_summons_context(session, meeting, previous_summons)
     convened = sending.load_convened(session, meeting)
@@ -223,6 +225,11 @@ def _register_own_lines(
         sources=[(summons, "")],
         is_public=True,
     )
+
+
+def _renews_annexes(previous_summons: Summons | None, context: Mapping[str, Any]) -> bool:
+    """A summons that only adds or removes people goes to them alone, so its papers must stay."""
+    return previous_summons is None or not changes.only_convened_changed(previous_summons.data, context)
 
 
 def _renew_annexes(session: Session, actor: Actor | None, meeting: Meeting, unseen_files: Collection[str]) -> set[str]:
@@ -413,11 +420,28 @@ def _send_to_recipients(
     session.flush()
 
 
+class Draft(NamedTuple):
+    """The template context that a summons would be sent with, and the annexes that a revised one would renew."""
+
+    context: dict[str, Any]
+    renewed_annexes: Sequence[str] = ()
+
+
+def build_draft(session: Session, meeting: Meeting, previous_summons: Summons | None) -> Draft:
+    """Return the summons as it would be sent today, with the changes that the sending itself makes."""
+    context = documents.build_summons_context(session, meeting, previous_summons)
+    if not context["andringar"] or not _renews_annexes(previous_summons, context):
+        return Draft(context)
+    outdated = {sha256 for checksums in outdated_annexes(session, meeting) for sha256 in checksums}
+    if not outdated:
+        return Draft(context)
+    names = [annex["text"] for item in context["arenden"] for annex in item["bilagor"] if annex["sha256"] in outdated]
+    return Draft(documents.build_summons_context(session, meeting, previous_summons, outdated), names)
+
+
 def build_draft_context(session: Session, meeting: Meeting) -> dict[str, Any]:
     """Return the template context that the summons would have today; nothing is stored."""
-    return documents.build_summons_context(
-        session, meeting, queries.find_last_summons_with_document(session, meeting.id)
-    )
+    return build_draft(session, meeting, queries.find_last_summons_with_document(session, meeting.id)).context
 
 
 def render_draft_summons(session: Session, meeting: Meeting) -> Rendered:

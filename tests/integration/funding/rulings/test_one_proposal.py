@@ -8,6 +8,7 @@ from pathlib import Path
 
 import docx
 import pytest
+from sqlalchemy import select
 
 import app
 from app.association.organisation.domain import BodyKind
@@ -25,7 +26,7 @@ from app.funding.rulings.queries.frame import load_frame_facts
 from app.funding.rulings.services import following, letters
 from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries import list_items_about_case
+from app.meetings.agenda.queries import find_last_summons_with_document, list_items_about_case
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from tests.factories import board, cycle
@@ -311,6 +312,29 @@ def test_only_the_gate_writes_a_proposal():
                 callers[function.name] = any("follow_proposal(" in call for call in calls)
 
     assert callers == {"save_proposal": True, "_propose_again": False}  # a tabled matter has left its agenda
+
+
+@pytest.mark.parametrize("is_outdated", [True, False])
+def test_the_page_of_a_revised_summons_lists_the_changes_that_are_sent(db_session, world, office, is_outdated):
+    meeting = create_meeting(db_session, world)
+    item = get_item(db_session, place(db_session, world, meeting, 140_000))
+    send_summons(db_session, world, meeting)
+    if is_outdated:
+        db_session.scalars(select(FundFrame)).one().ore = 500_000 * KR
+    agenda.add_item(db_session, actor=None, meeting=meeting, heading="Hyran", clauses=["betala hyran"])
+    url = f"/sammantraden/{meeting.day.slug}/kallelse"
+
+    page = office.get(url)
+    draft = summoning.build_draft_context(db_session, meeting)
+    assert office.post(url, data=page.form() | {"late_accepted": "y"}).status_code == 303
+
+    sent = find_last_summons_with_document(db_session, meeting.id).data
+    renewed = [f"Ärende {item.sent_as}, {item.heading}: bilagorna är ändrade."] * is_outdated
+    assert draft["andringar"] == sent["andringar"] == [*renewed, f"Ärende {item.sent_as} a, Hyran, är nytt."]
+    assert [row["andrad"] for row in draft["arenden"]] == [row["andrad"] for row in sent["arenden"]]
+    assert [line.text_content() for line in page.tree.xpath("//*[@class='document-change']//li")] == sent["andringar"]
+    assert ("Klubba gör om en bilaga när du skickar" in page.words) is is_outdated
+    assert [title.text for title in page.tree.find_class("document-title")] == ["Kallelse till styrelsens sammanträde"]
 
 
 def test_the_senders_reason_does_not_release_what_is_new_in_a_brief_made_at_the_sending(db_session, world):
