@@ -107,8 +107,8 @@ def nowrap_numbers(text: str | None) -> Markup:
 
 
 def nowrap_spans(label: str) -> Markup:
-    """Keep "§§ 57–70" on one line in a button. The outer element keeps the label one item of the button's flexbox."""
-    html = re.sub(r"§+ \d[\d–/]*,?", r'<span class="nowrap">\g<0></span>', str(escape(label)))
+    """Keep each span of "§§ 1–4, 6–13" on one line. The outer element keeps a button's label one flex item."""
+    html = re.sub(r"(?:§+ |(?<=, ))\d[\d–/]*,?", r'<span class="nowrap">\g<0></span>', str(escape(label)))
     return Markup(f"<span>{html}</span>")  # noqa: S704 -- escaped above
 
 

@@ -255,9 +255,8 @@ def approve(day: date, number: int | None = None) -> ViewResponse:
     authorize(ATTEST_MINUTES, version)
     form = ApproveForm()
     if form.run_on_submit(services.sign_in_tool, version_id=version.id):
-        document_name = "protokollet" if number is None else "paragrafen"
         return flash_and_redirect(
-            f"Du har justerat {document_name}.", _endpoint_after_signing(version), **build_url_values(day, number)
+            _describe_signing(version), _endpoint_after_signing(version), **build_url_values(day, number)
         )
     return render_signing_page(get_readable_version(day, number), form)
 
@@ -282,11 +281,18 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
         new_app.forget_secret()
         return render_template(
             "meetings/signing/first_signed.html",
-            message=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
+            message=_describe_signing(version),
             codes=codes,
             onward=url_for(_endpoint_after_signing(version), **build_url_values(day, number)),
         )
     return render_signing_page(get_readable_version(day, number), form)
+
+
+def _describe_signing(version: MinutesVersion) -> str:
+    is_whole = version.paragraph_id is None
+    if version.waiting:
+        return f"Du har justerat {'protokollet' if is_whole else 'paragrafen'}."
+    return f"{'Protokollet är justerat' if is_whole else 'Paragrafen är justerad'}. Din underskrift var den sista."
 
 
 def _endpoint_after_signing(version: MinutesVersion) -> str:

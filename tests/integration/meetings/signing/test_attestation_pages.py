@@ -5,7 +5,9 @@ from __future__ import annotations
 from datetime import date
 from io import BytesIO
 
+import docx
 import pytest
+from flask import render_template_string
 from sqlalchemy import select
 
 from app.association.organisation.models import Seat
@@ -91,6 +93,33 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(db_se
     assert refused.status_code == 422
     assert "någon har ändrat det, eller så har Klubba uppdaterats." in refused.words
     assert again.status_code == 303
+
+
+def test_the_last_signer_reads_the_title_and_the_posting_and_is_told_that_it_is_done(db_session, world, as_user, clock):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    *others, last = cycle.signers(world)
+    for user in others:
+        cycle.sign(db_session, meeting, version, user)
+    credentials = build_signing_credentials(db_session, last, PASSWORD)
+    signer = as_user(last)
+
+    page = signer.get(f"{DAY}/justering")
+    done = signer.post(f"{DAY}/justering", data=page.form() | credentials)
+
+    (title,) = page.tree.find_class("document-title")
+    assert title.text == "Protokoll från styrelsens sammanträde den 18 november 2016"
+    word = docx.Document(BytesIO(files.read_content(version.file_version)))
+    (sentence,) = (text for text in word.element.xpath("//w:t/text()") if text.startswith("Justeringen av protokollet"))
+    assert sentence in page.words
+    assert "Protokollet är justerat. Din underskrift var den sista." in signer.get(done.location).words
+
+
+def test_the_attendance_table_keeps_each_span_whole(app):
+    source = '{% from "documents/kinds/_parts.html" import present %}{{ present(d) }}'
+    with app.test_request_context():
+        html = render_template_string(source, d={"beslutande": [{"namn": "Ingrid", "paragrafer": "§§ 1–4, 6–13"}]})
+
+    assert '<span class="nowrap">§§ 1–4,</span> <span class="nowrap">6–13</span>' in html
 
 
 def test_a_signer_finds_the_task_reads_and_signs_with_the_password(db_session, world, as_user, clock):
