@@ -165,8 +165,8 @@ class Accrual:
     reported_to: date | None
     overspent: int = 0  # used beyond the grant
     claimed: int = 0  # for the year, whenever, and not repaid by 31 December
-    claimed_later: int = 0  # of that, what was claimed after 31 December
-    claimed_earlier: int = 0  # the same for earlier years, claimed by 31 December
+    claimed_earlier: int = 0  # the same for earlier years
+    claimed_later: int = 0  # of those two, what was claimed after 31 December
     claimed_for_no_year: int = 0
     requested: int = 0  # for the year, whenever, and not paid by 31 December
     waived: int = 0  # part of the cost
@@ -234,20 +234,22 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
     """Yield each initiative that has money for a year, an advance or a claim. ``entries`` are of all years."""
     last_day = date(year, 12, 31)
     ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, last_day)
-    activities = {*ledger.list_activities(year), *at_year_end.list_activities_at(Stage.CLAIMED)}
+    with_claims = ledger.list_activities_at(Stage.CLAIMED) | at_year_end.list_activities_at(Stage.CLAIMED)
+    activities = {*ledger.list_activities(year), *with_claims}
     for activity in sorted(activities, key=lambda activity: activity.sort_key):
         paid_by_year = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
         used = ledger.amount(Measure.USED, year, activity)
         claimed = ledger.receivable(year, activity, last_day)
-        claims = ledger.list_at(Stage.CLAIMED, activity, year)
+        claims = [claim for claim in ledger.list_at(Stage.CLAIMED, activity) if UNKNOWN_YEAR != claim.year <= year]
         claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
         returns = ledger.list_at(Stage.RETURNED, activity, year)
         has_grant = ledger.committed(year, activity) or any(
             entry.claim_id and entry.day and entry.day > last_day for entry in returns
         )
-        earlier_years = {entry.year for entry in at_year_end.list_at(Stage.CLAIMED, activity)} - {UNKNOWN_YEAR}
-        claimed_earlier = sum(at_year_end.receivable(other, activity) for other in earlier_years if other < year)
+        ever_claimed = (*claims, *at_year_end.list_at(Stage.CLAIMED, activity))
+        earlier_years = {claim.year for claim in ever_claimed} - {UNKNOWN_YEAR}
+        claimed_earlier = sum(ledger.receivable(other, activity, last_day) for other in earlier_years if other < year)
         if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
             cost = (
                 compute_year_cost(ledger, year, activity)
@@ -263,7 +265,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
                 ledger.reported_to(year, activity),
                 overspent=cost.overspent if cost else 0,
                 claimed=claimed,
-                claimed_later=min(claimed_later, claimed),
+                claimed_later=min(claimed_later, claimed + claimed_earlier),
                 claimed_earlier=claimed_earlier,
                 claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
                 requested=ledger.unpaid(year, activity, last_day),

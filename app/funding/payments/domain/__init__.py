@@ -155,7 +155,7 @@ DEFINITE_ENTRY_WORDS = {  # by the name of an entry that can be voided
     "Återkrav": "återkravet",
     "Eftergift": "eftergiften",
 }
-_HIGHEST_VAT_PERCENT = 25
+HIGHEST_VAT_PERCENT = 25
 GIROS = {"Bankgiro": parse_bankgiro, "Plusgiro": parse_plusgiro}
 
 
@@ -175,7 +175,7 @@ class RequestContent:
 
 def validate_vat(vat_ore: int, net_ore: int) -> None:
     """Refuse more moms than the highest rate gives, rounded up to whole kronor."""
-    max_vat = -(-net_ore * _HIGHEST_VAT_PERCENT // 100_00) * 100
+    max_vat = -(-net_ore * HIGHEST_VAT_PERCENT // 100_00) * 100
     if not 0 <= vat_ore <= max_vat:
         raise DomainError("payment.vat", field="vat", most=format_kronor(max_vat))
 
@@ -284,6 +284,10 @@ SENTENCES = {
         "{amount} är varken återkrävt eller efterskänkt. Återkräv hela beloppet, eller efterskänk resten först."
     ),
     "payment.waiver_amount": "Skriv ett belopp över noll och högst {most}, som inte är återkrävt.",
+    "payment.move_waived": (
+        "{line}: {amount} av det du flyttar är redan utbetalt och efterskänkt. Flytten skulle göra det till en skuld. "
+        "Makulera eftergiften på insatsens sida Ekonomi först, om det är meningen."
+    ),
     "payment.waiver_groundless": (
         "{line}: {amount} är efterskänkt men skulle inte längre vara utbetalt för mycket. "
         "Makulera eftergiften på insatsens sida Ekonomi först."

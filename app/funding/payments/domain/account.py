@@ -95,14 +95,29 @@ class LineAccount:
         return max(self.excess - self.waived, 0)
 
     @property
+    def waived_excess(self) -> int:
+        """The excess that the owner may keep. A waiver beyond it has no effect."""
+        return min(self.waived, self.excess)
+
+    @property
+    def waived_overdraft(self) -> int:
+        """What is paid above the grant, and waived."""
+        return min(self.waived, max(self.paid - self.in_force, 0))
+
+    @property
+    def charged(self) -> int:
+        """The amount that uses up the grant. What is waived above it takes nothing from other lines or years."""
+        return self.taken + self.released - self.waived_overdraft
+
+    @property
     def spare(self) -> int:
         """The amount that was never paid and can no longer be requested."""
         return max(self.free - self.left, 0)
 
     @property
     def overspent(self) -> int:
-        """The amount that the final report shows as used beyond what was granted."""
-        return max((self.used or 0) - self.granted, 0)
+        """The amount that the final report shows as used beyond what was granted or waived."""
+        return max((self.used or 0) - self.granted - self.waived_overdraft, 0)
 
     @property
     def used_of_released(self) -> int:
@@ -163,7 +178,7 @@ class Account:
     def compute_room(self, year: int) -> int:
         """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
         decided = sum(ore for (_, grant_year), ore in self.grants.items() if grant_year == year)
-        return max(decided - sum(line.taken + line.released for line in self.list_year_lines(year)), 0)
+        return max(decided - sum(line.charged for line in self.list_year_lines(year)), 0)
 
     def compute_requestable(self, year: int) -> int:
         """Return the öre that can be requested for one year."""
@@ -240,6 +255,11 @@ class Account:
             for ore in [amounts.get(line.key, 0)]
         ]
         return replace(self, lines=lines)
+
+    def with_move(self, source: Key, target: Key, ore: int) -> Self:
+        """Return a copy of the account with budget moved, and nothing that is paid."""
+        change = {source: -ore, target: ore}
+        return replace(self, lines=[replace(line, moved=line.moved + change.get(line.key, 0)) for line in self.lines])
 
     def with_usage(self, used: Mapping[Key, int]) -> Self:
         """Return a copy of the account that treats the reported usage as final."""
@@ -337,7 +357,8 @@ def allocate_to_grants(account: Account, amounts: Mapping[Key, int]) -> list[Gra
     Any shortfall, as after a move, comes from the year's other decisions.
     """
     room, unallocated = Counter(account.grants), dict(amounts)
-    for part in account.parts:
+    waived_parts = allocate_repayment(account, {line.key: line.waived_overdraft for line in account.lines})
+    for part in (*account.parts, *waived_parts):
         room[part.application_id, part.key.year] -= part.ore
     parts = []
     for own_only, key in product((True, False), amounts):
@@ -411,11 +432,11 @@ class Due(NamedTuple):
 def compute_due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
     """Return the amount that the payment plan lets the owner request by now."""
     planned_so_far = [(day, ore) for day, ore in plan if day <= today + REQUEST_LEAD_TIME]
-    ore, first_day = -sum(line.taken + line.released for line in account.lines), None
+    ore, first_day = -sum(line.charged for line in account.lines), None
     agreed = [(year, sum(line.agreed for line in account.list_year_lines(year))) for year in account.years]
     # What a year can no longer pay of its part of the plan is not taken from the next one.
     for year, share in _allocate_in_order(sum(planned for _, planned in planned_so_far), agreed):
-        spent = sum(line.taken + line.released for line in account.list_year_lines(year))
+        spent = sum(line.charged for line in account.list_year_lines(year))
         ore -= max(share - spent - account.compute_requestable(year), 0)
     for day, planned in planned_so_far:
         ore += planned
@@ -485,18 +506,42 @@ def validate_move(account: Account, source: Key, target: Key, ore: int, percent:
         raise DomainError("payment.move_limit", field="amount", year=year, **details)
 
 
+def _compute_replaced_waiver(account: Account, source: Key, target: Key, ore: int) -> int:
+    """Return the waived öre on the target that a move grants instead."""
+    moved = account.with_move(source, target, ore)
+    return account.get_line(target).waived_excess - moved.get_line(target).waived_excess
+
+
 def compute_rebooking(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
-    """Return the paid parts that follow a move: unused money, or what the line lacks."""
+    """Return the paid parts that follow a move: unused money, or what the line lacks.
+
+    None follow the part that replaces a waiver, since the target has that money already.
+    """
     line = account.get_line(source)
-    reversed_parts = allocate_repayment(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
+    following = max(ore - max(line.free, 0), min(ore, line.owed))
+    most = ore - _compute_replaced_waiver(account, source, target, ore)
+    reversed_parts = allocate_repayment(account, {source: min(following, most)})
     return [*reversed_parts, *(GrantedPart(target, part.application_id, -part.ore) for part in reversed_parts)]
+
+
+def compute_waivers_lost(account: Account, source: Key, target: Key, ore: int) -> Counter[Key]:
+    """Return the waived öre per line that a move leaves without ground. Refuse one that makes a debt of them."""
+    moved = account.with_move(source, target, ore)
+    rebooked = moved.with_parts_paid(compute_rebooking(account, source, target, ore))
+    lost = Counter[Key]()
+    for stages in zip(account.lines, moved.lines, rebooked.lines, strict=True):
+        lost[stages[0].key] = stages[0].waived - min(line.waived_excess for line in stages)
+    owed = sum(replace(line, waived=line.waived - lost[line.key]).owed for line in rebooked.lines)
+    if owed > account.owed and (replaced := _compute_replaced_waiver(account, source, target, ore)):
+        raise DomainError("payment.move_waived", field="target", line=target, amount=format_kronor(replaced))
+    return +lost
 
 
 def compute_advance_rebooking(account: Account, application_id: int) -> list[GrantedPart]:
     """Return the paid parts to rebook from lines that a decision lowered to those it raised."""
     targets = [key for raising_id, key in account.raised if raising_id == application_id]
     room = [min(account.raised[application_id, key], account.get_line(key).free) for key in targets]
-    overdrawn = {line.key: min(-line.free, line.paid) for line in account.lines}
+    overdrawn = {line.key: min(-line.free - line.waived_overdraft, line.paid) for line in account.lines}
     parts = []
     for reversed_part in allocate_repayment(account, overdrawn):
         year_targets = [(index, room[index]) for index, key in enumerate(targets) if key.year == reversed_part.key.year]
@@ -513,9 +558,7 @@ def compute_committed(account: Account) -> dict[Key, int]:
     """
     years_with_payments = {line.key.year for line in account.lines if line.taken}
     return {
-        line.key: ore
-        for line in account.lines
-        if line.key.year in years_with_payments and (ore := line.taken + line.released) > 0
+        line.key: ore for line in account.lines if line.key.year in years_with_payments and (ore := line.charged) > 0
     }
 
 

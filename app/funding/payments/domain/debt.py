@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from app.funding.payments.domain.account import Account, GrantedPart, Key, compute_set_off
 from app.kernel.core.errors import DomainError
-from app.kernel.core.money import format_kronor
+from app.kernel.core.money import format_kronor, sum_by_key
 
 
 class OpenClaim(NamedTuple):
@@ -36,7 +36,7 @@ class Debt:
 
     @property
     def waived(self) -> int:
-        return sum(line.excess - line.owed for line in self.account.lines)
+        return sum(line.waived_excess for line in self.account.lines)
 
     @property
     def unclaimed(self) -> int:
@@ -45,12 +45,17 @@ class Debt:
 
     @property
     def claimed_by_line(self) -> Counter[Key]:
-        """What the open claims will pay off of each line's debt."""
+        """What the open claims will pay off of each line's debt. Within a year, disallowed costs go first."""
         owed = Counter({line.key: line.owed for line in self.account.lines})
         covered = Counter[Key]()
         for claim in self.claims:
             covered += _take(claim.ore, owed - covered, claim.years)
-        return covered
+        refused = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
+        shares = Counter[Key]()
+        for year, ore in sum_by_key((key.year, ore) for key, ore in covered.items()).items():
+            first = _take(ore, {key: most for key, most in refused.items() if key.year == year})
+            shares += first + _take(ore - first.total(), owed - first, [year])
+        return shares
 
     @property
     def after_claims(self) -> Account:

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from datetime import date
 from typing import NamedTuple, Protocol
 
-from app.funding.payments.domain import validate_vat
+from app.funding.payments.domain import HIGHEST_VAT_PERCENT, validate_vat
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
@@ -56,6 +56,11 @@ def validate_returned_vat(vat_ore: int, net_ore: int, payments: Iterable[Transfe
     paid_vat = sum_paid(payments).vat_ore
     if vat_ore > paid_vat:
         raise DomainError("payment.vat_not_paid", field="vat", paid=format_kronor(paid_vat))
+
+
+def compute_vat_share(ore: int, paid: PaidSums) -> int:
+    """Return the moms on a part of what is paid, in proportion and at most at the highest rate."""
+    return min(paid.vat_ore * ore // paid.ore, ore * HIGHEST_VAT_PERCENT // 100) if min(ore, paid.ore) > 0 else 0
 
 
 def carry_over_vat(vat_ore: int, claimed_ore: int, new_ore: int) -> int:

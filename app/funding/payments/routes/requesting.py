@@ -431,7 +431,7 @@ def _iter_payee_warnings(session: Session, actor: Actor, payment_request: Paymen
                 "till någon annan om du är jävig."
             )
     for claim in queries.list_outstanding_claims(session, initiative):
-        yield f"Insatsägaren har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
+        yield f"Insatsägaren har {claim.amount_words} kvar att betala tillbaka."
 
 
 def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:

@@ -36,7 +36,7 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.payments.queries import debts
-from app.funding.payments.services.waivers import lower_groundless_waivers
+from app.funding.payments.services.waivers import lower_groundless_waivers, lower_waivers
 from app.funding.reports import services as report_services
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -120,12 +120,13 @@ def _require_no_offered_agreement(session: Session, initiative: Initiative) -> N
 def move_between_lines(session: Session, entry: Adjustment, *, source: Key, target: Key, ore: int) -> None:
     """Move money between two costs of a year and e-mail the owner (rule MOVE).
 
-    Paid money that follows the move is rebooked. Raises DomainError beyond the limit, or while a
-    change's agreement awaits signing.
+    Paid money that follows the move is rebooked, and a waiver that it replaces is lowered. Raises
+    DomainError beyond the limit, or while a change's agreement awaits signing.
     """
     account = _lock_and_load_account(session, entry)
     _require_no_offered_agreement(session, entry.initiative)
     rules.validate_move(account, source, target, ore, organisation.get_charter(session).move_percent)
+    waivers_lost = rules.compute_waivers_lost(account, source, target, ore)
     payment_id = None
     if parts := rules.compute_rebooking(account, source, target, ore):
         kind, columns = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
@@ -141,6 +142,7 @@ def move_between_lines(session: Session, entry: Adjustment, *, source: Key, targ
         note=entry.note,
     )
     notifications.queue_to_owner(session, entry.initiative, email)
+    lower_waivers(session, entry.initiative, waivers_lost)
 
 
 def release_to_frame(session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int]) -> None:

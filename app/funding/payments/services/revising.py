@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -13,7 +13,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.payments import domain, notifications, queries, services
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.vat import carry_over_vat
+from app.funding.payments.domain.vat import carry_over_vat, compute_vat_share, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.services import adjusting, waivers
 from app.kernel.core import clock
@@ -110,6 +110,15 @@ def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative
         notifications.queue_to_payees(session, request, email)
 
 
+def _compute_added_vat(
+    session: Session, initiative: Initiative, added_ore: int, years: Collection[int], claimed_vat: int
+) -> int:
+    """Return the moms on what a claim grows by, as on those years' payments, and within what the owner holds."""
+    payments = queries.list_payments(session, initiative)
+    for_years = sum_paid(payment for payment in payments if any(part.year in years for part in payment.parts))
+    return max(min(compute_vat_share(added_ore, for_years), sum_paid(payments).vat_ore - claimed_vat), 0)
+
+
 def _update_claim(session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str) -> None:
     """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
@@ -134,13 +143,14 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
     if ore:
         replaced = [(part.year, part.ore) for claim in open_claims for part in claim.years]
         years = rules.allocate_claim(account, ore, replaced)
+        added_vat = _compute_added_vat(session, initiative, ore - claimed, years, vat_ore)
         disallowed = open_claims[0].unpaid_disallowed if open_claims else {}
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,
             ore=ore,
-            vat_ore=vat_ore or None,
+            vat_ore=vat_ore + added_vat or None,
             giro=queries.get_association_giro(session),
-            note=reason,
+            note=f"{reason} Momsen är beräknad i proportion till det utbetalda." if added_vat else reason,
             made_on=today,
             due_on=today + domain.TIME_TO_REPAY,
             years=[

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.funding.payments import notifications, queries, services
+from app.funding.payments.domain.account import Key
 from app.funding.payments.models import Waiver
 from app.funding.payments.queries import debts
 from app.kernel.core import clock
@@ -20,19 +23,24 @@ if TYPE_CHECKING:
 
 
 def lower_groundless_waivers(session: Session, initiative: Initiative) -> None:
-    """Void what is waived beyond each line's debt, the latest waiver first, and e-mail the owner.
+    """Void what is waived beyond each line's debt.
 
-    It runs after a decision, and before a decision or a report: a repayment or a move may have taken the debt away.
+    It runs after a decision, and before a decision or a report: a repayment may have taken the debt away.
     """
     if not queries.list_waivers(session, initiative):
         return
     queries.lock_initiative(session, initiative)
-    groundless = debts.map_groundless_waivers(session, initiative)
-    if not groundless:
+    lower_waivers(session, initiative, debts.map_groundless_waivers(session, initiative))
+
+
+def lower_waivers(session: Session, initiative: Initiative, amounts: Mapping[Key, int]) -> None:
+    """Void this much of each line's waivers, the latest first, and e-mail the owner."""
+    if not amounts:
         return
-    amount = format_kronor(sum(groundless.values()))
+    groundless = Counter(amounts)
+    ore = groundless.total()
     for waiver in reversed(queries.list_waivers(session, initiative)):
-        overlap = min(groundless.get(waiver.key, 0), waiver.ore)
+        overlap = min(groundless[waiver.key], waiver.ore)
         if waiver.struck_on or not overlap:
             continue
         groundless[waiver.key] -= overlap
@@ -49,14 +57,9 @@ def lower_groundless_waivers(session: Session, initiative: Initiative) -> None:
                     made_by=audit_log.SYSTEM_NAME,
                 )
             )
-    log_text = f"minskade det efterskänkta med {amount}, som inte längre är utbetalt för mycket"
+    log_text = f"minskade det efterskänkta med {format_kronor(ore)}, som inte längre är utbetalt för mycket"
     services.record_account_change(session, None, initiative, "struck", log_text)
-    email = render_email(
-        "funding/payments/email/entry_voided.txt",
-        initiative=initiative,
-        entry=f"{amount} av det efterskänkta",
-        note="Beloppet är inte längre utbetalt för mycket, så eftergiften behövs inte. Det här är inget återkrav.",
-    )
+    email = render_email("funding/payments/email/waiver_lowered.txt", initiative=initiative, ore=ore)
     notifications.queue_to_owner(session, initiative, email)
 
 

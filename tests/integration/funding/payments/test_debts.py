@@ -211,7 +211,7 @@ def test_paid_money_needs_its_final_report(db_session, clock):
 def regrant(session, application, kronor, paragraph=None):
     """Revise the grant of 100 000 kr, so that staff gets this much."""
     lines = list_applied_lines(session, application.id)
-    amounts = {(2017, line.position): line.years[2017] for line in lines}
+    amounts = {(year, line.position): ore for line in lines for year, ore in line.years.items()}
     amounts[2017, lines[0].position] -= (80_000 - kronor) * KR
     kind = DecisionKind.GRANT if kronor == 80_000 else DecisionKind.GRANT_IN_PART
     revise(session, application, Ruling(kind, amounts, reasons="Fel belopp"), paragraph)
@@ -239,7 +239,7 @@ def test_a_waiver_follows_the_decision_that_takes_its_debt_away(db_session, cloc
     with cashier.effects() as effects:
         regrant(cashier.session, cashier.agreement.application, granted, paragraph)
 
-    assert (list_waived(cashier), effects.mail.count("En post är makulerad")) == (waived, 1)
+    assert (list_waived(cashier), effects.mail.count("Ett belopp behöver inte längre efterskänkas")) == (waived, 1)
     cashier.accept_final_report(67_000, 20_000)
     assert debts.sum_unclaimed(db_session, cashier.initiative) == (13_000 - sum(waived)) * KR
     (accrual,) = list_accruals(2017, read_cost_entries(db_session, 2017))

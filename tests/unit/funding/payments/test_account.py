@@ -17,7 +17,7 @@ from app.funding.payments.domain import (
 )
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
-from app.funding.payments.domain.debt import Debt
+from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.kernel.core.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)
@@ -183,3 +183,18 @@ def test_disallowed_costs_fall_first_on_the_year_where_more_is_claimed_than_is_o
     allocated = rules.allocate_disallowed(rules.Account(lines, {}), {2017: 10, 2018: 30}, ore)
 
     assert allocated == expected
+
+
+def test_a_claim_covers_the_costs_that_are_not_accepted_before_unused_money():
+    lines = [LineAccount(STAFF, 800, paid=800, used=700), LineAccount(RENT, 200, paid=200, used=150, disallowed=20)]
+
+    debt = Debt(Account(lines, {(1, 2017): 1000}), [OpenClaim(1, 30, [2017])])
+
+    assert debt.claimed_by_line == {RENT: 20, STAFF: 10}
+
+
+def test_a_waived_advance_does_not_follow_a_change_to_another_line():
+    lines = [LineAccount(STAFF, 700, paid=800, waived=60), LineAccount(RENT, 400)]
+    money = Account(lines, {(1, 2017): 900, (2, 2017): 200}, [GrantedPart(STAFF, 1, 800)], {(2, RENT): 200})
+
+    assert rules.compute_advance_rebooking(money, 2) == [GrantedPart(STAFF, 1, -40), GrantedPart(RENT, 1, 40)]
