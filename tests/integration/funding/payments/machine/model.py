@@ -28,22 +28,27 @@ def spread(kronor, limits):
     return +shares
 
 
+def list_lines(year):
+    return [line for line in LINES if line[1] == year]
+
+
 def sum_years(by_line):
     return {year: sum(kronor for line, kronor in by_line.items() if line[1] == year) for year in YEARS}
 
 
 @dataclass
 class Model:
-    """The lists hold (day, year, kronor). After the settlement only whole years matter."""
+    """The counters are by line, and the lists hold (day, year, kronor)."""
 
+    cut: Counter = field(default_factory=Counter)
+    moved: Counter = field(default_factory=Counter)
     paid: Counter = field(default_factory=Counter)
     repaid: Counter = field(default_factory=Counter)
     released: Counter = field(default_factory=Counter)
+    waived: Counter = field(default_factory=Counter)
     payments: list = field(default_factory=list)
     claims: list = field(default_factory=list)
     repaid_claims: list = field(default_factory=list)
-    waived: Counter = field(default_factory=Counter)
-    excess_since_settlement: Counter = field(default_factory=Counter)
     report: Report | None = None
     last_day: date = LAST_DAY
     is_ended: bool = False
@@ -56,88 +61,121 @@ class Model:
     def covers(self, year):
         return self.is_final or bool(self.report and self.report.covers_to >= date(year, 12, 31))
 
+    def compute_granted(self, line):
+        return GRANTED[line] - self.cut[line] + self.moved[line]
+
+    def compute_budget(self, line):
+        return self.compute_granted(line) - self.released[line]
+
     def compute_accepted(self, line):
         if line[1] > self.last_day.year:
             return 0
         return self.report.used.get(line, 0) - self.report.refused.get(line, 0)
 
     def compute_cost(self, line):
-        return min(self.compute_accepted(line), GRANTED[line] - self.released[line])
+        return min(self.compute_accepted(line), self.compute_budget(line))
 
     def compute_limit(self, line):
         """Return the most that may have been paid on a line."""
-        year, limit = line[1], GRANTED[line] - self.released[line]
+        year, limit = line[1], self.compute_budget(line)
         if year > self.last_day.year:
             return 0
         if self.is_final or (self.covers(year) and self.report.refused.get(line)):
             limit = self.compute_cost(line)
         if year == self.last_day.year and not self.is_final:
             eve = max(FIRST_DAY, date(year, 1, 1)) - timedelta(days=1)
-            limit = min(limit, GRANTED[line] * (self.last_day - eve) // (date(year, 12, 31) - eve))
+            limit = min(limit, self.compute_granted(line) * (self.last_day - eve) // (date(year, 12, 31) - eve))
         return limit
 
     def compute_left(self, line):
         return max(self.compute_limit(line) - self.paid[line], 0)
 
+    def compute_room(self, year):
+        """Return a year's unpaid budget, less what is paid above a line's budget and not waived."""
+        unpaid = {line: self.compute_budget(line) - self.paid[line] for line in list_lines(year)}
+        return max(sum(max(rest, 0) - max(-rest - self.waived[line], 0) for line, rest in unpaid.items()), 0)
+
+    @property
+    def left_by_year(self):
+        return {year: min(self.compute_room(year), sum(map(self.compute_left, list_lines(year)))) for year in YEARS}
+
+    def compute_unpaid_refusal(self, line):
+        return max(self.report.refused.get(line, 0) - self.repaid[line], 0) if self.report else 0
+
     def compute_excess(self, line):
-        """Return what has been paid beyond the accepted cost. Until the end, unused money is an advance."""
+        """Return what is paid beyond the budget or the accepted cost. Until the end, unused money is an advance."""
+        above_budget = max(self.paid[line] - self.compute_budget(line), 0)
         if not self.covers(line[1]):
-            return 0
+            return above_budget
         excess = max(self.paid[line] - self.compute_cost(line), 0)
-        return excess if self.is_final else min(excess, max(self.report.refused.get(line, 0) - self.repaid[line], 0))
+        return excess if self.is_final else max(min(excess, self.compute_unpaid_refusal(line)), above_budget)
+
+    @property
+    def waived_in_effect(self):
+        return self.waived & Counter({line: self.compute_excess(line) for line in LINES})
 
     def sum_paid(self, year, until=date.max):
         return sum(kronor for day, paid_for, kronor in self.payments if paid_for == year and day <= until)
 
     def sum_cost(self, year):
-        return sum(self.compute_cost(line) for line in LINES if line[1] == year)
+        return sum(map(self.compute_cost, list_lines(year))) + sum_years(self.waived_in_effect)[year]
 
     def sum_claimed(self, year, repaid_until=date.max):
         claimed = sum(kronor for _, claimed_for, kronor in self.claims if claimed_for == year)
         return claimed - sum(kronor for day, of, kronor in self.repaid_claims if of == year and day <= repaid_until)
 
     @property
-    def owed_by_year(self):
-        if self.is_settled:
-            return {year: max(self.excess_since_settlement[year] - self.waived[year], 0) for year in YEARS}
-        return sum_years({line: self.compute_excess(line) for line in LINES})
+    def owed_by_line(self):
+        return Counter({line: self.compute_excess(line) for line in LINES}) - self.waived
 
     @property
     def owed(self):
-        return sum(self.owed_by_year.values())
-
-    @property
-    def coming_set_off(self):
-        """What the settlement will set off: the debt beyond the open claims, as far as money is left."""
-        is_waiting = self.is_final and not self.is_settled
-        return is_waiting * min(max(self.owed - self.claimed, 0), sum(map(self.compute_left, LINES)))
+        return self.owed_by_line.total()
 
     @property
     def claimed(self):
         return sum(map(self.sum_claimed, YEARS))
 
     @property
-    def unclaimed(self):
-        return max(self.owed - self.claimed, 0) - self.coming_set_off
+    def uncovered_by_line(self):
+        """The debt that the open claims leave. They cover their own year first, and there what is not accepted."""
+        owed = self.owed_by_line
+        beyond_claims = {year: kronor - self.sum_claimed(year) for year, kronor in sum_years(owed).items()}
+        uncovered = spread(self.owed - self.claimed, beyond_claims)
+        for year, kronor in sum_years(owed).items():
+            covered = kronor - uncovered[year]
+            refused = spread(
+                covered, {line: min(owed[line], self.compute_unpaid_refusal(line)) for line in list_lines(year)}
+            )
+            owed -= refused
+            owed -= spread(covered - refused.total(), {line: owed[line] for line in list_lines(year)})
+        return owed
 
     @property
-    def uncovered_by_year(self):
-        return {year: owed - self.sum_claimed(year) for year, owed in self.owed_by_year.items()}
+    def coming_set_off(self):
+        """What the settlement will set off on each line: the debt beyond the open claims, as far as money is left."""
+        is_waiting = self.is_final and not self.is_settled
+        return spread(is_waiting * sum(self.left_by_year.values()), self.uncovered_by_line)
+
+    @property
+    def unclaimed_by_line(self):
+        return self.uncovered_by_line - self.coming_set_off
+
+    @property
+    def unclaimed(self):
+        return self.unclaimed_by_line.total()
 
     @property
     def unclaimed_by_year(self):
-        return spread(self.unclaimed, self.uncovered_by_year)
+        return +Counter(sum_years(self.unclaimed_by_line))
 
     def compute_year_end(self, year):
         """Return the accrued cost (negative for unused money, None while unreported) and the receivable."""
         last_day = date(year, 12, 31)
-        receivable = self.sum_claimed(year, last_day)
-        earlier = sum(kronor for day, of, kronor in self.claims if of < year and day <= last_day)
-        earlier -= sum(kronor for day, of, kronor in self.repaid_claims if of < year and day <= last_day)
+        receivable = sum(self.sum_claimed(other, last_day) for other in YEARS if other <= year)
         if not self.covers(year):
-            return None, receivable + earlier
-        cost = self.sum_cost(year) + self.waived[year]
-        return cost - self.sum_paid(year, last_day) + receivable, receivable + earlier
+            return None, receivable
+        return self.sum_cost(year) - self.sum_paid(year, last_day) + self.sum_claimed(year, last_day), receivable
 
     def pay(self, day, line, kronor):
         self.paid[line] += kronor
@@ -147,14 +185,30 @@ class Model:
         self.repaid_claims.append((day, line[1], kronor))
         self.pay(day, line, -kronor)
         self.repaid[line] += kronor
-        self.excess_since_settlement -= Counter({line[1]: kronor})
         if to_frame and not self.is_settled:
-            self.released[line] += kronor
+            unpaid = max(self.compute_budget(line) - self.paid[line], 0)
+            self.released[line] += min(kronor, unpaid, self.compute_room(line[1]))
+
+    def move(self, source, target, kronor):
+        """Move budget, and return whether that is allowed. What replaces a waiver takes no paid money with it."""
+        owed, waived = self.owed_by_line, self.waived_in_effect
+        lacking = kronor - max(self.compute_budget(source) - self.paid[source], 0)
+        self.moved.update({source: -kronor, target: kronor})
+        replaced = max(waived[target] - self.compute_excess(target), 0)
+        following = min(max(lacking, min(kronor, owed[source])), kronor - replaced)
+        self.paid.update({source: -following, target: following})
+        self.waived = waived - Counter({target: replaced})
+        self.waived = self.waived_in_effect
+        tenth = sum(GRANTED[line] - self.cut[line] for line in (source, target)) // 10
+        is_within_limits = abs(self.moved[target]) <= tenth and self.compute_budget(source) >= 0
+        return is_within_limits and not (replaced and self.owed > owed.total())
 
     def set_off(self, day):
         """Move what is paid in excess to the lines that have money left, and mark the grant as settled."""
-        taken = spread(self.coming_set_off, self.uncovered_by_year)
-        given = spread(self.coming_set_off, sum_years({line: self.compute_left(line) for line in LINES}))
-        self.payments += [(day, year, given[year] - taken[year]) for year in YEARS]
-        self.excess_since_settlement = Counter(self.owed_by_year) - taken
+        taken = self.coming_set_off
+        for line, kronor in taken.items():
+            self.pay(day, line, -kronor)
+        for year, share in spread(taken.total(), self.left_by_year).items():
+            for line, kronor in spread(share, {line: self.compute_left(line) for line in list_lines(year)}).items():
+                self.pay(day, line, kronor)
         self.is_settled = True

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
+from copy import deepcopy
+from dataclasses import replace
 from datetime import timedelta
 
+from app.funding.agreements.queries import find_agreement
 from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
@@ -19,11 +22,23 @@ from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR, create_financed_initiative
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import send_report
-from tests.integration.funding.payments.machine.model import FIRST_DAY, GRANTED, LAST_DAY, LINES, YEARS, Model, Report
+from tests.integration.funding.payments.machine.model import (
+    FIRST_DAY,
+    GRANTED,
+    LAST_DAY,
+    LINES,
+    YEARS,
+    Model,
+    Report,
+    list_lines,
+    spread,
+)
+from tests.integration.funding.payments.test_debts import regrant
 
 WEIGHTS = {
     "pay": 6, "overpay": 2, "wait": 2, "report": 3, "restate": 2, "claim": 3, "repay": 3,
-    "end": 0.7, "reopen": 1, "settle": 3, "settle_short": 2, "waive": 2, "take_back_waiver": 2,
+    "end": 0.7, "reopen": 1, "settle": 2, "settle_short": 1, "waive": 6, "take_back_waiver": 1,
+    "move": 3, "cut": 6,
 }  # fmt: skip
 
 
@@ -115,14 +130,23 @@ class Office:
         used = {line: GRANTED[line] * self.random.choice((30, 60, 90, 100, 110)) // 100 for line in lines}
         refused, statement = self._state_refusals(used)
         in_ore = {line: kronor * KR for line, kronor in used.items()}
-        self.row = send_report(self.session, self.owner, self.initiative, in_ore)
-        self._decide(reports.accept_report, statement)
-        self.model.report = Report(period.ends_on, period.final, used, refused)
-        return self.model.report
+        row = send_report(self.session, self.owner, self.initiative, in_ore)
+        return self._judge(reports.accept_report, row, statement, Report(period.ends_on, period.final, used, refused))
 
-    def _decide(self, service, statement):
+    def _judge(self, service, row, statement, report):
+        """Let a report apply, unless it takes away a debt that is waived."""
+        after = deepcopy(self.model)
+        after.waived = after.waived_in_effect
+        after.report = report
+        if after.waived != after.waived_in_effect:
+            return self._require_refusal(lambda: self._decide(service, row, statement))
+        self._decide(service, row, statement)
+        self.model, self.row = after, row
+        return report
+
+    def _decide(self, service, row, statement):
         self.session.flush()
-        which = {"initiative": self.initiative, "number": self.row.number, "version": self.row.version_id}
+        which = {"initiative": self.initiative, "number": row.number, "version": row.version_id}
         service(self.session, actor=self.director, statement=statement, **which)
 
     def restate(self):
@@ -130,10 +154,34 @@ class Office:
             return None
         refused, statement = self._state_refusals(self.model.report.used)
         if self.model.is_settled:
-            return self._require_refusal(lambda: self._decide(reports.restate_costs, statement))
-        self._decide(reports.restate_costs, statement)
-        self.model.report.refused = refused
-        return refused
+            return self._require_refusal(lambda: self._decide(reports.restate_costs, self.row, statement))
+        return self._judge(reports.restate_costs, self.row, statement, replace(self.model.report, refused=refused))
+
+    def cut(self):
+        """Lower the first line below what it has been paid, once, and withdraw the claim that follows."""
+        model, line = self.model, LINES[0]
+        is_changed = model.cut or model.moved[line] or model.released[line]
+        if is_changed or model.claimed or model.is_settled or model.paid[line] <= 70_000:
+            return None
+        regrant(self.session, find_agreement(self.session, self.initiative.application_id).application, 70_000)
+        for claim in queries.list_outstanding_claims(self.session):
+            self._adjust(adjusting.void_entry, row=claim)
+        model.waived = model.waived_in_effect
+        model.cut[line] = 10_000
+        return model.cut
+
+    def move(self):
+        if self.model.is_settled:
+            return None
+        source, target = self.random.sample(list_lines(self.random.choice((YEARS[0], *YEARS))), 2)
+        kronor = self.random.choice((1_000, 4_000, 7_000))
+        move = {"source": Key(*source), "target": Key(*target), "ore": kronor * KR}
+        after = deepcopy(self.model)
+        if not after.move(source, target, kronor):
+            return self._require_refusal(lambda: self._adjust(adjusting.move_between_lines, **move))
+        self._adjust(adjusting.move_between_lines, **move)
+        self.model = after
+        return source, target, kronor
 
     def _build_claim(self, kronor, year=None):
         return adjusting.Claim(kronor * KR, self.today + timedelta(days=30), "Bankgiro", "670-6600", year)
@@ -220,18 +268,19 @@ class Office:
         claim = self._build_claim(years.total()) if years and not waives else None
         self._adjust(adjusting.settle_initiative, claim=claim, waives=waives)
         if waives:
-            model.waived += years
+            model.waived += model.unclaimed_by_line
         else:
             model.claims += [(self.today, year, kronor) for year, kronor in years.items()]
         return years, waives
 
     def waive(self):
         model = self.model
-        if not model.is_settled or not model.unclaimed:
+        if not model.unclaimed:
             return None
-        self._adjust(adjusting.waive_debt, ore=model.unclaimed * KR)
-        model.waived += model.unclaimed_by_year
-        return model.waived
+        shares = spread(max(model.unclaimed // self.random.choice((1, 1, 2)), 1), model.unclaimed_by_line)
+        self._adjust(adjusting.waive_debt, ore=shares.total() * KR)
+        model.waived += shares
+        return shares
 
     def take_back_waiver(self):
         if not self.model.waived:

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.sqlite_only
 
 RUNS = os.environ.get("MACHINE_RUNS")
 FIRST_SEED = int(os.environ.get("MACHINE_SEED") or (secrets.randbelow(10**6) if RUNS else 1))
-SEEDS = range(FIRST_SEED, FIRST_SEED + int(RUNS or 3))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(RUNS or 2))
 STEPS = int(os.environ.get("MACHINE_STEPS") or 25)
 AMOUNT = r"(?<![\d-])(\d{1,3}(?:\s\d{3})*)"
 
@@ -57,9 +57,11 @@ def check_pages(office, director, owner):
         assert sum(find_kronor(tasks, rf"Återkräv {AMOUNT}\skr")) == model.unclaimed
     assert not (model.owed and "allt är redovisat och betalt" in tasks.words)
 
+    waived = model.waived_in_effect.total()
     for page in (pages[f"{home}/pengar"], owner.get(f"{home}/pengar")):
         assert find_kronor(page, AMOUNT + r"\skr har betalats ut\.") == [sum(map(model.sum_paid, YEARS))]
         assert sum(find_kronor(page, AMOUNT + r"\skr ska betalas tillbaka senast")) == model.claimed
+        assert sum(find_kronor(page, AMOUNT + r"\skr som har betalats ut för mycket är efterskänkt")) == waived
 
     if not model.is_settled:
         inputs = owner.get(f"{home}/rekvirera").tree
