@@ -170,6 +170,14 @@ class Office:
         model.cut[line] = 10_000
         return model.cut
 
+    def start_with_waived_cut(self):
+        """Begin where chance seldom leads: with a waiver above a line's grant."""
+        self._pay(LINES[0], GRANTED[LINES[0]])
+        self.model.pay(self.today, LINES[0], GRANTED[LINES[0]])
+        self.cut()
+        self.waive()
+        self.session.commit()
+
     def move(self):
         if self.model.is_settled:
             return None

@@ -96,6 +96,8 @@ def play(office, new_client, sign_in, script):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, seed, record_property):
     office, script = Office(db_session, clock, Random(seed)), []
+    if seed % 2 == 0:
+        office.start_with_waived_cut()
 
     try:
         play(office, new_client, sign_in, script)
