@@ -75,7 +75,7 @@ def send_report(owner: Person, *, used: int, women: int, men: int, **fields: Any
 def accept_report_except(director: Person, kronor: int, reason: str) -> None:
     director.start("Granska .*rapport")
     fields = {director.find_field("Godtas inte: Medfin"): kronor, director.find_field("Skäl: Medfin"): reason}
-    director.press("Godkänn med avdrag|Godkänn rapporten", fields, within="Godtas inte")
+    director.press("Godkänn rapporten", fields, within="Godtas inte")
 
 
 def end_early(director: Person, name: str, last_day: str) -> None:
