@@ -6,7 +6,6 @@ from pathlib import Path
 
 import click
 
-import app.factory  # noqa: F401 -- loads every model before a query is built
 from app.devtools.bench import pressing
 
 if __name__ == "__main__":

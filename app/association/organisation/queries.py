@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypeVar
 
 import sqlalchemy as sa
 from sqlalchemy import ColumnElement, ColumnExpressionArgument, Select, and_, case, func, or_, select
-from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
+from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.domain import LoginFactor
 from app.association.accounts.models import Person, User
@@ -579,9 +579,9 @@ def has_given_up(
     Somebody who stays or comes back has the rows that she has been given since. Without ``given_at`` she has all that
     still name her.
     """
-    seat = aliased(Seat)
-    own_seats = sa.exists().where(seat.person_id == Departure.person_id).correlate_except(seat)
-    later_seats = own_seats.where(or_(seat.valid_to.is_(None), seat.valid_to > Departure.last_day))
+    seat = Seat.__table__.alias()  # aliased() needs every model, and modules call this as they are imported
+    own_seats = sa.exists().where(seat.c.person_id == Departure.person_id).correlate_except(seat)
+    later_seats = own_seats.where(or_(seat.c.valid_to.is_(None), seat.c.valid_to > Departure.last_day))
     answers = sa.exists().where(Handover.departure_id == Departure.id, Handover.duty == duty_key)
     answers = answers.correlate_except(Handover)
     is_lost: ColumnElement[bool] = ~later_seats

@@ -5,7 +5,7 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import ColumnElement, Date, Select, bindparam, case, exists, func, or_, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
@@ -35,13 +35,13 @@ def _select_holder_id() -> ColumnElement[int | None]:
         (words.like("%vice ordförande%"), Role.VICE_CHAIR.value),
         (words.like("%ordförande%"), Role.CHAIR.value),
     )
-    seat = aliased(Seat)
-    is_office = (seat.role == office) & (func.coalesce(seat.body_id, Meeting.body_id) == Meeting.body_id)
-    own_seats = exists().where(seat.person_id == Commission.person_id, is_office).correlate_except(seat)
-    has_not_ended = or_(seat.valid_to.is_(None), seat.valid_to >= today)
-    holder = select(seat.person_id).where(is_office, seat.valid_from <= today, has_not_ended)
-    holder = holder.order_by(seat.valid_from.desc(), seat.id).limit(1).correlate_except(seat)
-    has_left_office = own_seats.where(seat.valid_to >= Meeting.held_on) & ~own_seats.where(has_not_ended)
+    seat = Seat.__table__.alias()  # aliased() needs every model, and this runs at import
+    is_office = (seat.c.role == office) & (func.coalesce(seat.c.body_id, Meeting.body_id) == Meeting.body_id)
+    own_seats = exists().where(seat.c.person_id == Commission.person_id, is_office).correlate_except(seat)
+    has_not_ended = or_(seat.c.valid_to.is_(None), seat.c.valid_to >= today)
+    holder = select(seat.c.person_id).where(is_office, seat.c.valid_from <= today, has_not_ended)
+    holder = holder.order_by(seat.c.valid_from.desc(), seat.c.id).limit(1).correlate_except(seat)
+    has_left_office = own_seats.where(seat.c.valid_to >= Meeting.held_on) & ~own_seats.where(has_not_ended)
     is_passed_on = Commission.reported_on.is_(None) & has_left_office
     return case((is_passed_on, holder.scalar_subquery()), else_=Commission.person_id)
 

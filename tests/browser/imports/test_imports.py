@@ -109,6 +109,7 @@ def import_folder(tuva, folder):
         with tuva.turning(REVIEW):
             drop_path(tuva, folder / name)
     tuva.expect_text("Budget.xls är i ett format som inte kan läsas här")
+    tuva.page.locator(".import-row", has_text="Åkerblad, Ann-Sofi | Ordf.").get_by_text("Rätta", exact=True).click()
     tuva.expect_text("Åkerblad, Ann-Sofi | Ordf.")
     for confirmation in tuva.page.get_by_label("Organ, datum och paragrafer stämmer").all():
         confirmation.check()
