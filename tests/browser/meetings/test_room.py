@@ -103,6 +103,8 @@ def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(open_house: Cal
     with helena.turning():
         tab_and_press("^Öppna sammanträdet")
     helena.goto(MEETING)
+    with helena.turning("Protokoll"):
+        tab_and_press("^Protokoll", "link")
     with helena.turning("Mötesläge"):
         tab_and_press("^Mötesläge", "link")
     page.wait_for_load_state("networkidle")
