@@ -23,12 +23,12 @@ class Conditions:
     @property
     def blocks(self) -> list[Block]:
         """The conditions as a list under the name of who decided; nothing if there are none."""
-        points: list[Block] = [{"punkt": _end_sentence(" ".join(text.split()))} for text in self.texts]
+        points: list[Block] = [{"punkt": _end_sentence(sentence)} for sentence in self.sentences]
         return [{"mellanrubrik": f"{self.whose} villkor"}, *points] if points else []
 
 
 def _end_sentence(sentence: str) -> str:
-    return sentence if sentence.endswith((".", "!", "?")) else f"{sentence}."
+    return sentence if sentence.endswith(("!", "?")) else f"{sentence}."
 
 
 def _read(terms: str) -> RichText:

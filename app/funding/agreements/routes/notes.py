@@ -164,7 +164,7 @@ def _note_named_days(
     starts_on, _ = drafts.get_period(application)
     planned = {report.due_on for report in terms.reports}
     not_before = max(starts_on, application.decided_on or starts_on)
-    conditions = drafts.get_conditions(session, application).texts
+    conditions = drafts.get_conditions(session, application).sentences
     named_days = find_named_days(conditions, not_before=not_before)
     report_days = find_named_days(filter(is_about_reporting, conditions), not_before=not_before)
     # The office's own terms also quote earlier rulings, whose days have passed.

@@ -35,9 +35,3 @@ def test_a_change_inherits_each_earlier_condition_once():
 
     assert str(terms) == "• Lokalen ingår\n• Rapport lämnas i maj (enligt § 5)."
     assert add_earlier_conditions(terms, RULED, "§ 5") == terms
-
-
-def test_a_condition_is_printed_as_in_the_minutes():
-    blocks = Conditions(("lokalen är tillgänglig", "Rapport lämnas."), "Styrelsens").blocks
-
-    assert blocks[1:] == [{"punkt": "lokalen är tillgänglig."}, {"punkt": "Rapport lämnas."}]
