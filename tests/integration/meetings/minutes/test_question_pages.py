@@ -116,6 +116,6 @@ def test_ballot_on_a_question_lists_only_its_participants(office: HtmlClient, op
     assert opened.attendee("ulla") in dict(ballot.votes)
     row = office.get(f"{EDITOR}/{PLACE}/omrostning/{ballot.id}").text
     assert f"Frågan om {QUESTION}" in row
-    minutes = office.get(f"{DAY}/protokoll").text
+    minutes = office.get(f"{DAY}/protokoll").words
     assert f"Votering begärs i frågan om {QUESTION} och verkställs." in minutes
     assert "del av § 64" in minutes
