@@ -324,7 +324,8 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
     public = collapse_whitespace(story.owner.get("/beviljade-insatser").words)
     assert "beviljades 600 000 kr till 1 insats" in public
     assert "återfördes 150 000 kr" in public
-    assert "450 000 kr till och med 2019-12-31" in public
+    assert "449 993 kr till och med 2019-12-31" in public
+    assert "Av det beviljade har 7 kr återförts till förbundet." in public
 
 
 def test_unchangeable_initiative_explains_why_even_on_direct_link(story):
