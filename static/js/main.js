@@ -2,8 +2,10 @@
  * Loads what the page asks for by data attributes. Every page works without it.
  */
 import { startModules } from "./core/loader.js";
+import { startPopoverFallback } from "./core/popover.js";
 import { deleteStaleCaches } from "./offline/cache-cleanup.js";
 
+startPopoverFallback();
 document.documentElement.classList.remove("no-js");
 
 // Centre the current tab in a scrolling tab row, and again when the row narrows, as when a phone is turned.

@@ -174,4 +174,5 @@ export function start(form) {
   const isTypedIn = Boolean(fieldOf(form, "copy")) && hasEarlyInput(form);
   recoverDrafts(form, !isTypedIn);
   if (isTypedIn) onInput();
+  form.toggleAttribute("data-autosaving", true); // styles may now hide its save button
 }

@@ -87,7 +87,7 @@ function findWritingField(page, isNeeded) {
   const field = host && query(host, "[contenteditable=true], textarea:not([hidden])");
   const details = field?.closest("details:not([open])");
   if (isNeeded) details?.setAttribute("open", "");
-  return field?.checkVisibility() ? field : null;
+  return field?.offsetWidth && !field.closest("details:not([open])") ? field : null;
 }
 
 /** @param {Element} source a link or form that is used while the caret may be in its row */

@@ -3,6 +3,7 @@
  * and prints with the reader's own notes.
  */
 import { isInputOrTextarea, query, queryAll } from "../core/dom.js";
+import { setPopoverOpen } from "../core/popover.js";
 import { saveBookmark } from "./bookmark.js";
 
 const COOKIE = "klubba-text";
@@ -46,8 +47,7 @@ function trackCurrentItem(reading) {
   if (!list) return;
   const links = new Map([...list.querySelectorAll("a")].map((link) => [link.hash.slice(1), link]));
   list.addEventListener("click", (event) => {
-    if (event.target instanceof Element && event.target.closest("a") && list.matches(":popover-open"))
-      list.hidePopover();
+    if (event.target instanceof Element && event.target.closest("a")) setPopoverOpen(list, false);
   });
   const markLink = (/** @type {string} */ id) => {
     for (const [linkId, link] of links) {

@@ -1,12 +1,13 @@
 /**
  * Pressing "/" focuses the search field, unless the user is typing in a field.
  */
+import { setPopoverOpen } from "../core/popover.js";
 
 /** @param {HTMLFormElement} form */
 function focusSearch(form) {
   const pageField = /** @type {HTMLInputElement | null} */ (document.querySelector(".search-form input"));
   const field = pageField ?? form.querySelector("input");
-  if (!pageField && getComputedStyle(form).display === "none") form.showPopover();
+  if (!pageField && getComputedStyle(form).display === "none") setPopoverOpen(form, true);
   field?.focus();
   field?.select();
 }
