@@ -79,7 +79,7 @@ def _request_pdfs() -> None:
                 title=name,
                 filename=f"{name}.docx",
                 media_type=DOCX,
-                content=files.render_document(session, kind, context).content,
+                content=files.render_document(session, kind, context, mark=files.mark_version(context, 1)).content,
             )
             sealing.request_pdf(session, source=version, sealed=True)
 

@@ -14,6 +14,7 @@ from app.decisions.assignments.forms import CommissionForm, ReportForm
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import UPPDRAGSLISTA
+from app.documents.word import marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
@@ -83,9 +84,8 @@ def word() -> ViewResponse:
     session, today = db.session(), clock.today()
     association = organisation.get_association(session)
     body = organisation.get_board(session).name
-    rendered = files.render_document(
-        session, UPPDRAGSLISTA, build_list_context(_list_readable(), association, body=body, today=today)
-    )
+    context = build_list_context(_list_readable(), association, body=body, today=today)
+    rendered = files.render_document(session, UPPDRAGSLISTA, context, mark=marks.mark_printout(clock.now()))
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
 

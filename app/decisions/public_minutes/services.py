@@ -359,7 +359,10 @@ def _store_word_file(
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
     context = build_word_context(snapshot, number=number, published_on=clock.today())
-    rendered = files.render_document(session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot))
+    mark = files.mark_version(context, number, label="Publicerad")  # the minutes' own code is of the unmasked text
+    rendered = files.render_document(
+        session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot), mark=mark
+    )
     title = format_title(snapshot)
     return files.store(
         session,

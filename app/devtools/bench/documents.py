@@ -17,7 +17,7 @@ from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
 from app.devtools.bench.pages import measure_medians
 from app.documents.files.services import TEMPLATES, load_sample
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
-from app.documents.word import Properties, compiler, ooxml, render, renderer
+from app.documents.word import Properties, compiler, marks, ooxml, render, renderer
 from app.documents.word.vocabulary import ValuePath
 
 _ROUNDS = 4  # in each turn
@@ -71,7 +71,8 @@ def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> Be
 
 
 def _render_with_klubba(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
-    return render(template, data, properties=_PROPERTIES, vocabulary=kind.vocabulary).content
+    mark = marks.mark_locked("Låst version 1", "K7MA-XR9P")
+    return render(template, data, properties=_PROPERTIES, vocabulary=kind.vocabulary, mark=mark).content
 
 
 def _build_floor_work(content: bytes) -> Callable[[], object]:

@@ -7,9 +7,10 @@ from functools import lru_cache
 
 from lxml import etree
 
-from app.documents.word import charts, compiler, ooxml, pictures
+from app.documents.word import charts, compiler, marks, ooxml, pictures
 from app.documents.word.compiler import Numbering, Step
 from app.documents.word.preprocessor import Preprocessor
+from app.documents.word.signature_lines import remove_signature_lines
 from app.documents.word.template_tables import fit_tables
 from app.documents.word.vocabulary import RenderState, Shape, TemplateStyles, Value, Vocabulary
 
@@ -31,6 +32,7 @@ class _CompiledTemplate:
     numbering: Numbering
     look: TemplateStyles
     programs: Mapping[str, list[Step]]
+    margins: frozenset[str]  # the names of the headers and footers
 
 
 def render(
@@ -39,11 +41,13 @@ def render(
     *,
     properties: ooxml.Properties,
     vocabulary: Vocabulary,
+    mark: marks.Mark | None = None,
     read_picture: Callable[[str], bytes] | None = None,
 ) -> Rendered:
-    """Render a template. The same template, context and properties give identical bytes.
+    """Render a template. The same template, context, properties and mark give identical bytes.
 
     ``vocabulary`` says which fields are lists, and which may be empty without counting as a gap.
+    ``mark`` is printed on every page; only a trial that nobody is given may lack one.
     ``read_picture`` returns the bytes with a SHA-256; a context with pictures needs it.
 
     Raises:
@@ -51,7 +55,7 @@ def render(
         TemplateError: if a block in it has no start or no end marker.
     """
     shape = vocabulary.shape
-    compiled = _compile_template(template, shape)
+    compiled = _compile_template(template, shape, is_marked=mark is not None, is_draft=bool(mark and mark.is_draft))
     state = RenderState(
         context,
         shape,
@@ -67,6 +71,8 @@ def render(
         state.out = []
         compiler.run_steps(steps, state)
         changed[name] = fit_tables("".join(state.out).encode(), compiled.look, state.printed_tables)
+        if mark and name in compiled.margins:
+            changed[name] = marks.fill_placeholder(changed[name], mark)
         if rels_xml and state.links:
             changed[rels_name] = ooxml.add_hyperlinks(rels_xml, state.links)
     if state.new_lists:
@@ -80,11 +86,16 @@ def render(
 
 
 @lru_cache(maxsize=64)
-def _compile_template(template: bytes, shape: Shape) -> _CompiledTemplate:
+def _compile_template(template: bytes, shape: Shape, *, is_marked: bool, is_draft: bool) -> _CompiledTemplate:
     parts = compiler.clamp_tab_stops(ooxml.open_parts(template))
+    if is_draft:
+        parts = remove_signature_lines(parts)
+    if is_marked:
+        parts = marks.add_placeholders(parts)
     numbering, stories = preprocess_stories(parts, shape)
     programs = {name: compiler.compile_steps(_XML_DECLARATION + xml, shape) for name, xml in stories.items()}
-    return _CompiledTemplate(parts, numbering, compiler.read_styles(parts), programs)
+    margins = frozenset(parts.names_by_type("header+xml", "footer+xml"))
+    return _CompiledTemplate(parts, numbering, compiler.read_styles(parts), programs, margins)
 
 
 def preprocess_stories(parts: ooxml.Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:

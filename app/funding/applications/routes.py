@@ -11,8 +11,9 @@ from flask import Blueprint, Response, flash, make_response, redirect, url_for
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
-from app.documents.files.services import RenderedFile, render_document
+from app.documents.files.services import RenderedFile, name_as_draft, render_document
 from app.documents.kinds import DocumentKind
+from app.documents.word.marks import Mark
 from app.funding.applications import documents, models, notifications, queries
 from app.funding.applications.documents import build_filename
 from app.funding.applications.domain import Access, ApplicationState, WriterPart, tailoring
@@ -137,9 +138,10 @@ def download_word_file(rendered_file: RenderedFile) -> Response:
     return download(rendered_file.rendered.content, filename=rendered_file.filename, media_type=DOCX)
 
 
-def render_and_download(kind: DocumentKind, context: documents.Context) -> Response:
-    """Render a Word document from its context and send it, without storing it."""
-    return download_word_file(RenderedFile(build_filename(context), render_document(db.session(), kind, context)))
+def render_and_download(kind: DocumentKind, context: documents.Context, mark: Mark | None = None) -> Response:
+    """Render a Word document and send it without storing it, as a draft unless ``mark`` says otherwise."""
+    filename = build_filename(context) if mark else name_as_draft(build_filename(context))
+    return download_word_file(RenderedFile(filename, render_document(db.session(), kind, context, mark=mark)))
 
 
 def build_absolute_url(endpoint: str, **values: object) -> str:

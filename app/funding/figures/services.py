@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.documents.files import services as files
 from app.documents.kinds import RAPPORT
 from app.documents.word import Properties
+from app.documents.word.marks import Mark
 from app.funding.figures import domain, queries
 from app.funding.figures.documents import Block, build_report_context, build_workbook
 from app.funding.figures.domain.exhibits import Table, WholeDocument
@@ -90,18 +91,26 @@ def render_workbook(title: str, tables: Iterable[Table]) -> bytes:
     return build_workbook(title, tables, clock.today())
 
 
-def render_word(session: Session, document: WholeDocument) -> bytes:
-    """Render a document in the association's Word template, reproducibly byte for byte."""
-    return files.render_document(session, RAPPORT, *_build_word_inputs(session, document)).content
+def render_word(session: Session, document: WholeDocument, mark: Mark | None = None) -> bytes:
+    """Render a document in the association's Word template, as a draft unless ``mark`` says otherwise."""
+    return files.render_document(session, RAPPORT, *_build_word_inputs(session, document), mark=mark).content
 
 
 def store_as_word(
-    session: Session, document: WholeDocument, *, actor: Actor | None, filename: str, after: FileVersion | None = None
+    session: Session,
+    document: WholeDocument,
+    *,
+    actor: Actor | None,
+    filename: str,
+    after: FileVersion | None = None,
+    mark: Mark | None = None,
 ) -> FileVersion:
     """Store a document as a Word file: a new one, or a new version ``after`` another."""
     template_data, properties = _build_word_inputs(session, document)
+    if mark is None and after is None:  # "version 1" could be taken for the budget's own version
+        mark = files.mark_version(template_data, None, label="Låst handling")
     return files.render_and_store(
-        session, RAPPORT, template_data, properties, actor=actor, filename=filename, after=after
+        session, RAPPORT, template_data, properties, actor=actor, filename=filename, after=after, mark=mark
     )
 
 

@@ -13,7 +13,7 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import LinkKind
 from app.documents.files.services import render_document
 from app.documents.kinds import SAMMANTRADESPLAN
-from app.documents.word import Rendered
+from app.documents.word import Rendered, marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -233,9 +233,8 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
         queries.list_duties(session, plan.year),
         today=clock.today(),
     )
-    return render_document(
-        session, SAMMANTRADESPLAN, context, documents.build_plan_properties(plan, association, clock.now())
-    )
+    properties = documents.build_plan_properties(plan, association, clock.now())
+    return render_document(session, SAMMANTRADESPLAN, context, properties, mark=marks.mark_printout(clock.now()))
 
 
 _FEED_TOKEN_BYTES = 24

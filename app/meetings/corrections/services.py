@@ -214,7 +214,8 @@ def _render(
     context = build_correction_context(
         version, row, request, number=next_number, made_on=today, signers=_name_roles(version, signers)
     )
-    rendered = files.render_document(session, kinds.RATTELSE, context, build_correction_properties(context, today))
+    properties = build_correction_properties(context, today)
+    rendered = files.render_document(session, kinds.RATTELSE, context, properties, mark=files.mark_version(context, 1))
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
 
 

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.documents.files.domain import DOCX
+from app.documents.word import marks
 from app.funding.figures import services as figures
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -65,7 +66,7 @@ def finish_review() -> ViewResponse:
 def document(retention_document: str) -> ViewResponse:
     """Download the retention plan, records description or processing record as Word."""
     paper = (_DOCUMENTS.get(retention_document) or abort(404))(db.session())
-    content = figures.render_word(db.session(), paper)
+    content = figures.render_word(db.session(), paper, marks.mark_printout(clock.now()))
     return download(content, filename=f"{paper.title} {paper.day}.docx", media_type=DOCX)
 
 

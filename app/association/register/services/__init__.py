@@ -24,6 +24,7 @@ from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case, Record, RecordFile
 from app.association.register.services import readers
 from app.documents.files import services as files
+from app.documents.word.marks import Mark
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -390,13 +391,16 @@ def register_document(
     case_id: int,
     content: str,
     after: FileVersion | None = None,
+    mark: Mark | None = None,
     direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
     is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
-    version = files.render_and_store(session, kind, context, properties, actor=actor, filename=filename, after=after)
+    version = files.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename, after=after, mark=mark
+    )
     register_record(
         session,
         actor=actor,

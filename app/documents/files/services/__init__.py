@@ -16,8 +16,12 @@ from app.documents.files.services.erasing import blank_file, redact_document, re
 from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
     RenderedFile,
+    find_code,
     is_field_omitted,
     list_omitted_texts,
+    mark_copy,
+    mark_version,
+    name_as_draft,
     register_renderer,
     render_and_store,
     render_document,

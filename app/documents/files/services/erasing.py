@@ -10,6 +10,7 @@ from app.documents.files.models import FileVersion
 from app.documents.files.services.rendering import render_document
 from app.documents.files.services.versions import log_stored
 from app.documents.kinds import KINDS
+from app.documents.word import marks
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import Erasure
 from app.kernel.database.storage import get_storage
@@ -33,7 +34,8 @@ def redact_document(session: Session, act: Erasure, version: FileVersion, data: 
         erasure.overwrite(session, act, version, data=dict(data))
         return
     kind = KINDS[version.document.kind]
-    content = render_document(session, kind, data, kind.properties(data, version.created_at)).content
+    properties = kind.properties(data, version.created_at)
+    content = render_document(session, kind, data, properties, mark=marks.REDACTED).content
     _replace_content(session, act, version, content, data=dict(data))
     log_stored(session, None, version, kind.name)
 

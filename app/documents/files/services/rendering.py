@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
+from pathlib import PurePosixPath
 
 from sqlalchemy.orm import Session
 
@@ -10,9 +11,9 @@ from app.documents.files import domain, queries
 from app.documents.files.models import FileVersion
 from app.documents.files.services.branding import read_branded_template, read_custom_template
 from app.documents.files.services.templates import load_sample, read_delivered_template
-from app.documents.files.services.versions import store
+from app.documents.files.services.versions import read_content, store
 from app.documents.kinds import DocumentKind
-from app.documents.word import Properties, Rendered, Value, find_missing_texts, iter_texts, render
+from app.documents.word import Properties, Rendered, Value, find_missing_texts, iter_texts, marks, render
 from app.documents.word.validation import list_omitted_fields
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -26,20 +27,50 @@ def render_example(session: Session, kind: DocumentKind, association: Mapping[st
     """Render the kind's sample data with the association's own name and current look."""
     context = load_sample(kind) | {"forbund": dict(association)}
     properties = Properties(f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT)
-    return render_document(session, kind, context, properties).content
+    return render_document(session, kind, context, properties, mark=marks.EXAMPLE).content
 
 
 def render_document(
-    session: Session, kind: DocumentKind, context: Mapping[str, Value], properties: Properties | None = None
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
+    *,
+    mark: marks.Mark | None = None,
 ) -> Rendered:
-    """Render the kind's template; the same data and look give the same bytes.
+    """Render the kind's template; the same data, look and mark give the same bytes.
 
+    Every Word file passes here, and is a draft made now unless ``mark`` says otherwise (ADR 80).
     A missing value becomes a visible gap in the document and a path in ``gaps``. ``properties``
     defaults to the kind's own, dated now.
     """
     properties = properties or kind.properties(context, clock.now())
     docx = read_branded_template(queries.get_current_stationery(session), kind, context)
-    return render(docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture)
+    mark = mark or marks.mark_draft(clock.now())
+    return render(
+        docx, context, properties=properties, vocabulary=kind.vocabulary, mark=mark, read_picture=_read_picture
+    )
+
+
+def mark_version(context: Mapping[str, Value], number: int | None, *, label: str = "Låst") -> marks.Mark:
+    """Return the mark of a text that is being locked or sent, with a new code."""
+    name = label if number is None else f"{label} version {number}"
+    return marks.mark_locked(name, marks.derive_code(name, context))
+
+
+def mark_copy(label: str, source: FileVersion) -> marks.Mark:
+    """Return the mark of a document that repeats a locked file's text, with that file's code."""
+    return marks.mark_locked(f"{label} låst version {source.number}", find_code(source))
+
+
+def find_code(version: FileVersion) -> str | None:
+    """Return the code on a stored file's pages. Files from 1.0.0 and earlier have none, nor have erased ones."""
+    return marks.read_code(read_content(version))
+
+
+def name_as_draft(filename: str) -> str:
+    path = PurePosixPath(filename)
+    return f"{filename.removesuffix(path.suffix)}, utkast{path.suffix}"
 
 
 def _read_picture(sha256: str) -> bytes:
@@ -56,11 +87,16 @@ def render_and_store(
     filename: str,
     title: str = "",
     after: FileVersion | None = None,
+    mark: marks.Mark | None = None,
 ) -> FileVersion:
     """Render the kind's template and store the file together with its context.
 
-    ``title`` defaults to the title in the document's properties.
+    ``title`` defaults to the title in the document's properties. A stored file never changes, so
+    ``mark`` defaults to its locked version and a new code.
     """
+    if mark is None:
+        document = queries.get_document_for_update(session, after.document_id) if after else None
+        mark = mark_version(context, queries.get_last_version_number(session, document.id) + 1 if document else 1)
     properties = properties or kind.properties(context, clock.now())
     return store(
         session,
@@ -69,7 +105,7 @@ def render_and_store(
         title=title or properties.title,
         filename=filename,
         media_type=domain.DOCX,
-        content=render_document(session, kind, context, properties).content,
+        content=render_document(session, kind, context, properties, mark=mark).content,
         data=context,
         after=after,
     )
@@ -83,7 +119,7 @@ def list_omitted_texts(
         return []
     properties = kind.properties(context, clock.now())
     standard = render(read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary)
-    custom = render_document(session, kind, context, properties)
+    custom = render_document(session, kind, context, properties, mark=marks.EXAMPLE)
     return find_missing_texts(iter_texts(among), document=custom.content, reference=standard.content)
 
 

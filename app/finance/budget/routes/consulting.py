@@ -6,6 +6,7 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.documents.files.domain import DOCX
+from app.documents.files.services import name_as_draft
 from app.documents.secrecy.queries import list_secret_files
 from app.finance.budget import documents, forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
@@ -116,7 +117,8 @@ def annex(year: int) -> ViewResponse:
     if consultation.closed_on and consultation.annex:
         return download_stored(consultation.annex)
     document = documents.build_member_views_document(db.session(), year)
-    return download(render_word(db.session(), document), filename=f"{document.title}.docx", media_type=DOCX)
+    filename = name_as_draft(f"{document.title}.docx")
+    return download(render_word(db.session(), document), filename=filename, media_type=DOCX)
 
 
 def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:

@@ -13,9 +13,12 @@ from app.association.register import services as register
 from app.association.register.domain import CasePanel
 from app.decisions.matters.routes import list_between_notes, redirect_to_paragraph
 from app.documents.files.domain import DOCX
+from app.documents.files.services import name_as_draft
+from app.documents.word import marks
 from app.finance.budget import documents, forms, queries, routes, services
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, ended_projects, pasting
 from app.finance.budget.domain import plan as rules
+from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting, outside
 from app.finance.ledger import queries as ledger_queries
@@ -299,10 +302,13 @@ def workbook(year: int, number: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def word(year: int, number: int) -> ViewResponse:
     """Download a budget version as a Word document."""
-    content = render_word(
-        db.session(), documents.build_budget_document(db.session(), _get_version_or_404(year, number))
-    )
-    return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
+    budget = _get_version_or_404(year, number)
+    document = documents.build_budget_document(db.session(), budget)
+    filename = f"Budget {year}, version {number}.docx"
+    if budget.state is BudgetState.DRAFT:
+        return download(render_word(db.session(), document), filename=name_as_draft(filename), media_type=DOCX)
+    content = render_word(db.session(), document, marks.mark_printout(clock.now()))
+    return download(content, filename=filename, media_type=DOCX)
 
 
 def list_budget_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

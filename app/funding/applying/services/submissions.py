@@ -82,6 +82,7 @@ def create_submission(session: Session, *, actor: Actor | None, application: App
             actor=actor,
             filename=documents.build_application_filename(application, number),
             title=f"Ansökan {application.name}".strip(),
+            mark=file_services.mark_version(context, number, label="Inskickad"),
         ),
     )
     session.add(submission)
@@ -99,7 +100,6 @@ def _list_attached_files(session: Session, application: Application) -> list[doc
 def render_draft_document(session: Session, application: Application) -> file_services.RenderedFile:
     """Render the application in Word as it would be submitted now, without storing it."""
     context = build_draft_context(session, application)
-    # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
     rendered = file_services.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)

@@ -13,6 +13,7 @@ from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
 from app.documents.sealing import services as sealing
 from app.documents.sealing.queries import find_export_by_sha256
+from app.documents.word import marks
 from app.funding.applications import models, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import tailoring
@@ -35,7 +36,7 @@ def render_blank_form(session: Session, form: tailoring.TailoredForm, call: mode
     context = build_blank_form_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
     properties = kinds.ANSOKNINGSBLANKETT.properties(context, dated)
-    rendered = files.render_document(session, kinds.ANSOKNINGSBLANKETT, context, properties)
+    rendered = files.render_document(session, kinds.ANSOKNINGSBLANKETT, context, properties, mark=marks.BLANK_FORM)
     return RenderedFile(f"Blankett {domain.clean_filename_part(context['rubrik'])}.docx", rendered)
 
 

@@ -17,6 +17,7 @@ from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files
 from app.documents.files.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
+from app.documents.word import marks
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
@@ -219,13 +220,13 @@ def render_request_document(session: Session, payment_request: PaymentRequest) -
     """
     if payment_request.file_version and payment_request.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
         return payment_request.file_version.filename, files.read_content(payment_request.file_version)
-    is_closed = payment_request.file_version and payment_request.state not in domain.WITH_OWNER
-    context = (
-        documents.build_closed_request_context(payment_request)
-        if is_closed
-        else documents.build_request_context(session, payment_request)
-    )
-    return _build_filename(payment_request), files.render_document(session, REKVISITION, context).content
+    filename = _build_filename(payment_request)
+    if payment_request.file_version and payment_request.state not in domain.WITH_OWNER:
+        context = documents.build_closed_request_context(payment_request)
+        mark = marks.mark_printout(clock.now())
+        return filename, files.render_document(session, REKVISITION, context, mark=mark).content
+    context = documents.build_request_context(session, payment_request)
+    return files.name_as_draft(filename), files.render_document(session, REKVISITION, context).content
 
 
 def _require_no_blockers(session: Session, payment_request: PaymentRequest) -> None:

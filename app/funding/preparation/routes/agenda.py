@@ -4,6 +4,7 @@ from flask import flash
 from sqlalchemy.orm import Session
 
 from app.documents import kinds
+from app.documents.word import marks
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
@@ -16,6 +17,7 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import find_difference
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
@@ -24,7 +26,8 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 @application_view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
 def proposal_document(application: Application, _: Access) -> ViewResponse:
     """Download the official letter to the board in Word, from the saved proposal."""
-    return render_and_download(kinds.TJANSTESKRIVELSE, briefs.build_official_letter(db.session(), application))
+    context = briefs.build_official_letter(db.session(), application)
+    return render_and_download(kinds.TJANSTESKRIVELSE, context, marks.mark_printout(clock.now()))
 
 
 @application_view(f"{ONE}/dagordning", HANDLE_APPLICATION, GET_POST)

@@ -10,6 +10,7 @@ from app.association.reminders.domain import OBSTACLE_WORDS
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.reports import LAGET
+from app.documents.word import marks
 from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
@@ -135,7 +136,7 @@ def word() -> ViewResponse:
     """Download the year's overview (Läget i insatserna) in Word, for the board."""
     _, year = _load_years()
     context = _build_context(_load_situation(year))
-    rendered = files.render_document(db.session(), LAGET, context)
+    rendered = files.render_document(db.session(), LAGET, context, mark=marks.mark_printout(clock.now()))
     return download(rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX)
 
 

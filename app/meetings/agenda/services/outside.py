@@ -61,12 +61,14 @@ def record_outside_summons(
         facts=MeetingFacts(items=len(context["arenden"]), recipients=len(everybody)),
         sentence=f"registrerade att kallelsen skickades {outside.text}",
     )
+    version = newest.version + 1 if newest else 1
     file = files.render_and_store(
         session,
         KALLELSE,
         context,
         actor=actor,
-        filename=documents.summons_filename(meeting, newest.version + 1 if newest else 1),
+        filename=documents.summons_filename(meeting, version),
+        mark=files.mark_version(context, version),
         title=f"Kallelse {meeting.day.text}",
         after=previous.file_version if previous else None,
     )

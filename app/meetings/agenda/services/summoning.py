@@ -187,6 +187,7 @@ def send_summons(
         actor=actor,
         filename=documents.summons_filename(meeting, version),
         title=f"Kallelse {meeting.day.text}",
+        mark=files.mark_version(context, version),
         after=previous_summons.file_version if previous_summons else None,
     )
     freeze_item_numbers(session, context)
@@ -456,7 +457,9 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     meeting = queries.get_meeting_on(session, day)
     sent = queries.find_last_summons_with_document(session, meeting.id)
     if sent is None or sent.file_version is None:
-        return RenderedFile(documents.summons_filename(meeting, 1), render_draft_summons(session, meeting))
+        return RenderedFile(
+            files.name_as_draft(documents.summons_filename(meeting, 1)), render_draft_summons(session, meeting)
+        )
     file = sent.file_version
     return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 

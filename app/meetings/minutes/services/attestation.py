@@ -17,6 +17,7 @@ from app.association.register.domain.rulings import MatterStage
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.word import Value
+from app.documents.word.marks import Mark
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -372,6 +373,7 @@ def make_extract(
         context,
         actor=actor,
         filename=extract_filename(meeting_row.day, numbers),
+        mark=_mark_extract(version),
         case_id=meeting_row.case_id,
         content=f"Protokollsutdrag {span}",
         is_public=True,
@@ -400,9 +402,13 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> files.
     versions = list_extractable_versions(session, meeting)
     rows = versions[0].data["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
-    _, context = prepare_extract(session, actor=None, meeting=meeting, numbers=numbers)
-    rendered = files.render_document(session, kinds.PROTOKOLLSUTDRAG, context)
+    version, context = prepare_extract(session, actor=None, meeting=meeting, numbers=numbers)
+    rendered = files.render_document(session, kinds.PROTOKOLLSUTDRAG, context, mark=_mark_extract(version))
     return files.RenderedFile(extract_filename(day, numbers), rendered)
+
+
+def _mark_extract(version: MinutesVersion) -> Mark:
+    return files.mark_copy("Utdrag ur", version.file_version)
 
 
 def extract_filename(day: date, numbers: Sequence[int]) -> str:

@@ -305,7 +305,10 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)
     source_path = PurePosixPath(source.filename)
     filename = f"{source_path.stem}-justerat{source_path.suffix}"
-    document = file_services.render_and_store(session, kind, context, properties, actor=actor, filename=filename)
+    mark = file_services.mark_copy("Justerat,", source)
+    document = file_services.render_and_store(
+        session, kind, context, properties, actor=actor, filename=filename, mark=mark
+    )
     session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=document.id))
     sentence = "fyllde i underskrifterna i protokollet"
     record_audit(session, None, version, "attested_document", sentence, sha256=document.sha256)

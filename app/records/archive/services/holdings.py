@@ -18,6 +18,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CaseState, RecordDirection
 from app.documents.files.domain import DOCX
+from app.documents.word import marks
 from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import WholeDocument
 from app.kernel.core import clock
@@ -78,7 +79,8 @@ def _render_indicator_report(session: Session, package: domain.PackageFacts) -> 
     if not (chapters := tuple(report_chapters(session, package.year))):
         return None
     title, made_on = f"Indikatorrapport {package.year}", clock.local_date(package.made_at)
-    return figures.render_word(session, WholeDocument("Indikatorrapport", title, made_on, chapters))
+    report = WholeDocument("Indikatorrapport", title, made_on, chapters)
+    return figures.render_word(session, report, marks.mark_printout(package.made_at))
 
 
 def _describe_file(file: FileVersion, path: str) -> row_queries.Row:

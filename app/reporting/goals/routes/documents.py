@@ -6,8 +6,11 @@ from flask import Blueprint, render_template
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
+from app.documents.files.services import name_as_draft
+from app.documents.word import marks
 from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
+from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -67,7 +70,10 @@ def word(year: int, name: str) -> ViewResponse:
 
 
 def _download_word(paper: WholeDocument) -> ViewResponse:
-    content = figures.render_word(db.session(), paper)
+    if paper.state:  # only a draft has one
+        content = figures.render_word(db.session(), paper)
+        return download(content, filename=name_as_draft(f"{paper.title}.docx"), media_type=DOCX)
+    content = figures.render_word(db.session(), paper, marks.mark_printout(clock.now()))
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 

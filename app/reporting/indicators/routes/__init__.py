@@ -5,6 +5,7 @@ from typing import Any
 from flask import Blueprint, render_template, request, url_for
 
 from app.documents.files.domain import DOCX
+from app.documents.word import marks
 from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import WholeDocument
 from app.kernel.core import clock
@@ -148,7 +149,7 @@ def _build_paper_or_404(year: int) -> WholeDocument:
 def word(year: int) -> ViewResponse:
     """Download the indicator report as Word, with small groups hidden for all (rule SMALL)."""
     paper = _build_paper_or_404(year)
-    content = figures.render_word(db.session(), paper)
+    content = figures.render_word(db.session(), paper, marks.mark_printout(clock.now()))
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 

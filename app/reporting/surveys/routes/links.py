@@ -11,6 +11,7 @@ from app.association.organisation import queries as organisation
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.year import ENKAT
+from app.documents.word import marks
 from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel
@@ -146,7 +147,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
     )
     language = texts["translate"].language
     name = f"Enkät {year} {label} {'' if language is wording.SWEDISH else language.name}"
-    content = files.render_document(session, ENKAT, context).content
+    content = files.render_document(session, ENKAT, context, mark=marks.BLANK_FORM).content
     return download(content, filename=f"{json_notation.unique_slugs([name])[0]}.docx", media_type=DOCX)
 
 

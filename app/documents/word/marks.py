@@ -1,0 +1,179 @@
+"""The line on every page that says what a document is (ADR 80).
+
+``add_placeholders`` prepares a template once, and ``fill_placeholder`` costs one replacement for each part.
+"""
+
+import hashlib
+import json
+import re
+import zipfile
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from io import BytesIO
+
+from docx.opc.constants import CONTENT_TYPE as CT
+from docx.opc.constants import RELATIONSHIP_TYPE as RT
+from lxml import etree
+
+from app.documents.word import ooxml, vocabulary
+from app.documents.word.ooxml import Element, Parts, find, find_text, qname
+from app.documents.word.vocabulary import Value
+from app.kernel.core import clock
+
+# Without characters that an eye, an ear or OCR takes for one another: 0 O D Q, 1 I L J, 2 Z, 5 S, 6 G, 8 B, N, U V W.
+CODE_ALPHABET = "ACEFHKMPRTXY3479"
+CODE_LABEL = "Kontrollkod"
+_CODE = re.compile(rf"{CODE_LABEL} ([{CODE_ALPHABET}]{{4}}-[{CODE_ALPHABET}]{{4}})</w:t>".encode())
+
+_PLACEHOLDER = "<!--klubba mark-->"
+_XMLNS = " ".join(f'xmlns:{prefix}="{ooxml.NAMESPACES[prefix]}"' for prefix in ("w", "r"))
+_SHOWN = '<w:noProof/><w:vanish w:val="0"/>'
+_FONT = '<w:rFonts w:ascii="Arial" w:hAnsi="Arial"/>'
+_DRAFT_LOOK = f'{_FONT}<w:b/>{_SHOWN}<w:color w:val="A4161A"/><w:sz w:val="22"/>'
+_PLAIN_LOOK = f'{_FONT}{_SHOWN}<w:color w:val="000000"/><w:sz w:val="16"/>'
+_WHITE = '<w:shd w:val="clear" w:color="auto" w:fill="FFFFFF"/>'  # legible on a letterhead's coloured band
+_LINE = '<w:spacing w:before="0" w:after="0" w:line="240" w:lineRule="exact"/><w:ind w:left="0" w:right="0"/>'
+# 6 mm from the edge, where printers print. A frame takes no room from the text.
+_FRAME = (
+    '<w:framePr w:w="7000" w:h="240" w:hRule="exact" w:wrap="around" w:vAnchor="page" w:hAnchor="margin" '
+    'w:xAlign="right" w:y="340"/>'
+)
+_FRAME_END = 600  # twips from the top edge
+_ANCHOR = '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>'
+_FLOATS = ".//wp:anchor | .//w:pict | .//w:framePr | .//w:tblpPr"
+_IS_ON = "[not(@w:val = '0' or @w:val = 'false' or @w:val = 'off')]"
+
+
+@dataclass(frozen=True, slots=True)
+class Mark:
+    """What every page says. A draft also loses its lines to sign on."""
+
+    text: str
+    is_draft: bool = False
+
+
+BLANK_FORM = Mark("Blankett")
+EXAMPLE = Mark("Exempel")
+REDACTED = Mark("Låst handling, delvis gallrad")  # without the code, which was derived from the erased words
+
+
+def mark_draft(made_at: datetime) -> Mark:
+    return Mark(f"Utkast {_format_moment(made_at)}", is_draft=True)
+
+
+def mark_printout(made_at: datetime) -> Mark:
+    """Mark a list or a report that is made anew each time, and is never locked as a file."""
+    return Mark(f"Utskrift {_format_moment(made_at)}")
+
+
+def mark_locked(label: str, code: str | None) -> Mark:
+    """Mark a locked or sent text. ``code`` is None for one that was locked before there were codes."""
+    return Mark(f"{label} · {CODE_LABEL} {code}" if code else label)
+
+
+def _format_moment(moment: datetime) -> str:
+    return moment.astimezone(clock.STOCKHOLM).strftime("%Y-%m-%d kl. %H.%M")
+
+
+def derive_code(label: str, context: Mapping[str, Value]) -> str:
+    """Return a code such as "K7MA-XR9P". It tells versions apart, and is too short to prove anything."""
+    digest = hashlib.sha256(json.dumps([label, context], sort_keys=True).encode()).hexdigest()
+    code = "".join(CODE_ALPHABET[int(digit, 16)] for digit in digest[:8])
+    return f"{code[:4]}-{code[4:]}"
+
+
+def read_code(docx: bytes) -> str | None:
+    """Return the code that the engine printed in a Word file; None if it has none, or is no Word file."""
+    try:
+        with zipfile.ZipFile(BytesIO(docx)) as archive:
+            margins = [archive.read(name) for name in archive.namelist() if re.search(r"(head|foot)er[^/]*$", name)]
+    except zipfile.BadZipFile:
+        return None
+    runs = (run for xml in margins for run in xml.split(_PLAIN_LOOK.encode())[1:])
+    return next((match[1].decode() for run in runs if (match := _CODE.search(run.partition(b"</w:r>")[0]))), None)
+
+
+def fill_placeholder(xml: bytes, mark: Mark) -> bytes:
+    look = _DRAFT_LOOK if mark.is_draft else _PLAIN_LOOK
+    run = f"<w:r><w:rPr>{look}{_WHITE}</w:rPr><w:t>{vocabulary.escape(mark.text)}</w:t></w:r>"
+    return xml.replace(_PLACEHOLDER.encode(), run.encode())
+
+
+def add_placeholders(parts: Parts) -> Parts:
+    """Give every kind of page in every section a place for the mark.
+
+    It stands above the header. Where a header reaches that far, or has floating objects, it begins the footer.
+    """
+    [main] = parts.names_by_type("document.main+xml")
+    body = ooxml.parse_part(parts.blobs[main])
+    if not find(body, "./w:body/w:sectPr"):
+        find(body, "./w:body")[0].append(_make_element("<w:sectPr/>"))
+    side = "header" if _has_room_above_header(parts, body) else "footer"
+    parts = _add_missing_margins(parts, main, body, side)
+    blobs = dict(parts.blobs)
+    for name in parts.names_by_type(f"{side}+xml"):
+        root = ooxml.parse_part(blobs[name])
+        _insert_placeholder(root, side)
+        blobs[name] = etree.tostring(root)
+    return Parts(blobs, parts.types)
+
+
+def _list_sections(body: Element) -> list[Element]:
+    return find(body, ".//w:sectPr[not(parent::w:sectPrChange)]")
+
+
+def _has_room_above_header(parts: Parts, body: Element) -> bool:
+    edges = [find_text(section, f"w:pgMar/@w:{edge}") for section in _list_sections(body) for edge in ("header", "top")]
+    headers = (ooxml.parse_part(parts.blobs[name]) for name in parts.names_by_type("header+xml"))
+    is_clear = all(edge.isdecimal() and int(edge) >= _FRAME_END for edge in edges)
+    return is_clear and not any(find(header, _FLOATS) for header in headers)
+
+
+def _add_missing_margins(parts: Parts, main: str, body: Element, side: str) -> Parts:
+    """Add an empty header or footer for each kind of page that has none, of its own or from an earlier section."""
+    blobs = dict(parts.blobs)
+    types = dict(parts.types)
+    has_even_pages = bool(find(ooxml.parse_part(parts.blob_by_type("settings+xml")), f"./w:evenAndOddHeaders{_IS_ON}"))
+    defined: set[str] = set()
+    for section in _list_sections(body):
+        defined |= {reference.get(qname("w:type"), "default") for reference in find(section, f"./w:{side}Reference")}
+        used = {"default": True, "first": bool(find(section, f"./w:titlePg{_IS_ON}")), "even": has_even_pages}
+        for page in [page for page, is_used in used.items() if is_used and page not in defined]:
+            defined.add(page)
+            rel_id = _add_part(blobs, types, main, side, page)
+            # LibreOffice 25.2 drops a footer that precedes its header.
+            index = 0 if side == "header" else len(find(section, "./w:headerReference | ./w:footerReference"))
+            section.insert(index, _make_element(f'<w:{side}Reference w:type="{page}" r:id="{rel_id}"/>'))
+            blobs[main] = etree.tostring(body)
+    return Parts(blobs, types)
+
+
+def _add_part(blobs: dict[str, bytes], types: dict[str, str], main: str, side: str, page: str) -> str:
+    """Add an empty header or footer to the package, and return the id of its relationship."""
+    tag, content_type, relation = (
+        ("hdr", CT.WML_HEADER, RT.HEADER) if side == "header" else ("ftr", CT.WML_FOOTER, RT.FOOTER)
+    )
+    stem = f"{side}-klubba-{page}"
+    while (name := f"{main.rpartition('/')[0]}/{stem}.xml") in blobs:
+        stem += "x"
+    blobs[name] = f"<w:{tag} {_XMLNS}/>".encode()
+    types[name] = content_type
+    override = f'<Override PartName="/{name}" ContentType="{content_type}"/></Types>'
+    blobs["[Content_Types].xml"] = blobs["[Content_Types].xml"].replace(b"</Types>", override.encode())
+    relationship = f'<Relationship Id="{stem}" Type="{relation}" Target="{stem}.xml"/></Relationships>'
+    rels = ooxml.rels_part_name(main)
+    blobs[rels] = blobs[rels].replace(b"</Relationships>", relationship.encode())
+    return stem
+
+
+def _insert_placeholder(root: Element, side: str) -> None:
+    frame = _FRAME if side == "header" else ""
+    paragraph = _make_element(f'<w:p><w:pPr>{frame}{_LINE}<w:jc w:val="right"/></w:pPr>{_PLACEHOLDER}</w:p>')
+    # A frame hangs on the paragraph after it, so that one must not be a table or a line that may be left out.
+    is_anchored = bool(find(root, "./*[1][self::w:p]")) and "{{" not in ooxml.paragraph_text(root[0])
+    root[0:0] = [paragraph] if is_anchored or not frame else [paragraph, _make_element(_ANCHOR)]
+
+
+def _make_element(xml: str) -> Element:
+    return ooxml.parse_part(f"<all {_XMLNS}>{xml}</all>".encode())[0]

@@ -1,0 +1,99 @@
+"""Take the lines to sign on out of a template, for a draft. docs/reference/mallar.md lists what is looked for.
+
+Nothing else is lost: a row that also prints another field keeps that field.
+"""
+
+import re
+from itertools import islice
+
+from lxml import etree
+
+from app.documents.word import ooxml
+from app.documents.word.ooxml import Element, Parts, find, paragraph_text
+
+NOTICE = "Ett utkast undertecknas inte."
+
+_FIELD = r"\{\{\s*(?:(?:underskrifter|signatarer|bestyrkande)\.\w+|anslag\.underskrift)\s*\}\}"
+_BOX = r"Juster(?:ing|andes|arnas|ares)\s+\(?sign(?:atur(?:er)?)?\b\.?\)?:?|Utdragsbestyrkande:?"
+_RULE = r"_{8,}|\.{12,}|…{4,}"
+_LABEL = r"^\s*(?:Underskrift(?:er)?|Namnteckning|Signatur|Namnförtydligande)\s*:?\s*$"
+_ANYWHERE = re.compile(f"{_FIELD}|{_BOX}|{_RULE}", re.IGNORECASE)
+_IN_TABLE = re.compile(f"{_ANYWHERE.pattern}|{_LABEL}", re.IGNORECASE)  # outside a table, a label is a heading
+_SIGNER_PATHS = ("underskrift", "signatarer", "bestyrkande", "anslag.underskrift")
+_OBJECTS = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:sectPr"
+_RULED_TABS = "./w:pPr/w:tabs/w:tab[@w:leader = 'underscore']"
+
+
+def remove_signature_lines(parts: Parts) -> Parts:
+    blobs = dict(parts.blobs)
+    for name in parts.stories:
+        root = ooxml.parse_story(blobs[name])
+        for table in reversed(list(root.iter(ooxml.TABLE))):  # inner tables first
+            _clear_table(table)
+        for paragraph in list(root.iter(ooxml.PARAGRAPH)):
+            _erase(paragraph, _ANYWHERE)
+        blobs[name] = etree.tostring(root)
+    return Parts(blobs, parts.types)
+
+
+def _clear_table(table: Element) -> None:
+    rows = find(table, "./w:tr")
+    signing = [row for row in rows if _is_for_signing(row)]
+    if not signing:
+        return
+    if not any(_prints_more(row) or (row not in signing and _has_sentence(row)) for row in rows):
+        table.addprevious(_make_paragraph(NOTICE if find(table, "ancestor::w:body") else ""))
+        ooxml.remove(table)
+        return
+    for row in signing:
+        if _prints_more(row) or find(row, ".//w:vMerge"):
+            _clear_row(row)
+        else:
+            ooxml.remove(row)
+
+
+def _is_for_signing(row: Element) -> bool:
+    return any(_IN_TABLE.search(paragraph_text(paragraph)) for paragraph in row.iter(ooxml.PARAGRAPH))
+
+
+def _prints_more(row: Element) -> bool:
+    """Say whether a row has a page number, a picture, or a field that is not about a signer."""
+    paths = (path for paragraph in row.iter(ooxml.PARAGRAPH) for path in ooxml.field_paths(paragraph))
+    return bool(find(row, _OBJECTS)) or any(not path.startswith(_SIGNER_PATHS) for path in paths)
+
+
+def _has_sentence(row: Element) -> bool:
+    """Tell the office's own wording from a label such as "Ort och datum"."""
+    return any(len(paragraph_text(paragraph).split()) > 5 for paragraph in row.iter(ooxml.PARAGRAPH))  # noqa: PLR2004
+
+
+def _clear_row(row: Element) -> None:
+    for paragraph in list(row.iter(ooxml.PARAGRAPH)):
+        _erase(paragraph, _IN_TABLE)
+    for border in find(row, ".//w:tcBorders | .//w:pBdr"):
+        ooxml.remove(border)
+
+
+def _erase(paragraph: Element, pattern: re.Pattern[str]) -> None:
+    """Erase what matches, however Word has split it into runs, and the line that a tab draws."""
+    for tab in find(paragraph, _RULED_TABS):
+        del tab.attrib[ooxml.qname("w:leader")]
+    text = paragraph_text(paragraph)
+    erased = {index for match in pattern.finditer(text) for index in range(*match.span())}
+    if not erased:
+        return
+    characters = enumerate(text)
+    for element in ooxml.text_elements(paragraph):
+        own = islice(characters, len(element.text or ""))
+        element.text = "".join(character for index, character in own if index not in erased)
+    for border in find(paragraph, "./w:pPr/w:pBdr"):
+        ooxml.remove(border)
+
+
+def _make_paragraph(text: str) -> Element:
+    content = (
+        f'<w:pPr><w:spacing w:before="120" w:after="120"/></w:pPr><w:r><w:rPr><w:i/></w:rPr><w:t>{text}</w:t></w:r>'
+        if text
+        else '<w:pPr><w:spacing w:before="0" w:after="0" w:line="20" w:lineRule="exact"/></w:pPr>'
+    )
+    return ooxml.parse_part(f'<w:p xmlns:w="{ooxml.NAMESPACES["w"]}">{content}</w:p>'.encode())
