@@ -75,7 +75,7 @@ def build_own_template(header_distance: int) -> bytes:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
-def test_every_kind_is_a_draft_unless_the_caller_says_otherwise(db_session: Any, clock: Any, kind: DocumentKind) -> None:
+def test_every_kind_is_a_draft_by_default(db_session: Any, clock: Any, kind: DocumentKind) -> None:
     content = files.render_document(db_session, kind, sample(kind)).content
 
     headers = read_parts(content, "header.*")

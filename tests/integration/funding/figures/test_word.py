@@ -15,6 +15,7 @@ from docx.shared import RGBColor
 from app.documents.files import services as file_services
 from app.documents.kinds import RAPPORT
 from app.documents.pdf import to_archival_pdf
+from app.documents.word import marks
 from app.funding.figures.domain.exhibits import (
     Cell,
     Chapter,
@@ -75,10 +76,10 @@ def read_docx_part(content: bytes, name: str = "word/document.xml") -> str:
 
 
 def test_the_same_paper_gives_the_same_bytes_later(session, clock):
-    first = render_word(session, PAPER)
+    first = render_word(session, PAPER, marks.EXAMPLE)
     clock.move(days=3)
 
-    assert render_word(session, PAPER) == first
+    assert render_word(session, PAPER, marks.EXAMPLE) == first
 
 
 def test_contents_and_note_links_point_to_existing_bookmarks(session):
