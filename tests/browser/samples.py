@@ -371,6 +371,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "opinion_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
     "handbook.chapter": lambda _session: [{"name": "protokoll"}],
     "handbook.picture": lambda _session: [{"name": "protokoll"}],
+    "letters.word_file": lambda _session: [],  # a download for one recipient
     "messages.from_meeting": lambda _session: [{"day": date(2016, 11, 18)}],
     "minutes.add_file": lambda session: [next(_sample_paragraph_positions(session))],
     "minutes.call": _sample_roll_call_attendances,

@@ -1,17 +1,21 @@
-"""Queries about undelivered e-mails."""
+"""Queries about undelivered e-mails, and about those that had a file."""
 
 from collections.abc import Iterable
 from datetime import datetime
+from typing import NamedTuple
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Text, cast, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.models import Person
+from app.association.accounts.domain import normalize_email
+from app.association.accounts.models import Person, User
+from app.association.outgoing.queries import MAY_ARRIVE
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import outbox
+from app.kernel.mail.attachments import Attachment, Form, get_form, iter_parts
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.statuses import STOPPED_NOTE
+from app.kernel.mail.statuses import STOPPED_NOTE, DeliveryStatus
 
 
 def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
@@ -32,6 +36,42 @@ def count_undelivered(session: Session) -> tuple[int, int]:
 def _select_undelivered_count(*, since: datetime) -> db.Statement:
     stopped = func.count().filter(OutboxMessage.last_error == STOPPED_NOTE)
     return select(func.count(), stopped).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
+
+
+class MailedFile(NamedTuple):
+    """A file as one e-mail carried it. ``filename`` is empty while the form is not chosen."""
+
+    message: OutboxMessage
+    status: DeliveryStatus
+    filename: str
+    pdf_sha256: str  # empty unless it left as a PDF that is still stored
+
+
+def list_mailings(session: Session, sha256: str) -> list[MailedFile]:
+    """List the e-mails that have the file with this SHA-256, oldest first."""
+    statement = select(OutboxMessage).where(cast(OutboxMessage.attachments, Text).contains(sha256))
+    return [
+        MailedFile(
+            message,
+            outbox.get_status(message),
+            "" if get_form(attachment) is Form.UNDECIDED else part.filename,
+            attachment.get("pdf_sha256", ""),
+        )
+        for message in session.scalars(statement.order_by(OutboxMessage.id))
+        for attachment, part in zip(message.attachments, iter_parts(message.attachments), strict=True)
+        if attachment["sha256"] == sha256
+    ]
+
+
+def find_word_file(session: Session, *, key: str, number: int, user_id: int) -> Attachment | None:
+    """Return the document whose PDF was an e-mail's attachment, if it went to this login and has not become secret."""
+    message = session.scalar(select(OutboxMessage).where(OutboxMessage.message_id == f"<{key}@klubba>", MAY_ARRIVE))
+    if message is None or normalize_email(message.recipient) != session.get_one(User, user_id).email:
+        return None
+    attachment = dict(enumerate(message.attachments, start=1)).get(number)
+    if attachment is None or get_form(attachment) is not Form.PDF or outbox.has_become_secret(session, message):
+        return None
+    return dict(attachment)
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

@@ -1,20 +1,25 @@
-"""The page of undelivered e-mails, and the office's task about them."""
+"""Undelivered e-mails and the office's task about them, and the files that e-mails have carried."""
 
 from datetime import date
+from uuid import UUID
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.bounces import queries, services
-from app.kernel.core.actor import Actor, is_office, permission
+from app.association.register import queries as register
+from app.documents.files.domain import PDF
+from app.kernel.core.actor import Actor, is_office, is_signed_in, permission
 from app.kernel.core.hooks import Task
 from app.kernel.database import db
+from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import ViewResponse, flash_and_redirect
+from app.kernel.http.web import ViewResponse, download, flash_and_redirect
 from app.kernel.mail.outbox import get_status, has_become_secret
 from app.kernel.text.swedish import pluralize
 
 SEND_AGAIN = permission("letters.send_again", is_office)
+FETCH_WORD_FILE = permission("letters.fetch_word_file", is_signed_in)
 MAX_LISTED = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 
@@ -53,6 +58,29 @@ def not_needed(message_id: int) -> ViewResponse:
     with db.transaction() as session:
         services.dismiss_email(session, actor=require_actor(), message_id=message_id)
     return flash_and_redirect("Meddelandet är borttaget från listan.", "letters.index")
+
+
+@pages.get("/diarium/<int:case_id>/<int:serial>/<int:file_version_id>")
+@requires(SEND_AGAIN)
+def sent_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Show who got a record's file by e-mail, and in what form; with ``pdf``, download what that e-mail carried."""
+    session = db.session()
+    file = register.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
+    rows = [] if file.is_erased else queries.list_mailings(session, file.sha256)
+    if message_id := request.args.get("pdf"):
+        row = db.or_404(next((row for row in rows if str(row.message.id) == message_id and row.pdf_sha256), None))
+        return download(get_storage().get(row.pdf_sha256), filename=row.filename, media_type=PDF)
+    record = register.get_record(session, case_id=case_id, serial=serial)
+    return render_template("association/bounces/sent_file.html", file=file, record=record, rows=rows)
+
+
+@pages.get("/word/<uuid:key>/<int:number>")
+@requires(FETCH_WORD_FILE)
+def word_file(key: UUID, number: int) -> ViewResponse:
+    """Download the Word file of a PDF that was e-mailed to this user."""
+    user_id = require_actor().user_id
+    file = db.or_404(queries.find_word_file(db.session(), key=str(key), number=number, user_id=user_id))
+    return download(get_storage().get(file["sha256"]), filename=file["filename"], media_type=file["media_type"])
 
 
 def list_undelivered_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

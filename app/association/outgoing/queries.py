@@ -9,6 +9,7 @@ from sqlalchemy import Column, Row, Text, cast, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
+from app.association.accounts.queries import find_user_by_email
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.outgoing import domain
@@ -19,6 +20,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.message import Author
 from app.kernel.mail.outbox import SUBJECT_TABLES, Clearance, OutboxMessage
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
@@ -54,6 +56,11 @@ MAY_ARRIVE = or_(OutboxMessage.failed_at.is_(None), OutboxMessage.last_error.end
 def find_author(session: Session) -> Author | None:
     association = organisation.find_association(session)
     return Author(association.name, association.email) if association else None
+
+
+def has_login(session: Session, address: str) -> bool:
+    user = find_user_by_email(session, address)
+    return user is not None and user.closed_at is None and bool(user.is_activated)
 
 
 def find_text_file(session: Session, row: HasIdentity) -> FileVersion | None:
@@ -174,7 +181,7 @@ def _list_candidates(session: Session, rows: Rows) -> Sequence[Row[Any]]:
 
 
 def _list_checksums(message: Row[Any]) -> frozenset[str]:
-    return frozenset(attachment["sha256"] for attachment in message.attachments)
+    return frozenset(list_checksums(message.attachments))
 
 
 def _has_text_of(message: Row[Any], rows: Rows) -> bool:

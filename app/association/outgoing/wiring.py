@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.outgoing import domain, queries, services
 from app.association.register.services.readers import exposures
 from app.kernel.core import errors
-from app.kernel.mail import outbox, templating
+from app.kernel.mail import outbox, pdfs, templating
 from app.kernel.mail.message import author_of_mail
 
 
@@ -14,4 +14,5 @@ def init_app(_app: Flask) -> None:
     errors.register_messages(outbox.SENTENCES)
     templating.case_numbers.subscribe(queries.find_case_number)
     author_of_mail.subscribe(queries.find_author)
+    pdfs.has_login.subscribe(queries.has_login)
     exposures.subscribe(services.list_exposures)

@@ -15,7 +15,7 @@ from app.association.organisation.domain import Charter
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, count_days_late
 from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
-from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
+from app.documents.files.domain import DOCX, EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -75,6 +75,10 @@ class FileRow:
     @property
     def is_erased(self) -> bool:
         return self.sha256 == ERASED_SHA256
+
+    @property
+    def is_word(self) -> bool:
+        return self.media_type == DOCX
 
     @property
     def is_email(self) -> bool:

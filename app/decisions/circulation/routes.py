@@ -17,6 +17,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import editing
 from app.kernel.http import ui
 from app.kernel.mail import outbox
+from app.kernel.mail.statuses import explain_word_files
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda.domain import MeetingState
 
@@ -48,14 +49,15 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
         if sent:
             sent_ids = {circulation.id for circulation in sent}
             own_messages = [message for message in messages if message.subject_id in sent_ids]
-            mark, word, is_done = describe_mail([outbox.get_status(message) for message in own_messages])
+            statuses = [outbox.get_status(message) for message in own_messages]
+            mark, word, is_done = describe_mail(statuses)
+            remarks = f"{on_paper} {explain_word_files(statuses)}".rstrip()
             count = pluralize(len(own_messages), "en mottagare", "mottagare") if own_messages else ""
             yield Row(
                 f"minutes-{audience}{'-sent' if reachable else ''}",
                 Topic.MINUTES,
                 _build_title(minutes, audience),
-                note=f"{ui.date_and_time(sent[-1].sent_at)}: {count}".removesuffix(": ")
-                + (on_paper and f".{on_paper}"),
+                note=f"{ui.date_and_time(sent[-1].sent_at)}: {count}".removesuffix(": ") + (remarks and f".{remarks}"),
                 state=word,
                 mark=mark,
                 is_done=is_done,

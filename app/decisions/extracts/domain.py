@@ -6,6 +6,7 @@ from datetime import date, datetime
 from enum import StrEnum
 
 from app.kernel.core.actor import is_auditor, is_office, permission
+from app.kernel.mail.statuses import AWAITING_PDF_NOTE
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
@@ -88,7 +89,7 @@ def derive_state(facts: DeliveryFacts | None, *, not_needed: str = "", by_letter
         return DeliveryState.SENT
     if facts.failed_at:
         return DeliveryState.FAILED
-    return DeliveryState.RETRYING if facts.last_error else DeliveryState.QUEUED
+    return DeliveryState.QUEUED if facts.last_error in {"", AWAITING_PDF_NOTE} else DeliveryState.RETRYING
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
+from app.funding.figures.services.paging import measuring_in_place
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
@@ -43,7 +44,7 @@ def play_annual_report(player: Player) -> None:
         _describe_initiatives(document, document_args)
         adopting.freeze_document(**document_args)
     _adopt_at_meeting(player, document_args)
-    with frozen_on(_SIGNED_ON):
+    with frozen_on(_SIGNED_ON), measuring_in_place():
         board = [signer.person_id for signer in queries.list_awaited_signers(session, document)]
         scan = _build_pdf_upload("Underskrifter")
         signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **document_args)

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from datetime import date, timedelta
 from functools import partial
 
-from sqlalchemy import update
+from sqlalchemy import Text, select, update
 from sqlalchemy.orm import Session
 
 from app.decisions.notice_board.models import BoardWatch
@@ -32,6 +32,8 @@ from app.devtools.demo.play import Player
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.mail.attachments import Form, get_form, with_form
+from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.ops.progress import Progress, ignore_progress, show_progress
 
 _VAGEN_VIDARE = "Ansökan om medfinansiering, Vägen vidare"
@@ -50,7 +52,17 @@ def load(session: Session, progress: Progress = ignore_progress) -> None:
         play_part()
         progress(_STEP, done, len(parts))
     player.mark_emails_sent()
+    _note_pdfs_as_sent(session)
     session.execute(update(PdfExport).values(is_awaited=False))  # nobody waits for those of the invented years
+
+
+def _note_pdfs_as_sent(session: Session) -> None:
+    """Let the invented e-mails say that their documents left as PDF, without converting any."""
+    for message in session.scalars(select(OutboxMessage).where(OutboxMessage.attachments.cast(Text) != "[]")):
+        message.attachments = [
+            with_form(attachment, Form.PDF) if get_form(attachment) is Form.UNDECIDED else attachment
+            for attachment in message.attachments
+        ]
 
 
 def load_at_command_line(session: Session) -> None:

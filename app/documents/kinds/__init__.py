@@ -37,8 +37,11 @@ from app.documents.kinds.decisions import (
 )
 from app.documents.kinds.kind import DocumentKind
 from app.documents.kinds.meetings import ANSLAGSBEVIS, KALLELSE, PROTOKOLL, PROTOKOLLSUTDRAG
-from app.documents.kinds.year import RAPPORT
+from app.documents.kinds.year import ENKAT, RAPPORT
 
 KINDS: Mapping[str, DocumentKind] = {
     kind.name: kind for module in (meetings, applications, decisions, reports, year) for kind in module.KINDS
 }
+
+FORMS = frozenset({ANSOKNINGSBLANKETT.name, ENKAT.name})
+"""The kinds that are filled in. E-mail carries them as Word files, and all others as PDF."""

@@ -200,7 +200,10 @@ class _BrandingApplier:
         image_part = self._get_or_add_image(Part(PackURI("/logotyp.png"), CT.PNG, content))
         rel_id = header.relate_to(image_part, RT.IMAGE)
         paragraph = wordxml.make_element("<w:p><w:r><w:drawing/></w:r></w:p>")
-        paragraph[0][0].append(CT_Inline.new_pic_inline(1, rel_id, "Logotyp", width, height))
+        inline = CT_Inline.new_pic_inline(1, rel_id, "Logotyp", width, height)
+        for side in "TBLR":  # LibreOffice's default is 3 mm
+            inline.set(f"dist{side}", "0")
+        paragraph[0][0].append(inline)
         # Insert it below any floating objects, which would otherwise be moved or covered.
         floats = find(header.element, ".//wp:anchor | .//w:pict | .//w:framePr")
         index = len(header.element) if floats else 0

@@ -28,12 +28,12 @@ def find_missing_text(docx: bytes, pdf: bytes) -> list[str]:
     paragraphs = read_paragraphs(docx)
     if not paragraphs:
         return []
-    written, printed = _split_words("\n".join(paragraphs)), _split_words(_read_pdf(pdf))
+    written, printed = _split_words("\n".join(paragraphs)), _split_words(read_pdf_text(pdf))
     missing = set(islice(_iter_missing_words(written, printed), _MAX_MISSING_WORDS))
     return _locate(missing, paragraphs) if missing else []
 
 
-def _read_pdf(content: bytes) -> str:
+def read_pdf_text(content: bytes) -> str:
     """Return the text that lies within the pages; "" if the file cannot be read."""
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 

@@ -41,6 +41,28 @@ def find_export_by_sha256(session: Session, sha256: str) -> PdfExport | None:
     )
 
 
+def list_versions_with(session: Session, sha256: str) -> Sequence[FileVersion]:
+    """List the file versions with these bytes, oldest first."""
+    statement = select(FileVersion).filter_by(sha256=sha256).order_by(FileVersion.id)
+    return session.scalars(statement.options(joinedload(FileVersion.document))).all()
+
+
+def lock_unless_erased(session: Session, file_version_id: int, sha256: str) -> FileVersion | None:
+    """Lock a file version until the commit; None if an erasure has changed its bytes."""
+    return session.scalar(select(FileVersion).filter_by(id=file_version_id, sha256=sha256).with_for_update())
+
+
+def list_exports_by_sha256(session: Session, sha256: str) -> Sequence[PdfExport]:
+    """List the exports of any file with this SHA-256, the sealed ones first."""
+    return session.scalars(
+        select(PdfExport)
+        .join(PdfExport.source)
+        .where(FileVersion.sha256 == sha256)
+        .order_by(PdfExport.sealed.desc(), PdfExport.id)
+        .options(joinedload(PdfExport.file_version))
+    ).all()
+
+
 def get_export(session: Session, export_id: int) -> PdfExport:
     """Load an export with its source document and PDF; raises ``NotFound``."""
     source = joinedload(PdfExport.source).joinedload(FileVersion.document)

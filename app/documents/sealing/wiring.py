@@ -3,10 +3,12 @@
 from flask import Flask
 
 from app.documents.sealing import cli, domain, routes, services
+from app.documents.sealing.services import mailing
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
+from app.kernel.mail import pdfs
 
 
 def init_app(app: Flask) -> None:
@@ -15,6 +17,8 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.commands)
     worker.awaited_jobs.subscribe(make_awaited_pdf)
     worker.long_jobs.subscribe(make_backlog_pdf)
+    pdfs.offers.subscribe(mailing.find_offer)
+    pdfs.pdf_wanted.subscribe(mailing.order_pdf)
     hooks.tasks.subscribe(routes.sealing_tasks)
     audit_chain.verifications.subscribe(services.verify_pdfs)
     conditions.health_checks.subscribe(services.check_health)

@@ -21,6 +21,8 @@ NEW_PAGE = (
     '<w:p><w:pPr><w:keepNext/><w:pageBreakBefore/><w:spacing w:before="0" w:after="0" w:line="20" '
     'w:lineRule="exact"/></w:pPr></w:p>'
 )
+PROBE_MARKS = ("[[[", "]]]")
+"""Stand around the page numbers of a copy that is laid out only to learn them."""
 _MC = "http://schemas.openxmlformats.org/markup-compatibility/2006"
 _W15 = "http://schemas.microsoft.com/office/word/2012/wordml"
 
@@ -45,9 +47,9 @@ def add_bookmark(number: int, xml: str) -> str:
     return f"</w:t></w:r>{start}<w:r>{TEXT_TAG}{xml}</w:t></w:r>{end}<w:r>{TEXT_TAG}"
 
 
-def _begin_field(code: str, attributes: str = "") -> str:
+def _begin_field(code: str) -> str:
     return (
-        f'<w:r><w:fldChar w:fldCharType="begin"{attributes}/></w:r>'
+        '<w:r><w:fldChar w:fldCharType="begin"/></w:r>'
         f'<w:r><w:instrText xml:space="preserve"> {code} </w:instrText></w:r>'
         '<w:r><w:fldChar w:fldCharType="separate"/></w:r>'
     )
@@ -64,21 +66,30 @@ def _alternate_content(word: str = "", others: str = "") -> str:
     )
 
 
-def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
-    """Render the table of contents. Page numbers are left to the word processor (ADR 46).
+def _page_xml(entry: Data) -> str:
+    """Render a line's page reference. Without a stored number only programs that compute it unasked get one."""
+    page = entry.get("sida", "")
+    field = _begin_field(f"PAGEREF {_bookmark_name(entry['bokmarke'])} \\h") + _run_xml(page or " ") + _END_FIELD
+    if entry.get("provas"):  # in the smallest type, so that no line breaks elsewhere
+        before, after = (f'<w:r><w:rPr><w:sz w:val="2"/></w:rPr>{TEXT_TAG}{mark}</w:t></w:r>' for mark in PROBE_MARKS)
+        return _TAB + before + field + after
+    return _TAB + field if page else _alternate_content(others=_TAB + field)
 
-    Word gets a TOC field, which shows a plain list without dot leaders until it is updated.
-    LibreOffice does not resolve page numbers inside that field, so it gets a PAGEREF on each line.
+
+def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
+    """Render the table of contents. An entry's ``sida`` is its page number, if that has been measured (ADR 46).
+
+    Word gets the lines inside a TOC field, which its user can update. It is never marked as outdated, since Word
+    would then ask a question. LibreOffice does not resolve page numbers inside that field, so it gets only the lines.
     """
     lines = []
     for position, entry in enumerate(entries, start=1):
         target = _bookmark_name(entry["bokmarke"])
         number = entry["nummer"] and _begin_field(f"REF {target} \\n") + _run_xml(entry["nummer"]) + _END_FIELD
         separator = _TAB if entry["nummer"][:1].isdigit() else _run_xml(number and " ")
-        page = _alternate_content(others=_TAB + _begin_field(f"PAGEREF {target} \\h") + _run_xml(" ") + _END_FIELD)
-        line = _link_xml(entry["bokmarke"], f"{number}{separator}{_run_xml(entry['rubrik'])}{page}")
+        line = _link_xml(entry["bokmarke"], f"{number}{separator}{_run_xml(entry['rubrik'])}{_page_xml(entry)}")
         if position == 1:
-            line = _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u', ' w:dirty="true"')) + line
+            line = _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u')) + line
         if position == len(entries):
             line += _alternate_content(_END_FIELD)
         style = state.look.style_xml(f"toc {entry['niva']}")

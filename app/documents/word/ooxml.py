@@ -174,6 +174,7 @@ class Properties:
     author: str
     created: datetime  # aware, UTC; also the timestamp of every entry in the zip
     identifier: str = ""  # the case number
+    language: str = LANGUAGE  # of the text, as a BCP 47 tag
 
 
 class NotWordError(Exception):
@@ -267,6 +268,9 @@ def build_docx(parts: Parts, properties: Properties) -> bytes:
         **dict.fromkeys(parts.names_by_type("core-properties+xml"), _core_properties_xml(properties)),
         **dict.fromkeys(parts.names_by_type("extended-properties+xml"), _APP_PROPERTIES),
     }
+    if properties.language != LANGUAGE:
+        for name in parts.names_by_type("styles+xml"):
+            generated[name] = _set_language(parts.blobs[name], properties.language)
     timestamp = max(properties.created.astimezone(UTC), _ZIP_EPOCH).timetuple()[:6]
     stream = BytesIO()
     with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED, compresslevel=6) as archive:
@@ -278,6 +282,15 @@ def build_docx(parts: Parts, properties: Properties) -> bytes:
     return stream.getvalue()
 
 
+def _set_language(styles: bytes, language: str) -> bytes:
+    """Set the styles' language for every script: Word has one each for Latin, East Asian and complex ones."""
+    root = parse_part(styles)
+    for element in find(root, ".//w:lang"):
+        for attribute in ("w:val", "w:eastAsia", "w:bidi"):
+            element.set(qname(attribute), language)
+    return _XML_DECLARATION + etree.tostring(root, encoding="unicode").encode()
+
+
 def _core_properties_xml(properties: Properties) -> bytes:
     timestamp = properties.created.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     fields = {
@@ -286,7 +299,7 @@ def _core_properties_xml(properties: Properties) -> bytes:
         "dc:creator": properties.author,
         "cp:keywords": properties.keywords,
         "dc:identifier": properties.identifier,
-        "dc:language": LANGUAGE,
+        "dc:language": properties.language,
         "cp:lastModifiedBy": properties.author,
     }
     xml = "".join(f"<{tag}>{escape(remove_unprintable(text))}</{tag}>" for tag, text in fields.items() if text)

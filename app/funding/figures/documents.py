@@ -2,7 +2,7 @@
 
 import io
 import re
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
@@ -72,6 +72,20 @@ def build_report_context(document: WholeDocument, association: Letterhead, body:
         ],
         "bilagor": annexes,
     }
+
+
+def list_contents(data: Block) -> list[Block]:
+    """List the entries of a report's table of contents."""
+    return list(data["innehall"][0]["poster"])
+
+
+def with_entry_values(data: Block, key: str, values: Sequence[object]) -> Block:
+    """Give each entry in the contents its value; none of them, unless there is exactly one for each."""
+    entries = list_contents(data)
+    if len(values) != len(entries):
+        return data
+    entries = [entry | {key: value} for entry, value in zip(entries, values, strict=True)]
+    return data | {"innehall": [data["innehall"][0] | {"poster": entries}]}
 
 
 @dataclass(slots=True)

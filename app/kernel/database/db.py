@@ -323,6 +323,11 @@ def new_session(*, read_only: bool = False) -> Session:
     return Session(bind, expire_on_commit=False, info={"remembered": {}} if read_only else None)
 
 
+def is_read_only(session: Session) -> bool:
+    """Whether the session takes no write lock."""
+    return bool(session.get_bind().get_execution_options().get("readonly"))
+
+
 def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     """Call ``load`` once per read-only session and cache its result under ``key``.
 

@@ -2,7 +2,10 @@
 
 import logging
 import time
+from collections.abc import Callable
 from datetime import timedelta
+from email.message import EmailMessage
+from functools import partial
 
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
@@ -11,7 +14,7 @@ from app.config import Settings
 from app.kernel.core import clock
 from app.kernel.database import db, outages
 from app.kernel.database.storage import StorageUnavailableError, get_storage
-from app.kernel.mail import outbox
+from app.kernel.mail import outbox, pdfs
 from app.kernel.mail.message import Author, Mailer, author_of_mail, build_message
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError, TemporaryError, UncertainError
@@ -29,10 +32,17 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
     The claim is committed before sending and the outcome afterwards, so a killed worker causes at
     most one duplicate, with the same Message-ID. The connection is opened before any message is
     claimed: if that fails, all messages are postponed and none uses up an attempt.
+
+    A message that lacks a PDF is put back, so nothing is converted here and no other message waits.
     """
     with db.new_session(read_only=True) as read_session:
         due, outage = outbox.has_due_messages(read_session), outbox.get_outage(read_session)
         author = next(filter(None, author_of_mail(read_session)), None) if due else None
+        ready_ids = [] if due else pdfs.list_ready_ids(read_session)
+    if ready_ids:
+        with db.new_transaction() as session:
+            pdfs.resume(session, ready_ids)
+        return True
     if not due:
         mailer.close()
         return False
@@ -46,18 +56,29 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
         except HaltedError as halted:
             _postpone_all(session, halted)
             return False
-        with db.committing(session):
-            message = outbox.claim_next(session)
-            if message is not None and outbox.has_become_secret(session, message):
-                outbox.mark_refused(message, STOPPED_NOTE)
-                return True
-        return message is not None and _send(session, settings, mailer, message, author)
+        return _claim_and_send(session, settings, mailer, author)
 
 
-def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage, author: Author | None) -> bool:
+def _claim_and_send(session: Session, settings: Settings, mailer: Mailer, author: Author | None) -> bool:
+    with db.committing(session):
+        message = outbox.claim_next(session)
+        if message is None:
+            return False
+        if pdfs.hold(session, message):
+            return True
+        pdfs.choose_forms(session, message)
+        if outbox.has_become_secret(session, message):
+            outbox.mark_refused(message, STOPPED_NOTE)
+            return True
+        links = pdfs.format_word_links(session, message)
+    build = partial(build_message, message, sender=settings.mail_from, author=author, postscript=links)
+    return _send(session, mailer, message, lambda: build(storage=get_storage()))
+
+
+def _send(session: Session, mailer: Mailer, message: OutboxMessage, build: Callable[[], EmailMessage]) -> bool:
     """Send a claimed message and record the outcome. Returns whether to go on with others."""
     try:
-        mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage(), author=author))
+        mailer.send(build())
     except HaltedError as halted:
         log.warning("Meddelandet %s väntar. %s", message.message_id, halted)
         with db.committing(session):

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core.days import fold_calendar_lines
 from app.kernel.core.hooks import Hook
 from app.kernel.database.storage import Storage
+from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError
 
@@ -131,7 +132,9 @@ def _set_author(message: EmailMessage, author: Author) -> None:
         message["Reply-To"] = address
 
 
-def build_message(row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None) -> EmailMessage:
+def build_message(
+    row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None, postscript: str = ""
+) -> EmailMessage:
     """Build the message for an outbox row: text body, calendar part and attachments."""
     message = EmailMessage(policy=WholeTextPolicy())
     message["From"] = encode_domain(sender)
@@ -144,16 +147,14 @@ def build_message(row: OutboxMessage, *, sender: str, storage: Storage, author: 
     # Ask for no out-of-office replies: the first is RFC 3834's way, the second Exchange's.
     message["Auto-Submitted"] = "auto-generated"
     message["X-Auto-Response-Suppress"] = "OOF, AutoReply"
-    message.set_content(row.body)
+    message.set_content(f"{row.body.rstrip()}\n\n{postscript}\n" if postscript else row.body)
     if row.calendar:
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
         calendar_part.set_param("method", row.calendar_method or "REQUEST")
-    for attachment in row.attachments:
-        maintype, _, subtype = attachment["media_type"].partition("/")
-        message.add_attachment(
-            storage.get(attachment["sha256"]), maintype=maintype, subtype=subtype, filename=attachment["filename"]
-        )
+    for part in iter_parts(row.attachments):
+        maintype, _, subtype = part.media_type.partition("/")
+        message.add_attachment(storage.get(part.sha256), maintype=maintype, subtype=subtype, filename=part.filename)
     if row.calendar:
         ics_bytes = fold_calendar_lines(row.calendar).encode()
         message.add_attachment(ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME)

@@ -18,6 +18,7 @@ from app.kernel.database import bell, holds, secrecy, storage
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.encryption import EmailBody
 from app.kernel.mail import statuses
+from app.kernel.mail.attachments import Form, explain_word_files, leave_open, list_checksums, with_form
 
 LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
 UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
@@ -69,7 +70,7 @@ class OutboxMessage(Base):
     recipient: Mapped[str] = mapped_column(info=holds.typed("Mottagare av e-post", personal=True))
     heading: Mapped[str] = mapped_column(info=holds.typed("Ämne i e-post", personal=True))
     body: Mapped[str] = mapped_column(EmailBody, info=holds.typed("Text i e-post", personal=True))
-    # Each has a sha256, a filename and a media_type.
+    # Each has a sha256, a filename and a media_type, and a Word file its form: see ``attachments``.
     attachments: Mapped[list[Any]] = mapped_column(
         info=holds.typed("Namn på en bilaga i e-post") | {storage.FILE_REFERENCE: True}
     )
@@ -91,10 +92,14 @@ attaching: Hook[[str, str, str], None] = Hook()
 """Called with the SHA-256, name and media type of a file that is about to be attached. It may raise DomainError."""
 
 
-def to_attachment(file: Any) -> dict[str, str]:
-    """Describe a stored file as an entry of ``OutboxMessage.attachments``."""
+def to_attachment(file: Any, *, as_stored: bool = False) -> dict[str, str]:
+    """Describe a stored file as an entry of ``OutboxMessage.attachments``.
+
+    A Word file that Klubba has made leaves as its PDF, unless it is to be handed out ``as_stored``.
+    """
     attaching(file.sha256, file.filename, file.media_type)
-    return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
+    attachment = {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
+    return with_form(attachment, Form.KEPT) if as_stored else attachment
 
 
 def queue_mail(
@@ -130,7 +135,7 @@ def queue_mail(
         recipient=recipient,
         heading=heading,
         body=body,
-        attachments=list(attachments),
+        attachments=list(map(leave_open, attachments)),
         calendar=calendar,
         calendar_method=calendar_method,
         subject_type=subject_type,
@@ -145,7 +150,7 @@ def queue_mail(
 
 
 def _has_secret_file(session: Session, attachments: Sequence[dict[str, str]]) -> bool:
-    return bool(secrecy.map_file_grounds(session, [attachment["sha256"] for attachment in attachments]))
+    return bool(secrecy.map_file_grounds(session, list_checksums(attachments)))
 
 
 def has_become_secret(session: Session, message: OutboxMessage) -> bool:
@@ -164,6 +169,12 @@ def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:
 
 def pending_filters() -> tuple[ColumnElement[bool], ...]:
     return OutboxMessage.sent_at.is_(None), OutboxMessage.failed_at.is_(None)
+
+
+def held_filters() -> tuple[ColumnElement[bool], ...]:
+    """Build filters for the messages that wait for a PDF."""
+    is_later = OutboxMessage.next_try_at > clock.now()
+    return *pending_filters(), is_later, OutboxMessage.last_error == statuses.AWAITING_PDF_NOTE
 
 
 def _due_filters(now: datetime) -> tuple[ColumnElement[bool], ...]:
@@ -201,7 +212,8 @@ def mark_sent(message: OutboxMessage, *, saved_as_file: bool = False) -> None:
     """Mark the message as sent; ``saved_as_file`` notes that it was only written to disk."""
     message.sent_at, message.failed_at = clock.now(), None
     flag_modified(message, "failed_at")  # an erasure may have stopped it while it was being sent
-    message.last_error = statuses.SAVED_AS_FILE_NOTE if saved_as_file else None
+    notes = (statuses.SAVED_AS_FILE_NOTE if saved_as_file else "", explain_word_files(message.attachments))
+    message.last_error = " ".join(filter(None, notes)) or None
 
 
 def mark_refused(message: OutboxMessage, error: str) -> None:

@@ -20,6 +20,10 @@ SAVED_AS_FILE_NOTE = "Sparat som fil, för ingen e-postserver är inställd."
 """The ``last_error`` of a message that was saved as a file and so reached no one."""
 STOPPED_NOTE = "Klubba stoppade meddelandet, eftersom innehållet fick en sekretessmarkering innan det hann skickas."
 """The ``last_error`` of a message that a later mark has stopped. Stored rows are compared with it."""
+AWAITING_PDF_NOTE = "Bilagan görs om till PDF."
+"""The ``last_error`` of a message that waits for a PDF. Stored rows are compared with it."""
+WORD_FILE_PREFIX = "Bilagan är en Word-fil, eftersom "
+"""Prefix of ``last_error`` on a sent message whose document should have been a PDF."""
 DISMISSED_PREFIX = "Skickas inte igen. "
 """Prefix of ``last_error`` on a refused message that a user has dismissed."""
 
@@ -86,7 +90,7 @@ def derive_status(sent_at: datetime | None, failed_at: datetime | None, error: s
     """Derive the status from the columns of an outbox row."""
     last_error = error or ""
     if sent_at:
-        return DeliveryStatus(MailState.KEPT, "Ingen e-postserver är inställd.") if last_error else SENT
+        return _derive_sent_status(last_error)
     if failed_at:
         if last_error.startswith(DISMISSED_PREFIX):
             return DeliveryStatus(MailState.SET_ASIDE, _format_error(last_error.removeprefix(DISMISSED_PREFIX)))
@@ -95,11 +99,15 @@ def derive_status(sent_at: datetime | None, failed_at: datetime | None, error: s
         return DeliveryStatus(MailState.REFUSED, _format_error(last_error))
     if last_error.startswith(OUTAGE_PREFIX):
         return DeliveryStatus(MailState.HELD, last_error.removeprefix(OUTAGE_PREFIX))
-    return (
-        DeliveryStatus(MailState.RETRYING, _format_error(last_error))
-        if last_error
-        else DeliveryStatus(MailState.COMING)
-    )
+    state = MailState.COMING if last_error in {"", AWAITING_PDF_NOTE} else MailState.RETRYING
+    return DeliveryStatus(state, _format_error(last_error))
+
+
+def _derive_sent_status(note: str) -> DeliveryStatus:
+    saved_as_file, prefix, cause = note.partition(WORD_FILE_PREFIX)
+    if saved_as_file:
+        return DeliveryStatus(MailState.KEPT, f"Ingen e-postserver är inställd. {prefix}{cause}".rstrip())
+    return DeliveryStatus(MailState.SENT, note)
 
 
 SENT = DeliveryStatus(MailState.SENT)
@@ -109,6 +117,12 @@ def _format_error(error: str) -> str:
     """Format an error for users. Earlier versions stored the Python repr of the SMTP reply."""
     match = _SMTP_REPLY_REPR.search(error)
     return f"Servern tog inte emot meddelandet. Svaret var: {match[1]} {match[3]}" if match else error
+
+
+def explain_word_files(statuses: Iterable[DeliveryStatus]) -> str:
+    """Say why any of the e-mails left with a Word file in the place of a PDF; "" if none did."""
+    notes = ("".join(status.why.partition(WORD_FILE_PREFIX)[1:]) for status in statuses)
+    return " ".join(filter(None, dict.fromkeys(notes)))
 
 
 def summarize(statuses: Iterable[DeliveryStatus]) -> str:

@@ -70,10 +70,6 @@ def build_final_paper(document: YearDocument, frozen: WholeDocument, adopted_on:
     """Add the adoption decision and each signature's details to the frozen document."""
     decision_text = domain.format_decision_reference(document.paragraph_label, adopted_on)
     state = _format_state(f"Fastställd av styrelsen, {decision_text}", document)
-    signing_note = (
-        "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
-        f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
-    )
     signer_order = {signer.name: position for position, signer in enumerate(frozen.signers)}  # the chair first
     signatures = sorted(
         document.signatures,
@@ -90,7 +86,22 @@ def build_final_paper(document: YearDocument, frozen: WholeDocument, adopted_on:
     signers += tuple(
         replace(signer, signed=_TERM_ENDED_TEXT) for signer in frozen.signers if signer.name not in answered_names
     )
-    return replace(frozen, state=state, signers=signers, signing=signing_note if signers else "")
+    return replace(frozen, state=state, signers=signers, signing=_format_signing_note(sha256) if signers else "")
+
+
+def build_final_stand_in(document: YearDocument, frozen: WholeDocument) -> WholeDocument:
+    """Return a paper that takes as much room as the final one will, for measuring its pages. Nobody reads it."""
+    state = _format_state(f"Fastställd av styrelsen, {domain.format_decision_reference('§ 00', frozen.day)}", document)
+    signed = f"Skrev under {frozen.day.isoformat()} digitalt {describe_assurance('password_totp')}"
+    signers = tuple(replace(signer, signed=signed) for signer in frozen.signers)
+    return replace(frozen, state=state, signers=signers, signing=_format_signing_note("0" * 64) if signers else "")
+
+
+def _format_signing_note(sha256: str) -> str:
+    return (
+        "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
+        f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
+    )
 
 
 def _format_function(signer: Signatory | YearSignature) -> str:

@@ -14,6 +14,7 @@ from werkzeug.serving import make_server
 
 from app import create_app
 from app.config import Settings
+from app.documents.sealing.wiring import make_awaited_pdf
 from app.kernel.jobs import worker
 from app.kernel.mail.transport import create_mailer
 from tests.conftest import Clock, environment, prepare_app
@@ -63,6 +64,8 @@ class Installation:
     def deliver_mail(self) -> None:
         with self.app.app_context():
             worker.deliver_due_mail(self._settings, self._mailer)
+            while make_awaited_pdf():  # a letter waits for its PDF
+                worker.deliver_due_mail(self._settings, self._mailer)
 
     def list_mail(self, recipient: str) -> list[EmailMessage]:
         self.deliver_mail()

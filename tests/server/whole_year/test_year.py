@@ -63,7 +63,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     february.announce()
     grants.sign_agreement(anna, director)
     (rejection,) = klubba.list_mail(olof.email)[-1].iter_attachments()
-    assert f"Skäl: {OBJECTION}" in reading.list_paragraphs(rejection.get_content())
+    assert f"Skäl: {OBJECTION}" in reading.read_pdf(rejection.get_content())
 
     # March: the first payment.
     klubba.go_to("2027-03-22T09:00")

@@ -20,7 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState, ServiceUnavailableError
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, bell, db
 from app.kernel.jobs.job_queue import JobQueue, Lease
 
 log = logging.getLogger(__name__)
@@ -93,6 +93,7 @@ def _finish(lease: Lease, content: bytes, sealed_by: str, unprintable: str) -> N
         export.state = JobState.DONE
         export.file_version = stored
         export.finished_at = clock.now()
+        bell.ring_after_commit(session)  # an e-mail may wait for it
         if sealed_by:
             message = f"förseglade {stored.filename} med sigill av {sealed_by}"
             checksums = {"sha256": stored.sha256, "source_sha256": source.sha256}

@@ -15,6 +15,7 @@ from app.finance.budget.models import Consultation, MemberView
 from app.finance.budget.services import consulting
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.figures.services import render_word
+from app.funding.figures.services.paging import measures_pages
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -75,6 +76,7 @@ def _render_send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
 
 @pages.post("/<int:year>")
 @requires(HANDLE_BUDGET)
+@measures_pages
 def send_out(year: int) -> ViewResponse:
     """Send the budget proposal to the members for consultation."""
     form = _build_send_form(queries.require_budget_year(year))

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.decisions.after_meeting.domain import Action, Row, describe_mail
 from app.funding.applications import notifications
 from app.kernel.mail import outbox
-from app.kernel.mail.statuses import UNDELIVERED_STATES
+from app.kernel.mail.statuses import UNDELIVERED_STATES, explain_word_files
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -33,7 +33,9 @@ def list_messages(
 
 
 def add_undelivered(row: Row, messages: Sequence[outbox.OutboxMessage]) -> Row:
-    """Reopen a row whose e-mail has not arrived, and offer to send it again."""
+    """Reopen a row whose e-mail has not arrived, and offer to send it again. Say if it left as a Word file."""
+    if remark := explain_word_files(map(outbox.get_status, messages)):
+        row = replace(row, note=f"{row.note.removesuffix('.')}. {remark}" if row.note else remark)
     undelivered = [message for message in messages if outbox.get_status(message).state in UNDELIVERED_STATES]
     if not undelivered:
         return row

@@ -10,6 +10,7 @@ from app.association.reminders.queries import find_reminder_sent_as
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.mail import outbox, statuses
+from app.kernel.mail.attachments import Attachment, get_form, with_form
 from app.kernel.mail.statuses import MailState
 
 if TYPE_CHECKING:
@@ -23,14 +24,26 @@ _STOPPED = (
 
 def replace_attachment(message: outbox.OutboxMessage, old_sha256: str, file: FileVersion) -> None:
     """Point an attachment at new bytes; if erased and unsent, drop it and stop the mail."""
-    is_dropped = file.is_erased and message.sent_at is None
+    is_attached = any(attachment["sha256"] == old_sha256 for attachment in message.attachments)
+    is_dropped = is_attached and file.is_erased and message.sent_at is None
     message.attachments = [
-        outbox.to_attachment(file) if attachment["sha256"] == old_sha256 else attachment
+        _keep_form(attachment, outbox.to_attachment(file))
+        if attachment["sha256"] == old_sha256
+        else _forget_pdf(attachment, old_sha256)
         for attachment in message.attachments
         if not (is_dropped and attachment["sha256"] == old_sha256)
     ]
     if is_dropped:
         stop_email(message)
+
+
+def _keep_form(old: Attachment, new: Attachment) -> Attachment:
+    return with_form(new, get_form(old)) if "form" in old and new["media_type"] == old["media_type"] else new
+
+
+def _forget_pdf(attachment: Attachment, sha256: str) -> Attachment:
+    """Drop an erased PDF that stood for a document. An unsent e-mail gets another when it leaves."""
+    return with_form(attachment, get_form(attachment)) if attachment.get("pdf_sha256") == sha256 else attachment
 
 
 def stop_email(message: outbox.OutboxMessage) -> None:

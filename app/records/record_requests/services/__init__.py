@@ -164,6 +164,8 @@ def send_email(
     email: Email,
     attached: Sequence[FileVersion],
     approval: Approval | None = None,
+    *,
+    as_stored: bool = False,
 ) -> None:
     """Queue an e-mail to the requester with the files and an explanation of any seal."""
     queue_rendered(
@@ -173,6 +175,6 @@ def send_email(
         address=request.email,
         subject_type=RecordRequest.__tablename__,
         subject_id=request.id,
-        attachments=[outbox.to_attachment(file) for file in attached],
+        attachments=[outbox.to_attachment(file, as_stored=as_stored) for file in attached],
         approval=approval,
     )

@@ -116,9 +116,8 @@ def answer_request(
     services.record_audit(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
     services.register_in_case(session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies])
     if answer.delivery is Delivery.EMAIL:
-        services.send_email(
-            session, request, email, [*released_files, *copies], secret_files.find_approval(session, findings)
-        )
+        approval = secret_files.find_approval(session, findings)
+        services.send_email(session, request, email, [*released_files, *copies], approval, as_stored=True)
 
 
 def _require_sendable_attachments(released_records: Sequence[Record], uploads: Sequence[Upload]) -> None:

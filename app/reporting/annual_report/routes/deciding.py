@@ -6,6 +6,7 @@ from app.association.accounts import queries as accounts
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.screening import queries as screening
 from app.finance.budget import queries as budget
+from app.funding.figures.services.paging import measures_pages
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db, editing
 from app.kernel.http import ui, web
@@ -39,6 +40,7 @@ def _get_document_in_state(year: int, slug: str, *states: DocumentState) -> Year
 
 @pages.route(f"{DOCUMENT_PATH}/las", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
+@measures_pages
 def freeze(year: int, name: str) -> ViewResponse:
     """Show the draft's remaining flaws, and freeze it."""
     document = _get_document_in_state(year, name, DocumentState.DRAFTING)

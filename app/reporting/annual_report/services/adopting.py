@@ -26,7 +26,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes import attach_stored_files, edit_annex
-from app.reporting.annual_report import domain, notifications, queries
+from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import (
@@ -71,7 +71,12 @@ def freeze_document(
     document.case = document.case or register.open_case(session, actor=actor, heading=document.title)
     paper = build_paper(session, document, draft)
     document.frozen = store_as_word(
-        session, paper, actor=actor, filename=f"{document.title}.docx", after=document.frozen
+        session,
+        paper,
+        actor=actor,
+        filename=f"{document.title}.docx",
+        after=document.frozen,
+        when_final=documents.build_final_stand_in(document, paper),
     )
     document.chapters, document.figures_sha256 = (
         snapshots.serialize_document(paper),

@@ -10,9 +10,9 @@ from app.association.register import services as register
 from app.association.reminders.services import queue_reminder_email
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.domain import SCAN_TYPES
-from app.documents.files.services import describe_file_damage, mark_copy, validate_upload
+from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
-from app.funding.figures.services import store_as_word
+from app.funding.figures.services import store_final_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -175,8 +175,7 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     frozen = db.require(document.frozen)
     adopted_on = db.require(document.adopted_on)
     paper = documents.build_final_paper(document, queries.load_frozen_paper(document), adopted_on, frozen.sha256)
-    mark = mark_copy("Fastställd,", frozen)
-    document.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen, mark=mark)
+    document.final = store_final_word(session, paper, actor=actor, frozen=frozen)
     register.register_record(
         session,
         actor=None,  # the last signer did not do this

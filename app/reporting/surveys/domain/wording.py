@@ -18,6 +18,11 @@ class Language:
     own_name: str
     direction: str = "ltr"
 
+    @property
+    def is_swedish(self) -> bool:
+        """Also true of lätt svenska."""
+        return self.code.partition("-")[0] == "sv"
+
 
 SWEDISH = Language("sv", "svenska", "Svenska")
 LANGUAGES = {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from flask import request, url_for
@@ -147,7 +148,10 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
     )
     language = texts["translate"].language
     name = f"Enkät {year} {label} {'' if language is wording.SWEDISH else language.name}"
-    content = files.render_document(session, ENKAT, context, mark=marks.BLANK_FORM).content
+    properties = ENKAT.properties(context, clock.now())
+    if not language.is_swedish:
+        properties = replace(properties, language=language.code)
+    content = files.render_document(session, ENKAT, context, properties, mark=marks.BLANK_FORM).content
     return download(content, filename=f"{json_notation.unique_slugs([name])[0]}.docx", media_type=DOCX)
 
 

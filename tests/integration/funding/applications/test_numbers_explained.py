@@ -85,7 +85,7 @@ def test_a_request_for_completion_goes_out_whole_when_its_number_is_explained(
 
     (mail,) = [email for email in outbox() if email.heading.startswith("Komplettera")]
     assert f"Ta bort {NUMBER}." in mail.body
-    assert "bifogad som Word-dokument" in mail.body
+    assert "bifogad." in mail.body
     assert mail.attachments
 
 

@@ -90,7 +90,8 @@ def test_contents_and_note_links_point_to_existing_bookmarks(session):
         *("Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"),
         *["Not 1 Intäkter"] * 2,
     ]
-    assert re.search(r'w:dirty="true"/></w:r><w:r><w:instrText [^>]*> TOC ', xml)
+    assert re.search(r'"begin"/></w:r><w:r><w:instrText [^>]*> TOC ', xml)
+    assert "w:dirty" not in xml
 
 
 def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(session):

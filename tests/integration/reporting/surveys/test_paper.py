@@ -24,6 +24,15 @@ def submit_form(client, url, form_values):
     return client.post(url, data=client.get(url).form() | form_values)
 
 
+@pytest.mark.parametrize(("language", "tag"), [("en", "en"), ("ar", "ar"), ("sv", "sv-SE")])
+def test_the_form_is_marked_with_its_language(client, link, language, tag):
+    link.survey.translations = {"en": {FIRST.text: "A question"}, "ar": {FIRST.text: "سؤال"}}
+
+    form = docx.Document(BytesIO(client.get(f"{build_link_path(link)}/blankett.docx?sprak={language}").data))
+
+    assert (form.core_properties.language, form.styles.element.xpath("//w:lang/@w:val")) == (tag, [tag])
+
+
 def test_the_form_has_every_question_with_boxes_also_from_the_right(client, link):
     def lines(language):
         content = client.get(f"{build_link_path(link)}/blankett.docx?sprak={language}").data

@@ -84,6 +84,7 @@ def test_every_document_has_the_logotype_on_its_first_page_only(kind):
     template = brand_template(kind=kind)
 
     assert has_one_logotype(template)
+    assert find_text(get_header_or_footer(template, "header"), ".//wp:inline/@distL") == "0"
     assert not find(get_header_or_footer(template, "header", "default"), ".//w:drawing")
     assert list_template_errors(template, kind) == []
     assert list_template_errors(clean_template(read_default_template(kind)), kind) == []

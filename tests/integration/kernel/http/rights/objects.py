@@ -316,6 +316,10 @@ BY_ENDPOINT = {
     "inbox.restore": _POST,
     "letters.again": _MESSAGES,
     "letters.not_needed": _MESSAGES,
+    "letters.word_file": query(
+        "SELECT substr(message_id, 2, 36) AS key, 1 AS number FROM outbox_message "
+        "WHERE recipient = 'fatima@klubba.example' AND CAST(attachments AS TEXT) LIKE '%wordprocessingml%'"
+    ),
     "meetings.put_back": query(
         "SELECT held_on AS day, e.id AS entry_id FROM audit_entry e "
         "JOIN meeting m ON m.id = e.subject_id WHERE action = 'agenda.item_removed'"

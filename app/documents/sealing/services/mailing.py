@@ -1,0 +1,63 @@
+"""The PDF that an e-mail carries in the place of a Word file that Klubba has made (ADR 81)."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files.domain import DOCX
+from app.documents.kinds import FORMS
+from app.documents.pdf import libreoffice
+from app.documents.sealing import queries
+from app.documents.sealing.models import PdfExport
+from app.documents.sealing.services import mark_awaited, request_pdf
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES
+from app.kernel.mail.attachments import Form
+from app.kernel.mail.pdfs import Offer
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+def _is_final(file: FileVersion) -> bool:
+    """Whether Klubba has made the file, to be read. Drafts are never stored."""
+    is_generated = file.media_type == DOCX and file.data is not None and not file.edited_by_hand
+    return is_generated and file.document.kind not in FORMS
+
+
+def _is_coming(export: PdfExport) -> bool:
+    return export.state in ACTIVE_JOB_STATES and not export.trouble
+
+
+def _can_convert() -> bool:
+    program = libreoffice.find_executable()
+    return program is not None and "writer" not in libreoffice.list_missing_components(program)
+
+
+def find_offer(session: Session, sha256: str) -> Offer:
+    """Offer the sealed PDF, or else the unsealed one. Subscribes to ``pdfs.offers``."""
+    versions = queries.list_versions_with(session, sha256)
+    size = versions[0].size if versions else 0
+    if not any(map(_is_final, versions)):
+        return Offer(Form.KEPT, size)
+    exports = queries.list_exports_by_sha256(session, sha256)
+    for export in exports:
+        if (pdf := export.file_version) and not pdf.is_erased:
+            return Offer(Form.PDF, size, pdf.sha256, pdf.size)
+    if not _can_convert():
+        return Offer(Form.NO_CONVERTER, size)
+    may_come = any(map(_is_coming, exports)) or all(export.sealed for export in exports)
+    return Offer(Form.LATE if may_come else Form.FAILED, size)
+
+
+def order_pdf(session: Session, sha256: str) -> None:
+    """Hasten the PDF that is on its way, or order an unsealed one. Subscribes to ``pdfs.pdf_wanted``."""
+    coming = next(filter(_is_coming, queries.list_exports_by_sha256(session, sha256)), None)
+    if coming:
+        mark_awaited(session, coming)
+        return
+    first = next(filter(_is_final, queries.list_versions_with(session, sha256)))
+    source = queries.lock_unless_erased(session, first.id, sha256)  # two workers would both order it
+    if source:
+        request_pdf(session, source=source, sealed=False, is_awaited=True)

@@ -1,0 +1,76 @@
+"""Page numbers for a report's contents, measured while no write lock is held (ADR 46)."""
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import ContextVar
+from functools import wraps
+from typing import ParamSpec, TypeVar
+
+from sqlalchemy.orm import Session
+
+from app.documents.pdf import libreoffice
+from app.documents.pdf.page_numbers import read_page_numbers
+from app.kernel.database import db
+
+P = ParamSpec("P")
+R = TypeVar("R")
+Measure = Callable[[bytes], list[str]]
+
+_MAX_INTERRUPTIONS = 4  # a lock measures two layouts, and somebody may change the report meanwhile
+_measure: ContextVar[Measure | None] = ContextVar("measure", default=None)
+
+
+class _UnmeasuredError(Exception):
+    """Ends a transaction, so that ``probe`` can be converted outside it."""
+
+    def __init__(self, probe: bytes) -> None:
+        super().__init__()
+        self.probe = probe
+
+
+def find_measure(session: Session) -> Measure | None:
+    """Return what gives a probe's page numbers; None without LibreOffice, or if it would hold up writers."""
+    if libreoffice.find_executable() is None:
+        return None
+    return _measure.get() or (read_page_numbers if db.is_read_only(session) else None)
+
+
+@contextmanager
+def _using(measure: Measure) -> Iterator[None]:
+    token = _measure.set(measure)
+    try:
+        yield
+    finally:
+        _measure.reset(token)
+
+
+def measuring_in_place() -> AbstractContextManager[None]:
+    """Convert inside the transaction. Only for a database that nobody else uses yet."""
+    return _using(read_page_numbers)
+
+
+def measures_pages(view: Callable[P, R]) -> Callable[P, R]:
+    """Give page numbers to the reports that a view stores.
+
+    At such a report the view is rolled back, the layout measured, and the view run anew with all its checks. So it
+    must have one transaction, and read no upload or one-time code.
+    """
+
+    @wraps(view)
+    def run(*args: P.args, **kwargs: P.kwargs) -> R:
+        measured: dict[bytes, list[str]] = {}
+
+        def look_up(probe: bytes) -> list[str]:
+            if probe not in measured and len(measured) < _MAX_INTERRUPTIONS:
+                raise _UnmeasuredError(probe)
+            return measured.get(probe, [])
+
+        while True:
+            try:
+                with _using(look_up):
+                    return view(*args, **kwargs)
+            except _UnmeasuredError as unmeasured:
+                db.session().rollback()
+                measured[unmeasured.probe] = read_page_numbers(unmeasured.probe)
+
+    return run

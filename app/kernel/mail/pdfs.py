@@ -1,0 +1,105 @@
+"""Choose the form of each attachment just before an e-mail leaves, and let it wait a little for a PDF (ADR 81)."""
+
+from datetime import timedelta
+from typing import NamedTuple
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
+from app.kernel.mail import outbox
+from app.kernel.mail.attachments import Attachment, Form, get_form, iter_parts, with_form
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.statuses import AWAITING_PDF_NOTE, UNCERTAIN_NOTE
+from app.kernel.mail.templating import render_text
+
+LONGEST_WAIT = timedelta(minutes=5)
+MAX_ATTACHED_BYTES = 15 * 1024**2  # base64 makes it about 20 MB, which common mail servers still take
+
+
+class Offer(NamedTuple):
+    """The form that a stored file can leave in now. ``LATE``: its PDF is still to come."""
+
+    form: Form
+    size: int  # of the stored file
+    pdf_sha256: str = ""
+    pdf_size: int = 0
+
+
+offers: Hook[[Session, str], Offer] = Hook()
+"""The one subscriber answers for the file with this SHA-256. It writes nothing."""
+
+pdf_wanted: Hook[[Session, str], None] = Hook()
+"""Called with the SHA-256 of a file whose PDF an e-mail begins to wait for."""
+
+has_login: Hook[[Session, str], bool] = Hook()
+"""Answers whether somebody can log in with this address."""
+
+
+def _get_offer(session: Session, attachment: Attachment) -> Offer:
+    (offer,) = offers(session, attachment["sha256"])
+    return offer
+
+
+def _list_awaited(session: Session, attachments: list[Attachment]) -> list[str]:
+    undecided = (attachment for attachment in attachments if get_form(attachment) is Form.UNDECIDED)
+    return [attachment["sha256"] for attachment in undecided if _get_offer(session, attachment).form is Form.LATE]
+
+
+def hold(session: Session, message: OutboxMessage) -> bool:
+    """Order the PDFs that a claimed message lacks, and put it back. False if it lacks none, or has waited."""
+    if message.last_error in {AWAITING_PDF_NOTE, UNCERTAIN_NOTE}:
+        return False
+    awaited = _list_awaited(session, message.attachments)
+    for sha256 in awaited:
+        pdf_wanted(session, sha256)
+    if awaited:
+        outbox.release(message, AWAITING_PDF_NOTE, retry_after=LONGEST_WAIT)
+    return bool(awaited)
+
+
+def list_ready_ids(session: Session) -> list[int]:
+    """List the held messages whose PDFs have been made or have failed."""
+    held = select(OutboxMessage.id, OutboxMessage.attachments).where(*outbox.held_filters())
+    return [row.id for row in session.execute(held).all() if not _list_awaited(session, row.attachments)]
+
+
+def resume(session: Session, message_ids: list[int]) -> None:
+    held = update(OutboxMessage).where(OutboxMessage.id.in_(message_ids), *outbox.held_filters())
+    session.execute(held.values(last_error=None, next_try_at=clock.now()))
+
+
+def choose_forms(session: Session, message: OutboxMessage) -> None:
+    """Note in a claimed message how each Word file leaves in this attempt."""
+    if message.last_error == AWAITING_PDF_NOTE:
+        message.last_error = None  # or ``resume`` would end its lease
+    if all(get_form(attachment) is Form.KEPT for attachment in message.attachments):
+        return
+    offered = [(attachment, _get_offer(session, attachment)) for attachment in message.attachments]
+    room = max(0, MAX_ATTACHED_BYTES - sum(offer.size for _, offer in offered))
+    chosen = []
+    for attachment, offer in offered:
+        if get_form(attachment) is Form.KEPT:
+            chosen.append(attachment)
+        elif offer.form is not Form.PDF:
+            chosen.append(with_form(attachment, offer.form))
+        elif offer.pdf_size - offer.size > room:
+            chosen.append(with_form(attachment, Form.TOO_LARGE))
+        else:
+            room -= offer.pdf_size - offer.size
+            chosen.append(with_form(attachment, Form.PDF, offer.pdf_sha256))
+    message.attachments = chosen
+
+
+def format_word_links(session: Session, message: OutboxMessage) -> str:
+    """Return the lines that lead a recipient with a login to the Word file of each PDF; "" for any other."""
+    key = message.message_id.strip("<>").partition("@")[0]
+    numbered = enumerate(zip(message.attachments, iter_parts(message.attachments), strict=True), start=1)
+    links = [
+        (part.filename, f"/brev/word/{key}/{number}")
+        for number, (attachment, part) in numbered
+        if get_form(attachment) is Form.PDF
+    ]
+    is_offered = links and any(has_login(session, message.recipient))
+    return render_text("layouts/word_links.txt", links=links) if is_offered else ""
