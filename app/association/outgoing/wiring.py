@@ -14,5 +14,5 @@ def init_app(_app: Flask) -> None:
     errors.register_messages(outbox.SENTENCES)
     templating.case_numbers.subscribe(queries.find_case_number)
     author_of_mail.subscribe(queries.find_author)
-    pdfs.has_login.subscribe(queries.has_login)
+    pdfs.postscripts.subscribe(services.format_word_links)
     exposures.subscribe(services.list_exposures)

@@ -70,8 +70,8 @@ def _claim_and_send(session: Session, settings: Settings, mailer: Mailer, author
         if outbox.has_become_secret(session, message):
             outbox.mark_refused(message, STOPPED_NOTE)
             return True
-        links = pdfs.format_word_links(session, message)
-    build = partial(build_message, message, sender=settings.mail_from, author=author, postscript=links)
+        postscript = "".join(pdfs.postscripts(session, message))
+    build = partial(build_message, message, sender=settings.mail_from, author=author, postscript=postscript)
     return _send(session, mailer, message, lambda: build(storage=get_storage()))
 
 

@@ -9,16 +9,15 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.mail import outbox
-from app.kernel.mail.attachments import Attachment, Form, get_form, iter_parts, with_form
+from app.kernel.mail.attachments import Attachment, Form, get_form, with_form
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import AWAITING_PDF_NOTE, UNCERTAIN_NOTE
-from app.kernel.mail.templating import render_text
 
 LONGEST_WAIT = timedelta(minutes=5)
 MAX_ATTACHED_BYTES = 15 * 1024**2  # base64 makes it about 20 MB, which common mail servers still take
 
 
-class Offer(NamedTuple):
+class PdfOffer(NamedTuple):
     """The form that a stored file can leave in now. ``LATE``: its PDF is still to come."""
 
     form: Form
@@ -27,17 +26,17 @@ class Offer(NamedTuple):
     pdf_size: int = 0
 
 
-offers: Hook[[Session, str], Offer] = Hook()
+offers: Hook[[Session, str], PdfOffer] = Hook()
 """The one subscriber answers for the file with this SHA-256. It writes nothing."""
 
 pdf_wanted: Hook[[Session, str], None] = Hook()
 """Called with the SHA-256 of a file whose PDF an e-mail begins to wait for."""
 
-has_login: Hook[[Session, str], bool] = Hook()
-"""Answers whether somebody can log in with this address."""
+postscripts: Hook[[Session, OutboxMessage], str] = Hook()
+"""Subscribers answer with lines to end an e-mail whose forms have been chosen, or ""."""
 
 
-def _get_offer(session: Session, attachment: Attachment) -> Offer:
+def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
     (offer,) = offers(session, attachment["sha256"])
     return offer
 
@@ -90,16 +89,3 @@ def choose_forms(session: Session, message: OutboxMessage) -> None:
             room -= offer.pdf_size - offer.size
             chosen.append(with_form(attachment, Form.PDF, offer.pdf_sha256))
     message.attachments = chosen
-
-
-def format_word_links(session: Session, message: OutboxMessage) -> str:
-    """Return the lines that lead a recipient with a login to the Word file of each PDF; "" for any other."""
-    key = message.message_id.strip("<>").partition("@")[0]
-    numbered = enumerate(zip(message.attachments, iter_parts(message.attachments), strict=True), start=1)
-    links = [
-        (part.filename, f"/brev/word/{key}/{number}")
-        for number, (attachment, part) in numbered
-        if get_form(attachment) is Form.PDF
-    ]
-    is_offered = links and any(has_login(session, message.recipient))
-    return render_text("layouts/word_links.txt", links=links) if is_offered else ""

@@ -14,7 +14,7 @@ from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import mark_awaited, request_pdf
 from app.kernel.core.state_machine import ACTIVE_JOB_STATES
 from app.kernel.mail.attachments import Form
-from app.kernel.mail.pdfs import Offer
+from app.kernel.mail.pdfs import PdfOffer
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -35,20 +35,20 @@ def _can_convert() -> bool:
     return program is not None and "writer" not in libreoffice.list_missing_components(program)
 
 
-def find_offer(session: Session, sha256: str) -> Offer:
+def find_offer(session: Session, sha256: str) -> PdfOffer:
     """Offer the sealed PDF, or else the unsealed one. Subscribes to ``pdfs.offers``."""
     versions = queries.list_versions_with(session, sha256)
     size = versions[0].size if versions else 0
     if not any(map(_is_final, versions)):
-        return Offer(Form.KEPT, size)
+        return PdfOffer(Form.KEPT, size)
     exports = queries.list_exports_by_sha256(session, sha256)
     for export in exports:
         if (pdf := export.file_version) and not pdf.is_erased:
-            return Offer(Form.PDF, size, pdf.sha256, pdf.size)
+            return PdfOffer(Form.PDF, size, pdf.sha256, pdf.size)
     if not _can_convert():
-        return Offer(Form.NO_CONVERTER, size)
+        return PdfOffer(Form.NO_CONVERTER, size)
     may_come = any(map(_is_coming, exports)) or all(export.sealed for export in exports)
-    return Offer(Form.LATE if may_come else Form.FAILED, size)
+    return PdfOffer(Form.LATE if may_come else Form.FAILED, size)
 
 
 def order_pdf(session: Session, sha256: str) -> None:

@@ -70,7 +70,7 @@ def measures_pages(view: Callable[P, R]) -> Callable[P, R]:
                 with _using(look_up):
                     return view(*args, **kwargs)
             except _UnmeasuredError as unmeasured:
-                db.session().rollback()
+                db.close_session()  # whatever the view has read since would hold the lock
                 measured[unmeasured.probe] = read_page_numbers(unmeasured.probe)
 
     return run
