@@ -6,6 +6,7 @@ export PYTHON
 unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python takes twice the time
 BIN := .venv/bin
 JS_BIN := .cache/js-tools/node_modules/.bin
+EDITOR_LIBRARY = $(wildcard .venv/lib/python*/site-packages/django_prose_editor/static/django_prose_editor/editor.js)
 PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20
 
 help:  ## List the targets
@@ -69,11 +70,12 @@ lint: dev  ## Check the Python, its imports, the templates and the generated doc
 	$(BIN)/python -m scripts.docs --check
 	@$(BIN)/python -m tests.architecture.shape
 
-lint-js:  ## Check the scripts and styles with Biome and tsc (needs Node)
+lint-js:  ## Check the scripts and styles with Biome and tsc, and against the oldest Safari (needs Node)
 	@sh scripts/js_tools.sh
 	$(JS_BIN)/biome check --error-on-warnings .
 	$(JS_BIN)/tsc --project tsconfig.json
 	$(JS_BIN)/tsc --project tsconfig.workers.json
+	node scripts/js_tools/browser-floor.mjs $(EDITOR_LIBRARY)
 
 format: dev  ## Format the Python and sort its imports
 	$(BIN)/ruff check --quiet --select I --fix .

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs Biome, TypeScript and ProseMirror's types into .cache/, from their lock file.
+# Installs the tools of `make lint-js` into .cache/, from their lock file.
 set -eu
 cd "$(dirname "$0")/.."
 

@@ -16,6 +16,8 @@ need() { # need PROGRAM PACKAGE WHAT-IS-SKIPPED
     fi
 }
 need chromium "chromium chromium-l10n" "the browser tests are skipped"
+need WebKitWebDriver webkit2gtk-driver "the test in Safari's engine is skipped"
+need Xvfb xvfb "the test in Safari's engine is skipped"
 need soffice libreoffice-writer-nogui "the tests that open documents in LibreOffice are skipped"
 for part in calc impress; do # each has its list of file types in the program's folder
     program=$(readlink -f "$(command -v soffice || echo /nowhere)")

@@ -2,9 +2,11 @@
  * Loads what the page asks for by data attributes. Every page works without it.
  */
 import { startModules } from "./core/loader.js";
+import { reloadAfterPageCache } from "./core/page-cache.js";
 import { startPopoverFallback } from "./core/popover.js";
 import { deleteStaleCaches } from "./offline/cache-cleanup.js";
 
+reloadAfterPageCache();
 startPopoverFallback();
 document.documentElement.classList.remove("no-js");
 
@@ -29,3 +31,10 @@ const sendUnsentDrafts = async () => {
   if (hasUnsent || document.querySelector("[data-anywhere]")) await (await import("./autosave/send-drafts.js")).send();
 };
 sendUnsentDrafts().catch(() => {}); // they stay on the device for the next page
+
+// An opinion that was begun by link and never sent does not stay on a shared device.
+const deleteExpiredLinkDrafts = async () => {
+  if (Object.keys(localStorage).some((key) => key.startsWith("klubba:link-draft:")))
+    (await import("./autosave/link-drafts.js")).deleteExpiredDrafts();
+};
+deleteExpiredLinkDrafts().catch(() => {}); // the browser blocks storage

@@ -11,7 +11,7 @@ from app.config import ROOT
 
 pytestmark = pytest.mark.node
 
-FOLDERS = ("static/js", "scripts/js_tools")
+FOLDERS = ("static/js", "static/css", "scripts/js_tools")
 FILES = ("Makefile", "biome.jsonc", "tsconfig.json", "tsconfig.workers.json", "scripts/js_tools.sh")
 UNFORMATTED = "export  const planted = 1\n"
 BIOME_FAULTS = {  # by file: its text, and the name of the finding
@@ -24,6 +24,18 @@ BIOME_FAULTS = {  # by file: its text, and the name of the finding
     "tests/browser/planted.js": (UNFORMATTED, "format"),
     "tests/js/planted.test.mjs": (UNFORMATTED, "format"),
 }
+NEWER_THAN_THE_FLOOR = {  # by file: its text, and the feature
+    "static/js/core/method.js": ("document.body.checkVisibility();\n", "api.Element.checkVisibility"),
+    "static/js/core/static.js": ('URL.canParse("/");\n', "api.URL.canParse_static"),
+    "static/js/core/global.js": ("requestIdleCallback(() => {});\n", "api.Window.requestIdleCallback"),
+    "static/js/core/event.js": ('addEventListener("beforeunload", () => {});\n', "api.Window.beforeunload_event"),
+    "static/js/core/handler.js": ("window.onbeforeunload = () => true;\n", "api.Window.beforeunload_event"),
+    "static/js/core/selector.js": ('document.body.matches(":popover-open");\n', "css.selectors.popover-open"),
+    "static/css/property.css": ("p {\n  hyphens: inherit;\n}\n", "css.properties.hyphens"),
+    "static/css/function.css": ("p {\n  color: light-dark(red, blue);\n}\n", "css.types.color.light-dark"),
+    "static/css/selector.css": (":popover-open {\n  color: red;\n}\n", "css.selectors.popover-open"),
+    "static/css/nesting.css": ("p {\n  a {\n    color: red;\n  }\n}\n", "css.selectors.nesting"),
+}
 
 
 @pytest.fixture
@@ -33,6 +45,7 @@ def lint_with(tmp_path):
         shutil.copytree(ROOT / folder, tmp_path / folder)
     for file in FILES:
         shutil.copy(ROOT / file, tmp_path / file)
+    (tmp_path / "templates").mkdir()
     (tmp_path / ".cache").symlink_to(ROOT / ".cache")
 
     def lint(files):
@@ -69,6 +82,18 @@ def test_tsc_knows_that_a_worker_has_no_document(lint_with):
     name = "static/js/offline/planted-worker.js"
     output = lint_with({name: 'document.querySelector("p");\n'})
     assert {line.partition("(")[0] for line in output if "error TS" in line} == {name}
+
+
+def test_what_the_oldest_safari_lacks_is_refused(lint_with):
+    library = ".venv/lib/python3/site-packages/django_prose_editor/static/django_prose_editor/editor.js"
+    files = {name: text for name, (text, _) in NEWER_THAN_THE_FLOOR.items()}
+    output = lint_with(files | {library: "function a(b){return b.union(Object.groupBy(b,a))}"})
+    found = {(line.split(":")[0], line.split(": ")[1].split()[0]) for line in output if "missing in Safari" in line}
+    assert found == {
+        *((name, feature) for name, (_, feature) in NEWER_THAN_THE_FLOOR.items()),
+        ("the editor's library", "javascript.builtins.Set.union"),
+        ("the editor's library", "javascript.builtins.Object.groupBy"),
+    }
 
 
 @pytest.mark.parametrize("file", sorted(ROOT.glob("tests/js/*.test.mjs")), ids=lambda file: file.name)

@@ -56,6 +56,7 @@ OUTLOOK = """<style>@list l1:level1 {mso-level-text:"%1\\)";}</style><b style="f
 <ul><li>a<ol start=2 style="list-style-type:lower-alpha"><li>b</li><li><p>c</p></li></ol></li></ul>
 <ol type=I><li>Ett</li></ol><ol><li style='mso-list:l1 level1 lfo1'>Först</li></ol>
 <p><a href="javascript:alert(1)">Ingen länk</a></p></td></tr></table></b><script>x</script>"""
+WEBKIT_SPACE = '<span class="Apple-converted-space">&nbsp;</span>'
 TAB = "<span style='mso-tab-count:1'>&nbsp;&nbsp; </span>"
 NUMBERS_AND_SIGNS = f"""<p>Lön{TAB}2027{TAB}450 000</p>
 <p>Kostnad <span style='font-family:Symbol'>£</span> 50 <span
@@ -278,3 +279,44 @@ def test_lists_links_and_tables_are_written_by_keyboard(page, app, axe):
         {"stycke": "Post\tKr\t\n\t\t", "tabell": {"rubrikrad": False}},
     ]
     expect_saved(page, app)
+
+
+def webkit_item(label: str, text: str, font: str = "Calibri", indent: int = 36) -> str:
+    """Return Word's list item as WebKit hands it over: without Word's own properties."""
+    return (
+        f'<p class="MsoListParagraphCxSpMiddle" style="margin-left: {indent}pt"><span style="font-family: {font}">'
+        f'<span>{label}<span style="font-size: 7pt">&nbsp;{WEBKIT_SPACE}</span></span></span>{text}</p>'
+    )
+
+
+def read_lists(page: Page) -> list[Any]:
+    """Return the editor's lists as chromium's accessibility tree nests them, with each item's words."""
+    tree = page.context.new_cdp_session(page).send("Accessibility.getFullAXTree")["nodes"]
+    nodes = {node["nodeId"]: node for node in tree}
+
+    def read(node: dict) -> list[Any]:
+        role = node["role"]["value"]
+        if role in {"StaticText", "ListMarker"}:
+            return [node["name"]["value"].strip()]
+        inner = [part for child in node.get("childIds", ()) if child in nodes for part in read(nodes[child])]
+        return [inner] if role == "list" else inner
+
+    editors = (node for node in tree if node["role"]["value"] == "textbox")
+    return [part for editor in editors for part in read(editor) if isinstance(part, list)]
+
+
+def test_a_paste_through_webkit_keeps_spaces_and_lists_which_are_read_out_as_lists(page, axe):
+    items = (
+        webkit_item("·", "Kartläggning", "Symbol"),
+        webkit_item("o", "Hembesök", indent=72),
+        webkit_item("·", "Uppföljning", "Symbol"),
+        webkit_item("1.", "Först"),
+    )
+    paste(page, f"<p>Vi möter{WEBKIT_SPACE}<b>trettio</b>{WEBKIT_SPACE}i 30&nbsp;dagar.</p>{''.join(items)}")
+
+    words = get_host(page).locator("[name=background]").input_value()
+    assert words.splitlines()[0] == "Vi möter trettio i 30\u00a0dagar."
+    assert read_lists(page) == [["◦", "Kartläggning", ["–", "Hembesök"], "◦", "Uppföljning"], ["1.", "Först"]]
+    write(page, "<Enter>Sedan")
+    assert read_lists(page)[1] == ["1.", "Först", "2.", "Sedan"]
+    axe(page)

@@ -62,3 +62,18 @@ def test_the_calendar_of_the_browser_fills_the_field(helena):
     )
     expect(helena.field("Datum")).to_have_value("2017-06-30")
     expect(helena.field("Datum")).to_be_focused()
+
+
+def test_a_tap_on_the_calendars_button_lands_on_a_date_field(helena):
+    """It is the only way to the picker on iOS, which also closes it if the focus moves."""
+    page = helena.page
+    page.context.new_cdp_session(page).send("Emulation.setTouchEmulationEnabled", {"enabled": True})
+    helena.field("Datum").fill("2017-06-01")
+    page.get_by_role("button", name="Välj datum i kalendern").first.click(force=True)
+
+    calendar = page.locator(".day-calendar").first
+    expect(calendar).to_be_focused()
+    expect(calendar).to_have_value("2017-06-01")
+    calendar.fill("2017-06-30")
+    expect(helena.field("Datum")).to_have_value("2017-06-30")
+    expect(calendar).to_be_focused()

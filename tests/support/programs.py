@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import browser, dovecot, oidc_provider, postgres, s3
+from tests.support import browser, dovecot, oidc_provider, postgres, s3, webkit
 
 JS_TOOLS_INSTALLED = Path(__file__).parents[2] / ".cache/js-tools/installed"
 PROGRAMS = {  # by marker; any one of the programs will do
@@ -28,6 +28,7 @@ PROGRAMS = {  # by marker; any one of the programs will do
     "s3": ("weed",),
     "tesseract": ("tesseract",),
     "systemd": ("systemd-analyze",),
+    "webkit": (webkit.DRIVER,),
 }
 
 
@@ -77,9 +78,8 @@ def _is_installed(marker: str) -> bool:
         return dovecot.find_program() is not None
     if marker == "s3":
         return s3.find_program() is not None
-    if marker == "oidc" and not oidc_provider.is_installed():
-        return False
-    if marker == "node" and not JS_TOOLS_INSTALLED.exists():
+    is_complete = {"oidc": oidc_provider.is_installed, "node": JS_TOOLS_INSTALLED.exists, "webkit": webkit.is_installed}
+    if marker in is_complete and not is_complete[marker]():
         return False
     return any(map(shutil.which, PROGRAMS[marker]))
 

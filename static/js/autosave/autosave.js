@@ -6,6 +6,7 @@
  */
 import { fieldOf } from "../core/dom.js";
 
+import { isStale } from "../core/page-cache.js";
 import { afterMouseRelease } from "../core/pointer-release.js";
 import { ALL_SAVED, deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
 import { applySaveResponse, showFieldErrors } from "./response.js";
@@ -60,6 +61,7 @@ export function start(form) {
   };
   /** @param {import("./response.js").Saved} saved @param {FormData} body what was sent */
   const onSaved = (saved, body) => {
+    if (isStale) return undefined; // the draft may be newer than this answer
     [delay, isUnreachable] = [DEBOUNCE_MS, false];
     deleteDraft(form);
     // A draft that was restored meanwhile has brought its own version, and must keep it.
@@ -77,6 +79,7 @@ export function start(form) {
   };
   const onConflict = () => {
     pendingSubmit = null;
+    if (isStale) return undefined; // its draft is offered after the reload
     if (form.isConnected) return form.submit(); // the server shows both texts
     return setSaveStatus(form, "någon annan har också skrivit. Gå dit och jämför texterna.", "failed");
   };
@@ -132,7 +135,7 @@ export function start(form) {
     activeSave = null;
     const submit = pendingSubmit;
     pendingSubmit = null;
-    if (submit && !isUnreachable) {
+    if (submit && !isUnreachable && !isStale) {
       [dirty, unansweredBody] = [false, null];
       clearTimeout(timer);
       form.requestSubmit(submit.button);
@@ -141,7 +144,7 @@ export function start(form) {
 
   function save() {
     clearTimeout(timer);
-    if (dirty) activeSave ??= send().finally(finishSave);
+    if (dirty && !isStale) activeSave ??= send().finally(finishSave);
     return activeSave ?? Promise.resolve();
   }
 

@@ -5,6 +5,7 @@
  */
 import { fieldOf, isInputOrTextarea } from "../core/dom.js";
 
+import { isStale } from "../core/page-cache.js";
 import { describeLook } from "../editor/plain-text.js";
 import { readValues, restore } from "./restore-draft.js";
 import { setSaveStatus } from "./status.js";
@@ -154,7 +155,7 @@ export const isSameAs = (draft, form) => normalizeFields(draft.fields) === norma
  * @returns {boolean} whether it was stored
  */
 export function saveDraft(form, refused) {
-  if ("forgotten" in document.documentElement.dataset) return false;
+  if (isStale || "forgotten" in document.documentElement.dataset) return false;
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
   const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER, refused };
   try {

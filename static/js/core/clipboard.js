@@ -16,6 +16,9 @@ export function bodyOf(html, { keepDeleted = false } = {}) {
     .replace(/<[^>]+>/g, (tag) => tag.replace(/\sstyle\s*=/gi, " data-style="));
   const { body } = new DOMParser().parseFromString(unstyledHtml, "text/html");
   for (const element of body.querySelectorAll(keepDeleted ? IGNORED_TAGS : `${IGNORED_TAGS}, del`)) element.remove();
+  // WebKit writes an ordinary space at the edge of an element as a no-break space in such a span.
+  for (const span of body.querySelectorAll("span.Apple-converted-space"))
+    span.replaceWith(span.textContent.replaceAll("\u00a0", " "));
   return body;
 }
 

@@ -22,8 +22,9 @@ const MODULES = [
   ["[data-copy-values]", "../pages/copy-values.js"],
   ["[data-reorder]", "../forms/reorder.js"],
   ["form[data-autosave]", "../autosave/autosave.js"],
+  ["[data-link-drafts]", "../autosave/link-drafts.js"],
   [
-    "form:not([data-autosave]):is([data-versioned]:has(textarea, [type=text]), :has(running-text))",
+    "form:not([data-autosave], [data-link-draft]):is([data-versioned]:has(textarea, [type=text]), :has(running-text))",
     "../forms/values-in-history.js",
   ],
   ["form[data-leave-warning]", "../forms/leave-warning.js"],

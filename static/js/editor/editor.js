@@ -8,6 +8,7 @@ import { KEYS } from "./commands.js";
 import { arrange, layout } from "./layout.js";
 import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
+import { listSemantics } from "./list-semantics.js";
 import { listTyping } from "./list-typing.js";
 import { pasting } from "./paste.js";
 import { formatWords, makeParagraph, parseWords } from "./plain-text.js";
@@ -83,6 +84,7 @@ export function createEditor(host) {
       status.textContent = message;
     }),
     layout,
+    listSemantics(),
     tables.tableEditing(),
   ];
   const readForm = () => textarea.value + treeField.value;

@@ -5,6 +5,6 @@ import { pm } from "../prosemirror.js";
 
 export const { commands, history, tables } = pm;
 export const { keymap } = pm.keymap;
-export const { Fragment, Schema, Slice } = pm.model;
+export const { DOMSerializer, Fragment, Schema, Slice } = pm.model;
 export const { EditorState, Plugin, Selection } = pm.state;
 export const { Decoration, DecorationSet, EditorView } = pm.view;

@@ -1,6 +1,7 @@
 /**
  * Removes from clipboard HTML what Word, Excel or Outlook would not print, and reports what was removed.
  */
+import { isWordLabel } from "./office-lists.js";
 
 const COMMENT_CLASSES =
   ".MsoCommentReference, .MsoCommentText, .msocomanchor, .msocomoff, .msocomtxt, .comment-indicator, comment";
@@ -114,7 +115,7 @@ const SYMBOL_FONTS = {
  */
 function translateSymbols(element, styleOf) {
   const font = /(?:^|;)\s*font-family:\s*["']?(symbol|wingdings)/i.exec(styleOf(element))?.[1].toLowerCase();
-  const isLabel = (candidate) => candidate && /mso-list:\s*ignore/i.test(styleOf(candidate));
+  const isLabel = (candidate) => candidate && isWordLabel(candidate, styleOf);
   if (!font || [element, element.parentElement, ...element.querySelectorAll("*")].some(isLabel)) return false;
   const unchanged = font === "symbol" ? /[\s\d.,:;+=<>%()/±°]/ : /\s/;
   const symbols = [...element.textContent]

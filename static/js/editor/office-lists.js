@@ -5,6 +5,7 @@
 
 /** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a list item, or text to prefix */
 
+const WORD_LIST_PARAGRAPH = "p[class^=MsoListParagraph]";
 const ROMAN = Object.entries({
   m: 1000,
   cm: 900,
@@ -58,19 +59,46 @@ function readLabel(label, level) {
 }
 
 /**
+ * WebKit drops Word's own properties from what is pasted. A label is then known by the 7 pt filler that ends it, at the
+ * start of a list paragraph.
+ * @param {Element} element
+ * @param {(element: Element) => string} styleOf
+ */
+export function isWordLabel(element, styleOf) {
+  if (/mso-list:\s*ignore/.test(styleOf(element))) return true;
+  const filler = element.matches(`${WORD_LIST_PARAGRAPH} span`) && element.lastElementChild;
+  return (
+    Boolean(filler && /font-size:\s*7pt/.test(styleOf(filler)) && !filler.textContent.trim()) &&
+    element.closest(WORD_LIST_PARAGRAPH).textContent.trimStart().startsWith(element.textContent.trimStart())
+  );
+}
+
+/**
+ * Returns a list paragraph's level, from 1. Without Word's own property it follows from the indent, 36 pt a level.
+ * @param {Element} paragraph
+ * @param {(element: Element) => string} styleOf
+ */
+function readWordLevel(paragraph, styleOf) {
+  const style = styleOf(paragraph);
+  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(style)?.[1];
+  if (level || !paragraph.matches(WORD_LIST_PARAGRAPH)) return Number(level);
+  const indent = [...style.matchAll(/margin-left:\s*([\d.]+)pt/g)].at(-1)?.[1] ?? 0;
+  return Math.max(1, Math.round(Number(indent) / 36));
+}
+
+/**
  * Reads a Word or Outlook paragraph whose style gives its list level, and removes its label.
  * @param {Element} paragraph
  * @param {(element: Element) => string} styleOf
  * @returns {ListItem | null}
  */
 export function takeWordLabel(paragraph, styleOf) {
-  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(styleOf(paragraph))?.[1];
-  const labelSpan =
-    level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(styleOf(span)));
-  if (!labelSpan) return null;
+  const labelSpan = [...paragraph.querySelectorAll("span")].find((span) => isWordLabel(span, styleOf));
+  const level = labelSpan && readWordLevel(paragraph, styleOf);
+  if (!level) return null;
   labelSpan.remove();
   const label = labelSpan.textContent.replace(/\s+/g, " ").trim();
-  return paragraph.matches("p, div") ? readLabel(label, Number(level) - 1) : { label };
+  return paragraph.matches("p, div") ? readLabel(label, level - 1) : { label };
 }
 
 /**

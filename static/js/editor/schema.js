@@ -11,7 +11,7 @@ export const DEEPEST_LEVEL = 2;
 const ownAttributes = { [OWN_MARK]: "" };
 
 /**
- * Each list item (`point`) is a list of its own, so that the browser draws its label and a screen reader reads it.
+ * Each list item (`point`) is a list of its own, so that the browser draws its label. list-semantics.js joins them.
  * @type {import("prosemirror-model").NodeSpec}
  */
 const point = {

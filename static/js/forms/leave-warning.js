@@ -1,6 +1,9 @@
 /**
  * Asks before a page is left with text that exists nowhere else. The page answers a POST, so Back cannot return to it.
  */
+import { askBeforeLeaving } from "../core/leaving.js";
+
+const QUESTION = "Du har skrivit text som inte är sparad. Vill du lämna sidan utan den?";
 
 /** @param {HTMLFormElement} form */
 export function start(form) {
@@ -8,13 +11,5 @@ export function start(form) {
   form.addEventListener("input", () => {
     isEdited = true;
   });
-  // Either answer to the page's question is a choice, and not a slip.
-  for (const name of ["submit", "click"])
-    form.addEventListener(name, ({ type, target }) => {
-      if (type === "submit" || (target instanceof Element && target.closest("[form], a[data-forget]")))
-        isEdited = false;
-    });
-  addEventListener("beforeunload", (event) => {
-    if (isEdited) event.preventDefault();
-  });
+  askBeforeLeaving(() => (isEdited && form.isConnected ? QUESTION : ""));
 }

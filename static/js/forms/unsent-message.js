@@ -1,20 +1,35 @@
 /**
- * Asks before a page is left with a message that is typed but not sent. Klubba keeps no draft of it.
+ * A message that is typed but not sent: a press that leaves the page is asked about, and the text is kept in the tab's
+ * history, since iOS goes back and reloads without asking.
  */
+import { askBeforeLeaving } from "../core/leaving.js";
+import { isStale } from "../core/page-cache.js";
+
+const QUESTION = "Du har skrivit text som inte är skickad. Vill du lämna sidan utan den?";
+const DEBOUNCE_MS = 400; // browsers limit how often the history may be changed
 
 /** @param {HTMLTextAreaElement} field */
 export function start(field) {
-  /** @type {Event | null} */
-  let submission = null;
+  const { form } = field;
+  const key = `message:${document.body.dataset.person ?? ""}:${form.getAttribute("action")}:${field.id}`;
+  const isUnsent = () => field.isConnected && field.value !== field.defaultValue;
+  let timer = 0;
+
+  const remember = (/** @type {string | undefined} */ text) => {
+    clearTimeout(timer);
+    if (!isStale && history.state?.[key] !== text) history.replaceState({ ...history.state, [key]: text }, "");
+  };
+
+  if (history.state?.[key] && !isUnsent()) {
+    field.value = history.state[key];
+    field.closest("details")?.setAttribute("open", "");
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
   field.addEventListener("input", () => {
-    submission = null;
+    clearTimeout(timer);
+    timer = setTimeout(() => remember(isUnsent() ? field.value : undefined), DEBOUNCE_MS);
   });
-  // A submit of another form is warned of by unsaved-warning.js.
-  addEventListener("submit", (event) => {
-    submission = event;
-  });
-  addEventListener("beforeunload", (event) => {
-    const isSubmitting = submission && !submission.defaultPrevented;
-    if (field.isConnected && field.value !== field.defaultValue && !isSubmitting) event.preventDefault();
-  });
+  field.addEventListener("change", () => remember(isUnsent() ? field.value : undefined));
+  form.addEventListener("submit", () => remember(undefined));
+  askBeforeLeaving(() => (isUnsent() ? QUESTION : ""));
 }

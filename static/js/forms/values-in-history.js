@@ -7,6 +7,7 @@
  */
 import { readValues, restore } from "../autosave/restore-draft.js";
 import { isInputOrTextarea, queryAll } from "../core/dom.js";
+import { cameFromHistory, isStale } from "../core/page-cache.js";
 
 const DEBOUNCE_MS = 400; // browsers limit how often the history may be changed
 
@@ -14,7 +15,6 @@ const DEBOUNCE_MS = 400; // browsers limit how often the history may be changed
 export function start(form) {
   const place = [...document.forms].indexOf(form);
   const key = `form:${document.body.dataset.person ?? ""}:${form.getAttribute("action")}:${place}`;
-  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
   const remembered = history.state?.[key];
   let hasText = false;
   let timer = 0;
@@ -23,10 +23,10 @@ export function start(form) {
     history.replaceState({ ...history.state, [key]: values }, "");
   const rememberNow = () => {
     clearTimeout(timer);
-    if (hasText && form.isConnected) remember(readValues(form));
+    if (hasText && form.isConnected && !isStale) remember(readValues(form));
   };
 
-  if (remembered && navigation?.type === "back_forward") {
+  if (remembered && cameFromHistory) {
     restore(form, remembered);
     for (const field of queryAll(form, "details textarea", HTMLTextAreaElement))
       if (field.value !== field.defaultValue) field.closest("details").open = true;

@@ -74,7 +74,7 @@ def test_the_conflict_page_is_not_left_unasked_with_merged_text(open_desk):
     with page.expect_navigation():
         page.get_by_role("button", name="Spara min text").click()
 
-    assert asked == ["beforeunload"]
+    assert asked == ["confirm"]
     assert desk.colleague.get(address).value("place") == "Sal 2, Biblioteket"
 
 

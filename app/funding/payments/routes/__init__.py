@@ -17,6 +17,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
 from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
+from app.funding.payments.domain.debt import Debt
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
@@ -208,10 +209,21 @@ def _may_be_lowered(session: Session, initiative: Initiative) -> bool:
     return is_changing or bool(list_doubt_errors(session, initiative.application_ids))
 
 
-def _explain_no_request(open_request: PaymentRequest | None, left: int) -> str:
+def _explain_no_request(
+    session: Session, initiative: Initiative, open_request: PaymentRequest | None, debt: Debt
+) -> str:
+    """Say why the form would have nothing to offer, or return "" if it has."""
     if open_request:
         return f"En ny rekvisition kan göras när rekvisition {open_request.number} är avslutad."
-    return "" if left else "Det finns inga medel kvar att rekvirera."
+    account = debt.account
+    if not account.left:
+        return "Det finns inga medel kvar att rekvirera."
+    if any(account.compute_requestable(year) for year in account.years if year <= clock.today().year):
+        return ""
+    expected_account = account.with_usage(queries.map_reported_usage(session, initiative))
+    if not account.unknown and queries.compute_due_now(session, initiative, expected_account).ore:
+        return ""
+    return "Kommande års medel kan rekvireras när året har börjat, eller 30 dagar före dagen i utbetalningsplanen."
 
 
 def build_money_summary(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any]:
@@ -221,6 +233,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     conditions = list_conditions_in_effect(session, initiative.application_ids)
     open_request = next((each for each in payment_requests if each.state in domain.OPEN), None)
     debt = debts.get_debt(session, initiative)
+    why_no_request = _explain_no_request(session, initiative, open_request, debt) if can_write else ""
     return {
         "money": account,
         "conditions": withhold_conditions(session, actor, initiative, conditions),
@@ -232,8 +245,8 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
             if payment_request.state in domain.WITH_ASSOCIATION
         ),
         "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
-        "may_request": can_write and debt.account.left and open_request is None,
-        "why_no_request": _explain_no_request(open_request, debt.account.left) if can_write else "",
+        "may_request": can_write and not why_no_request,
+        "why_no_request": why_no_request,
         "requests": [
             _build_request_link(payment_request)
             for payment_request in payment_requests

@@ -31,8 +31,12 @@ class _RefusedLinkError(Exception):
 
 @pages.errorhandler(_RefusedLinkError)
 def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
+    token = (request.view_args or {})["token"]
     page = render_template(
-        "funding/preparation/link_refused.html", login_url=error.login_url, typed=request.form.get("text", "")
+        "funding/preparation/link_refused.html",
+        login_url=error.login_url,
+        typed=request.form.get("text", ""),
+        drafts=links.describe_drafts(token, links.resolve_link(db.session(), token)),
     )
     return page, _GONE
 
@@ -144,7 +148,8 @@ def opinion(token: str) -> ViewResponse:
         "funding/preparation/by_link.html",
         link=link,
         document=build_document(session, application, content, file_rows),
-        task=OpinionTask(round_, chosen, form, _build_url(token, chosen), stops, hints),
+        task=OpinionTask(round_, chosen, form, _build_url(token, chosen), stops, hints, link.name_draft(chosen)),
+        drafts=links.describe_drafts(token, link),
         has_withheld=bool(withheld),
         visible=opinions.can_members_see_opinions(round_, {row.member_organisation_id for row in own_opinions}),
     )

@@ -98,6 +98,7 @@ class OpinionTask:
     action: str
     stops: Sequence[Stop]
     recusal_hints: Sequence[str]
+    draft_name: str = ""  # on the device, behind a personal link
 
     @property
     def is_writable(self) -> bool:

@@ -19,7 +19,7 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access
+from app.funding.applications.domain import Access, OpinionState
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.applications.notifications import Recipient
 from app.funding.preparation import notifications, queries
@@ -95,6 +95,25 @@ class LinkAccess:
 
     def get_round(self, opinion: Opinion) -> Preparation:
         return next(round_ for round_ in self.rounds if round_.id == opinion.preparation_id)
+
+    def name_draft(self, opinion: Opinion) -> str:
+        """Name the holder's draft on her device. It is the same through the request and every reminder."""
+        return f"{self.holder.person_id}:{opinion.id}"
+
+
+def describe_drafts(token: str, link: LinkAccess | None) -> dict[str, object]:
+    """Tell the device which of its drafts may stay (ADR 84). A link that no longer works keeps none."""
+    mark = hash_token(f"draft:{token}")[:16]
+    if link is None:
+        return {"link": mark, "open": [], "closed": []}
+    waiting = [row for row in link.opinions if row.state is OpinionState.OPEN]
+    closed = [row for row in link.opinions if row not in waiting]
+    closed += [row for round_ in link.secret_rounds for row in round_.opinions]
+    return {
+        "link": mark,
+        "open": [link.name_draft(row) for row in waiting],
+        "closed": [link.name_draft(row) for row in closed],
+    }
 
 
 def resolve_link(session: Session, token: str) -> LinkAccess | None:

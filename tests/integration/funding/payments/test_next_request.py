@@ -49,3 +49,14 @@ def test_what_is_left_of_the_budget_is_told_from_what_can_be_requested(desk):
     assert "18 000 kr av budgeten kan inte rekvireras" in page.words
     assert "ut. 0 kr finns kvar att rekvirera" in page.words
     assert "Rekvirera medel" not in page.words
+
+
+def test_the_button_waits_with_the_form_for_a_coming_year(desk):
+    def read_pages(day):
+        desk.on(day)
+        has_form = "Inget att rekvirera" not in desk.owner.get(f"{desk.home}/rekvirera").words
+        pages = [desk.owner.get(address).words for address in (desk.home, f"{desk.home}/pengar")]
+        return {(has_form, "Rekvirera medel" in page, "Kommande års medel" in page) for page in pages}
+
+    assert read_pages("2016-12-30") == {(False, False, True)}
+    assert read_pages("2017-01-02") == {(True, True, False)}
