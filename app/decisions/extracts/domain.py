@@ -167,7 +167,7 @@ class DecidedParagraph:
 
     label: str  # "§ 62"
     heading: str
-    lead: str  # "Samordningsförbundet beslutar"
+    lead: str  # "Styrelsen beslutar"
     clauses: tuple[str, ...]  # without the word "att"
 
 

@@ -60,7 +60,7 @@ def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> Be
     template = (TEMPLATES / kind.template).read_bytes()
     content = _render_with_klubba(kind, template, data)
     jinja_template = convert_template_to_docxtpl(kind, template)
-    dicts = wrap_list_strings(data)
+    dicts = wrap_list_strings(kind.complete(data))
     calls = (
         _build_floor_work(content),
         lambda: _render_with_klubba(kind, template, data),

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from app.documents.kinds import meetings
 from app.documents.kinds.fields import COMMON_FIELDS, expected, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.kinds.layout import complete_minutes
 from app.documents.word.vocabulary import Empty, Entry, Group, Rows
 
 OMEDELBAR_JUSTERING = DocumentKind(
@@ -29,7 +30,8 @@ OMEDELBAR_JUSTERING = DocumentKind(
     ),
     styles=meetings.PROTOKOLL.styles,
     signed_footer=True,
-    restating=("kontrollsumma",),
+    restating=("kontrollsumma", *meetings.RESTATED_ATTENDANCE),
+    complete=complete_minutes,
 )
 
 RATTELSE = DocumentKind(
@@ -163,7 +165,7 @@ PER_CAPSULAM = DocumentKind(
         "formen": expected("Upplysning om formens osäkra stöd i lag."),
         "skal": prose("Varför frågan inte kunde vänta till ett sammanträde."),
         "bakgrund": prose("Bakgrund."),
-        "forslag_inledning": expected("”Samordningsförbundet föreslås besluta:”"),
+        "forslag_inledning": expected("”Styrelsen föreslås besluta:”"),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
         "handlingar": Rows(
             "Handlingarna som följde med frågan.",
@@ -181,7 +183,7 @@ PER_CAPSULAM = DocumentKind(
         ),
         "yttranden": lines("Yttranden: ”Mia Brolin: …”."),
         "utfall": expected("”Alla fem har godtagit formen. I saken: 4 ja och 1 nej. …”"),
-        "beslut_inledning": expected("”Samordningsförbundet beslutar:” eller att förslaget föll."),
+        "beslut_inledning": expected("”Styrelsen beslutar:” eller att förslaget föll."),
         "att": lines("Beslutets att-satser utan ordet ”att”; tomt när förslaget föll."),
         "anmals": optional("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
         "fingeravtryck": expected("Den låsta frågans SHA-256."),
@@ -260,7 +262,8 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
             {**meetings.PARAGRAPHS.entries, "rattelser": lines("Rättelser av paragrafen.")},
             Empty.GAP,
         ),
-        "franvarande": people("Ledamöter som inte är med."),
+        "franvarande": meetings.ABSENT,
+        "manga_paragrafer": meetings.MANY_PARAGRAPHS,
         "utgava": expected("”Publicerad version 1, den 1 december 2016. …”"),
         "justerat": lines(
             "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.", Empty.GAP
@@ -276,6 +279,8 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
         "paragrafer.rattelser.text",
     ),
     styles=(*DEFAULT_STYLES, "Paragrafnummer"),
+    restating=meetings.RESTATED_ATTENDANCE,
+    complete=complete_minutes,
 )
 
 

@@ -8,7 +8,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from app.documents.word.ooxml import Properties
-from app.documents.word.vocabulary import Entry, Vocabulary
+from app.documents.word.vocabulary import Completion, Entry, Vocabulary
 
 DEFAULT_STYLES = ("Heading 1", "Heading 2", "Heading 3", "Body Text", "List Bullet", "Att-sats", "Etikett")
 
@@ -37,6 +37,7 @@ class DocumentKind:
     about: Metadata = Metadata()
     # Paths that only restate other fields, so that a template without them omits nothing.
     restating: tuple[str, ...] = ()
+    complete: Completion = dict  # adds the fields that are computed when the document is rendered
 
     @cached_property
     def template(self) -> PurePosixPath:
@@ -50,7 +51,7 @@ class DocumentKind:
 
     @cached_property
     def vocabulary(self) -> Vocabulary:
-        return Vocabulary(self.fields)
+        return Vocabulary(self.fields, self.complete)
 
     @property
     def sample(self) -> PurePosixPath:

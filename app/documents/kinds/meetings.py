@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 from app.documents.kinds.fields import COMMON_FIELDS, expected, handwritten, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
+from app.documents.kinds.layout import complete_minutes, complete_summons
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 
 ANNEXES = Rows(
@@ -15,7 +16,17 @@ ANNEXES = Rows(
     },
 )
 
-ATTENDED: Mapping[str, Entry] = {"paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden.")}
+_LABELLED: Mapping[str, Entry] = {"etikett": optional("Listans namn på den första raden, annars tomt.")}
+_LISTED: Mapping[str, Entry] = {
+    **_LABELLED,
+    "uppgifter": optional("Allt utom namnet på en rad: ”ledamot, Norsjö kommun, §§ 61–70”."),
+}
+ATTENDED: Mapping[str, Entry] = {"paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden."), **_LISTED}
+ABSENT = people("Ledamöter som inte är med.", more=_LISTED)
+MANY_PARAGRAPHS = Flag("Sant när protokollet har minst tio paragrafer.")
+RESTATED_ATTENDANCE = tuple(
+    f"{group}.{name}" for group in ("beslutande", "ej_tjanstgorande", "ovriga", "franvarande") for name in _LISTED
+)
 SERVING: Mapping[str, Entry] = {**ATTENDED, "ersatter": optional("Den ledamot som ersättaren tjänstgör för.")}
 
 PARAGRAPHS = Rows(
@@ -47,7 +58,7 @@ PARAGRAPHS = Rows(
                 "resultat": expected("”Resultat: 5 ja, 3 nej, 1 avstår.”, med en rad för varje proposition efteråt."),
             },
         ),
-        "beslut_inledning": optional("”Samordningsförbundet beslutar”, tomt när inget beslutas."),
+        "beslut_inledning": optional("”Styrelsen beslutar”, tomt när inget beslutas."),
         "beslut": lines("Beslutets att-satser utan ordet ”att”."),
         "reservationer_rubrik": optional("”Reservationer”, eller vad raderna under den handlar om."),
         "reservationer": lines("Reservationer, den som inte deltar i beslutet, den som avstår."),
@@ -58,9 +69,6 @@ PARAGRAPHS = Rows(
     Empty.GAP,
 )
 
-_DETAILS: Mapping[str, Entry] = {
-    "uppgifter": optional("Allt utom namnet på en rad: ”ledamot, Norsjö kommun, §§ 61–70”.")
-}
 SIGNED_FILE = optional("En mening med SHA-256 för den fil som alla har justerat.")
 
 MINUTES_FIELDS: Mapping[str, Entry] = {
@@ -138,10 +146,12 @@ KALLELSE = DocumentKind(
             },
         ),
         "sammankallande": expected("Den som kallar: ”Karin Åström, ordförande”."),
-        "ledamoter": people("Ledamöter som kallas.", Empty.GAP),
-        "ersattare": people("Ersättare som kallas."),
-        "ovriga": people("Övriga som kallas."),
-        "for_kannedom": people("De som får kallelsen för kännedom."),
+        "forhinder": optional("Hur den som inte kan komma anmäler det."),
+        "ledamoter": people("Ledamöter som kallas.", Empty.GAP, _LABELLED),
+        "ersattare": people("Ersättare som kallas.", more=_LABELLED),
+        "ovriga": people("Övriga som kallas.", more=_LABELLED),
+        "for_kannedom": people("De som får kallelsen för kännedom.", more=_LABELLED),
+        "langa_arenden": Flag("Sant när ärendena har så mycket text att en kort dagordning behövs före dem."),
         "arenden": Rows(
             "Ärendena i ordning.",
             {
@@ -153,7 +163,7 @@ KALLELSE = DocumentKind(
                 "val": optional("”Väljs: två ersättare, för 2017” i ett val."),
                 "foredragande": optional("”Föredragande: Lena Öberg, förbundschef”."),
                 "bakgrund": prose("Bakgrund."),
-                "foreslas_inledning": optional("”Samordningsförbundet föreslås besluta” eller tomt."),
+                "foreslas_inledning": optional("”Styrelsen föreslås besluta” eller tomt."),
                 "att": lines("Förslagets att-satser utan ordet ”att”."),
                 "punkter": lines("Informationspunkter."),
                 "bilagor": ANNEXES,
@@ -174,6 +184,8 @@ KALLELSE = DocumentKind(
         "arenden.rubrik",
         "arenden.att.text",
     ),
+    restating=("ledamoter.etikett", "ersattare.etikett", "ovriga.etikett", "for_kannedom.etikett"),
+    complete=complete_summons,
 )
 
 PROTOKOLL = DocumentKind(
@@ -182,25 +194,19 @@ PROTOKOLL = DocumentKind(
     about=Metadata(keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"),
     fields={
         **MINUTES_FIELDS,
-        "beslutande": people("Tjänstgörande, ordföranden först.", Empty.GAP, {**SERVING, **_DETAILS}),
-        "ej_tjanstgorande": people("Ersättare som inte tjänstgör.", more={**ATTENDED, **_DETAILS}),
-        "ovriga": people("Övriga som deltar.", more={"titel": optional("Titel."), **ATTENDED, **_DETAILS}),
-        "franvarande": people("Ledamöter som inte är med.", more=_DETAILS),
+        "franvarande": ABSENT,
+        "manga_paragrafer": MANY_PARAGRAPHS,
+        "kort_forsattsblad": Flag("Sant när deltagarna och underskrifterna säkert ryms på första sidan."),
         "kontrollsumma": SIGNED_FILE,
         "justeringens_plats_och_tid": optional("Var och när justeringen äger rum, om det är sagt."),
         "justeras_senast": expected("Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."),
         "anslag": POSTING_PROOF,
     },
-    required=(*MINUTES_REQUIRED, "signatarer.namn", "justeras_senast", "underskrifter.namn", "anslag.forvaras"),
+    required=(*MINUTES_REQUIRED, "signatarer.namn", "underskrifter.namn", "anslag.forvaras"),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
-    restating=(
-        "kontrollsumma",
-        "beslutande.uppgifter",
-        "ej_tjanstgorande.uppgifter",
-        "ovriga.uppgifter",
-        "franvarande.uppgifter",
-    ),
+    restating=("kontrollsumma", *RESTATED_ATTENDANCE),
+    complete=complete_minutes,
 )
 
 PROTOKOLLSUTDRAG = DocumentKind(
@@ -225,6 +231,8 @@ PROTOKOLLSUTDRAG = DocumentKind(
     required=(*MINUTES_REQUIRED, "signatarer.namn", "bestyrkande.text"),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
+    restating=RESTATED_ATTENDANCE,
+    complete=complete_minutes,
 )
 
 ANSLAGSBEVIS = DocumentKind(

@@ -21,6 +21,7 @@ from app.documents.pdf.completeness import find_missing_text
 from app.documents.pdf.loosening import iter_loosened_copies
 from app.documents.pdf.sections import put_headers_first
 from app.documents.pdf.sheet_fitting import fit_sheets
+from app.documents.pdf.spans import join_spans
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
 from app.kernel.database import storage
@@ -130,7 +131,7 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
         return _convert(program, fitted or content, ".xlsx" if fitted else suffix, deadline - time.monotonic(), target)
     elif suffix.lower() != ".docx":
         return _convert(program, content, suffix, timeout, target)
-    ordered = put_headers_first(content)
+    ordered = join_spans(put_headers_first(content))
     for copy in chain([ordered], iter_loosened_copies(ordered)):
         pdf = _convert(program, copy, ".docx", deadline - time.monotonic(), target)
         if not find_missing_text(content, pdf):

@@ -98,6 +98,8 @@ def _write_each(paths: ValuePaths, steps: list[Step], state: RenderState) -> Non
         _write_item(field_path.path, steps, state, item, number)
         if isinstance(text := item.get("text"), str) and is_labelled(text) and len(state.out) > start:
             state.out[start:] = [_remove_typed_att("".join(state.out[start:]))]
+        if field_path.path == "paragrafer":
+            state.paragraph_spans.append((start, len(state.out), item))
     if not items:
         state.record_gap(field_path)
     state.lists.pop(field_path.path, None)

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from lxml import etree
 
-from app.documents.word import charts, compiler, marks, ooxml, pictures
+from app.documents.word import charts, compiler, marks, ooxml, paging, pictures
 from app.documents.word.compiler import Numbering, Step
 from app.documents.word.preprocessor import Preprocessor
 from app.documents.word.signature_lines import remove_signature_lines
@@ -57,19 +57,22 @@ def render(
     shape = vocabulary.shape
     compiled = _compile_template(template, shape, is_marked=mark is not None, is_draft=bool(mark and mark.is_draft))
     state = RenderState(
-        context,
+        vocabulary.complete(context),
         shape,
         compiled.numbering.next_num_id,
         look=compiled.look,
         has_lists=bool(compiled.parts.names_by_type("numbering+xml")),
     )
     changed: dict[str, bytes] = {}
+    running_heads: dict[str, paging.RunningHead] = {}
     for name, steps in compiled.programs.items():
         rels_name = ooxml.rels_part_name(name)
         rels_xml = compiled.parts.blobs.get(rels_name)
         state.links = None if rels_xml is None else {}
         state.out = []
+        state.paragraph_spans = []
         compiler.run_steps(steps, state)
+        running_heads |= paging.break_pages(state)
         changed[name] = fit_tables("".join(state.out).encode(), compiled.look, state.printed_tables)
         if mark and name in compiled.margins:
             changed[name] = marks.fill_placeholder(changed[name], mark)
@@ -81,6 +84,7 @@ def render(
     parts = charts.add_chart_parts(compiled.parts, changed, state.charts)
     if read_picture:
         parts = pictures.add_picture_parts(parts, state.images, read_picture)
+    parts = paging.add_header_parts(parts, running_heads)
     content = ooxml.build_docx(parts, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
 

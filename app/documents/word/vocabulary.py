@@ -6,7 +6,8 @@ defines which paths exist and what the engine does when a value is empty.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
@@ -29,6 +30,7 @@ class NewList(NamedTuple):
 
 
 Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
+Completion: TypeAlias = "Callable[[Mapping[str, Value]], Mapping[str, Value]]"
 
 BLOCK_KEYS = ("mellanrubrik", "stycke", "punkt")
 
@@ -93,9 +95,10 @@ class Shape:
 
 @dataclass(frozen=True, eq=False)
 class Vocabulary:
-    """All fields of one kind of document."""
+    """All fields of one kind of document. ``complete`` adds those that are computed from the others."""
 
     entries: Mapping[str, Entry] = field(default_factory=dict)
+    complete: Completion = dict
 
     @cached_property
     def paths(self) -> Mapping[str, Entry]:
@@ -158,9 +161,25 @@ class ValuePath:
         return cls(path, "", tuple(parts))
 
 
+_SHORT_TEXT = 40  # characters; it is left as it is, so that Word finds the dates of headers and labelled values
+_DASH_BEFORE_DIGIT = re.compile(r"[-–]\d")
+_UNBROKEN = re.compile(
+    r"(?<![\w/=.-])(?:\d{4}-\d\d-\d\d|\d{3,4}-\d{4}|(?<=giro )\d[\d ]{0,9}-\d|§§ [\d/:]+–\d+)(?![\w-])"
+)
+
+
+def _bind(match: re.Match[str]) -> str:
+    return match[0].replace(" ", "\u00a0").replace("-", f"</w:t><w:noBreakHyphen/>{TEXT_TAG}")
+
+
 def escape(text: str) -> str:
-    """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements."""
+    """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements.
+
+    Dates, giro numbers and spans of §§ in a sentence get hyphens and spaces that do not break.
+    """
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
+    if len(text) > _SHORT_TEXT and _DASH_BEFORE_DIGIT.search(xml):
+        xml = _UNBROKEN.sub(_bind, xml)
     if "\n" in xml or "\t" in xml:
         xml = xml.replace("\n", f"</w:t><w:br/>{TEXT_TAG}").replace("\t", f"</w:t><w:tab/>{TEXT_TAG}")
     return xml
@@ -243,6 +262,8 @@ class RenderState:
     charts: list[str] = field(default_factory=list)  # the XML of each
     images: dict[str, str] = field(default_factory=dict)  # media type by SHA-256
     bookmarks: set[int] = field(default_factory=set)  # already written
+    # Where in ``out`` each § of the minutes starts and ends, and its data.
+    paragraph_spans: list[tuple[int, int, Mapping[str, Value]]] = field(default_factory=list)
 
     def get(self, field_path: ValuePath) -> Value | Missing:
         """Look up a field's value, or return ``MISSING``."""

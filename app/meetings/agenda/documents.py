@@ -59,6 +59,7 @@ def build_summons_context(
         "andringar": [],
         "tid": format_time_and_place(meeting),
         "sammankallande": _format_convener(session, meeting, association),
+        "forhinder": _describe_how_to_decline(association),
         **_build_convened_columns(sending.load_convened(session, meeting)),
         "arenden": _build_item_contexts(
             item_queries.load_agenda(session, meeting.id, annexes),
@@ -109,6 +110,11 @@ def _format_convener(session: Session, meeting: Meeting, association: Associatio
     roles_in_body = [seat.role_word for seat in current_seats if seat.body_id == meeting.body_id]
     role = next(iter([*roles_in_body, person.title, *(seat.role_word for seat in current_seats)]), "")
     return f"{person.name}, {role}" if role else person.name
+
+
+def _describe_how_to_decline(association: Association) -> str:
+    office = ", ".join(filter(None, ("kansliet", association.email, association.telephone)))
+    return f"Anmäl förhinder så snart du kan: svara på kallelsen i Klubba eller kontakta {office}."
 
 
 def _build_convened_columns(convened: Convened) -> dict[str, list[dict[str, str]]]:

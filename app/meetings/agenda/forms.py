@@ -63,7 +63,7 @@ class MeetingForm(forms.EditForm):
         "Plats", "Fyll i var sammanträdet hålls.", description="Lokal, gatuadress och ort, som det ska stå i kallelsen."
     )
     details = forms.LongTextField(
-        "Detaljer",
+        "Upplysningar",
         plain="statement",
         limit=2000,
         description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
@@ -105,7 +105,7 @@ class MeetingForm(forms.EditForm):
         return form
 
     def prefill(self, person_id: int, latest: Meeting | None) -> None:
-        """Prefill the user as convener, and the latest meeting's hours and place."""
+        """Prefill the convener, and the latest meeting's hours and place."""
         self.convener_id.data = person_id
         if latest is not None:
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at

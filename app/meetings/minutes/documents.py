@@ -5,6 +5,7 @@ from datetime import date
 from typing import Any, cast
 
 from app.association.organisation.domain import Letterhead, build_letterhead, format_genitive, format_mid_sentence
+from app.documents.kinds.layout import describe_person
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
@@ -132,18 +133,10 @@ def _describe_attestation_place(facts: MinutesFacts) -> str:
 def add_person_details(context: Mapping[str, Any]) -> Context:
     """Return the cover's lists of people, adding a line with each person's role and so on."""
     return {
-        group: [{**person, "uppgifter": _join_details(person)} for person in context[group]]
+        group: [{**person, "uppgifter": describe_person(person)} for person in context[group]]
         for group in (*ROSTER_KEYS, "franvarande")
         if group in context
     }
-
-
-def _join_details(person: Mapping[str, str]) -> str:
-    """Join a person's role, whom they replace, organisation and §§ into one line."""
-    role = person.get("titel") or person.get("roll", "")
-    if person.get("ersatter"):
-        role = f"{role} för {person['ersatter']}"
-    return ", ".join(filter(None, (role, person.get("organisation"), person.get("paragrafer"))))
 
 
 def _build_roster_lists(lists: roster.Roster) -> Context:

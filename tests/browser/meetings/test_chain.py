@@ -72,7 +72,7 @@ def plan_meeting(helena):
     helena.fill("Börjar", "09:00")
     helena.fill("Slutar", "15:00")
     helena.fill("Plats", seed_summons.PLACE)
-    helena.fill("Detaljer", seed_summons.DETAILS)
+    helena.fill("Upplysningar", seed_summons.DETAILS)
     helena.press("Planera sammanträdet", "Dagordning")
     helena.expect_text("De fasta ärendena finns på dagordningen.")
 

@@ -204,8 +204,8 @@ class Charter:
     group_days: int = 21  # before a meeting: the preparatory group meets
     paragraph_pattern: str = "§ {number}"  # rule NUM
     decision_first: bool = False  # the order inside a § in the minutes
-    decision_words: str = "Samordningsförbundet beslutar:"
-    proposal_words: str = "Samordningsförbundet föreslås besluta:"
+    decision_words: str = "Styrelsen beslutar:"
+    proposal_words: str = "Styrelsen föreslås besluta:"
     qualified_majorities: str = ""  # rule F15: what needs one, by the charter; none when empty
     arrivals_by_mail: bool = True  # whether the office is mailed about what comes in
     payment_rhythm: str = ""  # a PaymentRhythm; empty until the office has said how it pays

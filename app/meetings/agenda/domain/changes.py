@@ -22,7 +22,7 @@ _TIME_PARTS = (
     ("dag", "Sammanträdet är flyttat till {new} (tidigare {old})."),
     ("klockslag", "Ny tid: {new} (tidigare {old})."),
     ("plats", "Ny plats: {new} (tidigare {old})."),
-    ("detaljer", "Detaljerna om sammanträdet är ändrade."),
+    ("detaljer", "Upplysningarna om sammanträdet är ändrade."),
     ("lank", "Länken till det digitala mötet är ändrad."),
 )
 COLUMNS = ("ledamoter", "ersattare", "ovriga", "for_kannedom")  # the lists of convened people

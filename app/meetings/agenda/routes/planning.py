@@ -87,7 +87,9 @@ def new() -> ViewResponse:
     form = MeetingForm.for_meeting(None, _list_conveners(None), bodies)
     board = organisation_queries.get_board(session)
     if not form.is_submitted():
-        form.prefill(require_actor().person_id, find_latest_meeting(session, body_id=board.id))
+        seats = organisation_queries.list_seats_on(session, body_id=board.id, day=clock.today())
+        convener_id = next((seat.person_id for seat in seats if seat.role is Role.CHAIR), require_actor().person_id)
+        form.prefill(convener_id, find_latest_meeting(session, body_id=board.id))
     values = {"body_id": board.id} | form.service_kwargs
     del values["version"]
     if form.validate_on_submit() and (

@@ -33,7 +33,7 @@ def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator
         f"convener:{meeting.body_id}",
         NoteKind.ASSUMED,
         "Stämmer sammankallande?",
-        "Klubba föreslår den som planerar sammanträdet, eller förbundet. Svaret gäller också kommande kallelser.",
+        "Klubba föreslår ordföranden, eller förbundet. Svaret gäller också kommande kallelser.",
         passages=(f"Sammankallande {convener}",),
         within=_TIME_AND_PLACE,
         answers=(Answer("Ändra sammankallande", url_for("meetings.edit", day=meeting.day, _anchor="convener_id")),),

@@ -125,7 +125,7 @@ _FIELD_NAMES = {
     "ends_at": ("Slutar", "sluttiden"),
     "ends_on": ("Slutar en annan dag", "slutdagen"),
     "place": ("Plats", "platsen"),
-    "details": ("Detaljer", "detaljerna"),
+    "details": ("Upplysningar", "upplysningarna"),
     "digital_link": ("Länk", "länken"),
     "is_remote": ("Alla deltar på distans", "om alla deltar på distans"),
     "convener_id": ("", "sammankallande"),

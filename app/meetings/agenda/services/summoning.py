@@ -222,7 +222,7 @@ def _register_own_lines(
         text,
         case_id=meeting.case_id,
         content=f"Följebrev till {domain.SUMMONS_WORDS[summons.kind].lower()}, sammanträde {meeting.day.text}",
-        counterpart=f"{recipient_count} sammankallade",
+        counterpart=f"{recipient_count} kallade",
         sources=[(summons, "")],
         is_public=True,
     )
@@ -361,7 +361,7 @@ def _create_summons(
         actor=actor,
         case_id=meeting.case_id,
         direction=RecordDirection.OUT,
-        counterpart=f"{recipient_count} sammankallade",
+        counterpart=f"{recipient_count} kallade",
         content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
         is_public=True,
         file_version_ids=tuple(dict.fromkeys([file.id, *annex_file_ids])) if file else (),

@@ -17,6 +17,7 @@ from app.meetings.minutes.domain.freezing import (
     warn_of_changed_duties,
     with_stand_ins,
 )
+from app.meetings.minutes.domain.outcomes import ATTESTED_AT_ONCE
 from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
@@ -144,7 +145,7 @@ def _check_immediate_paragraph(paragraph: ParagraphFacts, differing: Sequence[st
         yield paragraph.warning(
             "immediate_not_frozen",
             "paragrafen ska justeras omedelbart men är inte låst för det. Lås den först om den ska justeras för sig. "
-            "Annars justeras den med resten av protokollet, fast det står att den justeras omedelbart.",
+            "Annars justeras den med resten av protokollet, och det står inte att den justeras omedelbart.",
         )
     if paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is None:
         yield paragraph.problem(
@@ -190,7 +191,7 @@ def build_immediate_context(
         ],
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signers],
         "anslag": {**minutes_context["anslag"], "paragrafspann": paragraph.label},
-        "paragrafer": [minutes_context["paragrafer"][paragraph.place - 1]],
+        "paragrafer": [{**minutes_context["paragrafer"][paragraph.place - 1], "omedelbart_justerad": ATTESTED_AT_ONCE}],
         "deltagande": {"personer": people, "paragrafer": [participation]},
     }
 

@@ -28,6 +28,7 @@ _WITHOUT_QUORUM = frozenset({Outcome.NONE, Outcome.TABLED, Outcome.NOTED})
 WITHDRAWN_SENTENCE = "Ärendet utgår."
 UNTREATED_SENTENCE = "Ärendet behandlas inte, eftersom för få är närvarande för att beslut ska kunna fattas."
 NEVER_REACHED_SENTENCE = "Ärendet behandlas inte, eftersom sammanträdet inte återupptas."
+ATTESTED_AT_ONCE = "Paragrafen justeras omedelbart."
 OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by itself
 
 
@@ -109,15 +110,15 @@ def untreated_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 def immediate_sentence(paragraph: ParagraphFacts) -> str:
     """Return the sentence of a § that is attested at once, or nothing (rule IMM).
 
-    Once everybody has signed it, the sentence refers to the separate document by its date.
+    One that is never locked alone is attested with the rest, and has no sentence. Once everybody
+    has signed it, the sentence refers to the separate document by its date.
     """
-    if not paragraph.at_once:
+    if not paragraph.at_once or paragraph.immediate_version is None:
         return ""
-    sentence = "Paragrafen justeras omedelbart."
-    if paragraph.immediate_version is None or paragraph.immediate_version.attested_on is None:
-        return sentence
+    if paragraph.immediate_version.attested_on is None:
+        return ATTESTED_AT_ONCE
     day = format_day(paragraph.immediate_version.attested_on)
-    return f"{sentence} Den justerades den {day} {OWN_DOCUMENT}."
+    return f"{ATTESTED_AT_ONCE} Den justerades den {day} {OWN_DOCUMENT}."
 
 
 def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:

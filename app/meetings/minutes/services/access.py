@@ -82,7 +82,11 @@ def _build_context_with_differences(
         signed_fields = {name: signed[name] for name in _DELIBERATION if paragraph.stored_draft is None}
         if signed["forslag"] == list(paragraph.proposal):  # and they printed the whole proposal
             signed_fields |= {name: signed[name] for name in ("forslag", "forslag_inledning")}
-        context["paragrafer"][paragraph.place - 1] |= signed_fields
+        current = context["paragrafer"][paragraph.place - 1]
+        for name in ("forslag", "beslut"):  # the office's lead-ins, or the default ones, may have changed since
+            if signed[name] == current[name]:
+                signed_fields[f"{name}_inledning"] = signed[f"{name}_inledning"]
+        current |= signed_fields
         if list_changes_since_frozen(version.data, context, paragraph.place):
             facts_with_old_names = with_attendee_names(facts, map_former_names(session, version.frozen_at))
             facts_with_old_names = with_frozen_seats(facts_with_old_names, version.data)

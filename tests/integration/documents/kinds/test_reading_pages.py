@@ -143,7 +143,7 @@ def test_each_paragraph_is_a_section_that_can_be_linked_to() -> None:
 
 def test_att_satser_are_a_list_and_follow_what_introduces_them() -> None:
     text = extract_text(render_page("protokoll", load_sample("protokoll")))
-    assert "Samordningsförbundet beslutar: att förlänga projekttiden för Aktivitetscoach" in text
+    assert "Styrelsen beslutar: att förlänga projekttiden för Aktivitetscoach" in text
 
 
 def test_bullets_that_follow_each_other_are_one_list() -> None:

@@ -34,6 +34,7 @@ from tests.support import processes
 
 ROOT = Path(__file__).parents[4]
 HOSTILE = "åäö 🙂 </w:t> & <x> \x00\x0b\ufffe {{dnr}} " + "ord " * 2_500
+TEXT_TAGS = (qn("w:t"), qn("w:noBreakHyphen"))
 validator = cache(OpenXmlValidator)
 every_kind = pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
 every_data = pytest.mark.parametrize("data", ["full", "minimal", "hostile", "empty_lists"])
@@ -92,7 +93,7 @@ def open_docx(content: bytes) -> Document:
 def extract_text(document: Document) -> str:
     """All text of the body, tables included."""
     return "\n".join(
-        "".join(text.text or "" for text in paragraph.iter(qn("w:t")))
+        "".join(text.text or "" if text.tag == qn("w:t") else "-" for text in paragraph.iter(*TEXT_TAGS))
         for paragraph in document.element.body.iter(qn("w:p"))
     )
 
@@ -157,12 +158,14 @@ def test_every_text_of_the_data_is_in_the_document(kind: DocumentKind) -> None:
     margins = [section.header, section.footer, section.first_page_header, section.first_page_footer]
     everything = extract_text(file) + "".join(text for margin in margins for text in margin._element.itertext())
     for text in _texts(sample(kind), kind):
-        assert all(piece in everything for piece in re.split(r"[\n\t]", text)), text
+        pieces = re.split(r"[\n\t]", text.replace("\u00a0", " "))
+        assert all(piece in everything.replace("\u00a0", " ") for piece in pieces), text
 
 
 def _texts(value: Any, kind: DocumentKind, path: str = "") -> Iterator[str]:
     unused = {"nr", "titel", "text", "organisation", "roll", "namn", "initialer", "utseende"}
     unused |= {"diagram"}  # a part of its own
+    unused |= {"justeras_senast"}  # for an office's own template
     if isinstance(value, dict):
         for key, inner in value.items():
             if key not in unused and path + key not in {"forbund", "organ", "datum"}:
@@ -287,8 +290,8 @@ def test_a_template_that_the_office_restyled_still_fills() -> None:
     for name in ("Body Text", "Att-sats", "Heading 2"):
         file.styles[name].font.name, file.styles[name].font.size = "Georgia", Pt(12)
     file.styles["Heading 1"].paragraph_format.alignment = WD_ALIGN_PARAGRAPH.CENTER
-    people = file.tables[0]._tbl
-    people.getparent().append(people)  # the table of those who decide, last in the document
+    people = next(p._p for p in file.paragraphs if "{{beslutande.namn}}" in p.text)
+    people.getparent().append(people)  # those who decide, last in the document
     people.addnext(file.element.body.sectPr)
     _split_every_token(file)
     stream = BytesIO()
@@ -322,7 +325,7 @@ soffice = shutil.which("soffice")
 def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
     phrases_by_kind = {
         KALLELSE: ["Vägen vidare", "600 000 kr", "1 (5)", "Bilaga 5"],
-        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "7 (7)", "Justering (sign)", "att"],
+        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "9 (9)", "Justering (sign)", "att"],
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
@@ -355,7 +358,8 @@ def _pdf_text(path: Path) -> str:
 
 def test_docxtpl_is_measured_with_a_template_that_gives_the_same_text() -> None:
     theirs = render_with_docxtpl(
-        convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)), wrap_list_strings(sample(PROTOKOLL))
+        convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)),
+        wrap_list_strings(PROTOKOLL.complete(sample(PROTOKOLL))),
     )
     ours = render_sample(PROTOKOLL).content
     assert _text_without_whitespace(theirs) == _text_without_whitespace(ours)

@@ -58,7 +58,7 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(db_
 
     record = db_session.scalars(select(Record).where(Record.case_id == seed.case_id)).one()
     assert record.content == "Kallelse, sammanträde 2017-02-24"
-    assert record.counterpart == "12 sammankallade"
+    assert record.counterpart == "12 kallade"
     assert len(record.files) == 9
     assert register_queries.get_case(db_session, seed.case_id).number == sent.file_version.data["dnr"]
 

@@ -334,7 +334,7 @@ def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_propo
         {"punkt": "Två"},
     ]
     assert paragraph_data["forslag"] == ["förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"]
-    assert paragraph_data["forslag_inledning"] == "Samordningsförbundet föreslås besluta"
+    assert paragraph_data["forslag_inledning"] == "Styrelsen föreslås besluta"
     assert paragraph_data["expedieras"] == ["Insatsägarna", "LSG"]
     assert data["paragrafer"][3]["forslag"] == []
 

@@ -155,12 +155,15 @@ def test_rule_imm_decision_is_registered_on_its_case_once(db_session, world):
 def test_rule_imm_full_minutes_repeat_the_text_and_note_the_attestation(db_session, world):
     meeting, version = immediately.create_attested_paragraph(db_session, world)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
+    charter = replace(organisation_queries.get_charter(db_session), decision_words="Förbundet beslutar:")
+    organisation.change_settings(db_session, actor=None, charter=charter)  # the signed § keeps its lead-in
 
     minutes_version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     row = minutes_version.file_version.data["paragrafer"][paragraph.place - 1]
     immediate_row = version.file_version.data["paragrafer"][0]
     attestation_note = row.pop("omedelbart_justerad")
+    assert immediate_row["omedelbart_justerad"] == "Paragrafen justeras omedelbart."
     immediate_row = {name: value for name, value in immediate_row.items() if name != "omedelbart_justerad"}
     assert row == immediate_row
     assert attestation_note.startswith("Paragrafen justeras omedelbart. Den justerades den ")

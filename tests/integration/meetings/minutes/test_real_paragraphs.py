@@ -31,8 +31,8 @@ PLAN, BUDGET, STAFF, PREMISES = POINTS = (
     "hyra en lokal",
 )
 DIFFERING = "Förslaget löd, i den del som skiljer sig från beslutet:"
-PROPOSED = ["Samordningsförbundet föreslås besluta:", *POINTS]
-DECIDES = "Samordningsförbundet beslutar:"
+PROPOSED = ["Styrelsen föreslås besluta:", *POINTS]
+DECIDES = "Styrelsen beslutar:"
 BO, ANN, KENT, MIA, MATS = MEMBERS = ("Bo Almqvist", "Ann Edvall", "Kent Arvidsson", "Mia Brolin", "Mats Lundvall")
 
 

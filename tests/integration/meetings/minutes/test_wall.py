@@ -51,7 +51,7 @@ def test_the_wall_follows_the_room_from_opening_to_close(
     page = member.get(WALL)
     assert "§ 61" in page.words
     assert opened.facts.at(5).heading in page.words
-    assert "Samordningsförbundet föreslås besluta" in page.words
+    assert "Styrelsen föreslås besluta" in page.words
     assert opened.facts.at(5).proposal[0] in page.words
     assert '<meta http-equiv="refresh"' in page.text
     session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(12, 15))

@@ -91,7 +91,7 @@ def test_new_time_and_place_are_reported_with_the_old_ones(new):
         ("Sammanträdet är flyttat till måndag den 27 februari 2017 (tidigare fredag den 24 februari 2017)."),
         "Ny tid: kl. 10.00–12.00 (tidigare kl. 09.00–15.00).",
         "Ny plats: Norsjö (tidigare Kansliet).",
-        "Detaljerna om sammanträdet är ändrade.",
+        "Upplysningarna om sammanträdet är ändrade.",
         "Länken till det digitala mötet är ändrad.",
     ]
 

@@ -90,8 +90,8 @@ def test_an_outcome_that_lacks_something_is_pointed_out(values, codes):
     assert all(problem.sentence.startswith("§ 57: ") for problem in problems)
 
 
-def test_rule_imm_a_paragraph_attested_at_once_says_so():
-    assert immediate_sentence(paragraph(1, at_once=True)) == "Paragrafen justeras omedelbart."
+def test_rule_imm_a_paragraph_that_is_not_locked_alone_does_not_say_at_once():
+    assert immediate_sentence(paragraph(1, at_once=True)) == ""
     assert immediate_sentence(paragraph(1)) == ""
 
 

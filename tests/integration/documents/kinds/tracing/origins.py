@@ -40,6 +40,7 @@ def each(names, origin):
 TYPED = (Origin("typed", "<typed>"),)
 UNUSED = follows("")  # from facts that the play never stores, such as a vote
 BY_HAND = follows("")
+LAYOUT = follows("Ja")  # a condition, which prints nothing
 
 DAY = r"2027-\d\d-\d\d"
 MEETING_DAY = "24 februari 2027"
@@ -48,7 +49,7 @@ CASE = follows(r"2027/\d{4}")
 ROLE = "(?:ordförande|vice ordförande|ledamot|förbundschef|sekreterare|justerare)"
 ROLES = f"{ROLE}(?:, {ROLE})?"
 GRANT = follows(f"bevilja <typed> medfinansiering med högst {AMOUNT} för insatsen <typed> under <typed>")
-DECIDES = standing("Samordningsförbundet beslutar")
+DECIDES = standing("Styrelsen beslutar")
 STANDING_PROPOSALS = "godkänna dagordningen|lägga föregående protokoll till handlingarna"
 ATTESTS = "att tillsammans med ordföranden justera protokollet"
 HEADING = follows("Ansökan om medfinansiering, <typed>") + standing(
@@ -69,6 +70,7 @@ ATTENDING = {
     "namn": assumed("attendance", "<typed>"),
     "text": assumed("attendance", f"(<typed>), {ROLES}"),
     "uppgifter": follows(f"{ROLES}(?:, <typed>)?"),
+    "etikett": standing("Beslutande|Ej tjänstgörande ersättare|Övriga deltagande|Frånvarande ledamöter"),
 }
 COMMON = {
     **under("forbund", each("namn postadress besoksadress telefon epost webb orgnr", TYPED)),
@@ -87,16 +89,18 @@ ORIGINS = {
         "tid.klockslag": follows(r"kl\. 0?<typed>\.00–<typed>\.00"),
         **each("tid.plats tid.detaljer tid.lank", TYPED),
         "sammankallande": assumed("convener", ".+"),
-        **under("ledamoter", SEATED),
-        **under("ersattare", SEATED),
-        **under("ovriga", SEATED),
-        **under("for_kannedom", SEATED),
+        "forhinder": standing(r"Anmäl förhinder så snart du kan: .+ kontakta kansliet(?:, <typed>)*\."),
+        **under("ledamoter", SEATED | {"etikett": standing("Ledamöter")}),
+        **under("ersattare", SEATED | {"etikett": standing("Ersättare")}),
+        **under("ovriga", SEATED | {"etikett": standing("Övriga")}),
+        **under("for_kannedom", SEATED | {"etikett": standing("För kännedom")}),
+        "langa_arenden": LAYOUT,
         "arenden.nr": follows(r"\d"),
         "arenden.rubrik": HEADING,
         "arenden.dnr": CASE,
         **each("arenden.andrad arenden.tid arenden.val arenden.foredragande", UNUSED),
         **under("arenden.bakgrund", PROSE | {"stycke": BACKGROUND}),
-        "arenden.foreslas_inledning": standing("Samordningsförbundet föreslås besluta"),
+        "arenden.foreslas_inledning": standing("Styrelsen föreslås besluta"),
         "arenden.att.text": GRANT + assumed("standing_proposals", STANDING_PROPOSALS, f"utse en ledamot {ATTESTS}"),
         "arenden.punkter.text": TYPED,
         **under("arenden.bilagor", ANNEXES),
@@ -115,6 +119,7 @@ ORIGINS = {
         "justeras_senast": follows("2027-03-10"),
         **each("paragrafspann anslag.paragrafspann", follows("§§ 1–7")),
         "beslut_forst": standing(""),
+        **each("manga_paragrafer kort_forsattsblad", LAYOUT),
         "paragrafer.nummer": follows(r"§ \d"),
         "paragrafer.rubrik": HEADING,
         "paragrafer.dnr": CASE,

@@ -60,7 +60,12 @@ def list_paragraphs(docx):
     with zipfile.ZipFile(io.BytesIO(docx)) as parts:
         roots = [etree.fromstring(parts.read(name)) for name in parts.namelist() if re.match(r"word/\w+\.xml", name)]
     paragraphs = (paragraph for root in roots for paragraph in root.iter(f"{WORD}p"))
-    return [text for paragraph in paragraphs if (text := "".join(paragraph.itertext(f"{WORD}t")).strip())]
+    return [text for paragraph in paragraphs if (text := read_text(paragraph).strip())]
+
+
+def read_text(paragraph):
+    nodes = paragraph.iter(f"{WORD}t", f"{WORD}noBreakHyphen")
+    return "".join(node.text or "" if node.tag == f"{WORD}t" else "-" for node in nodes)
 
 
 def squeeze(text):
@@ -85,7 +90,7 @@ def read_file(session, kind):
     """Return the values and the Word file that the final step stored."""
     query = select(FileVersion).join(Document).where(Document.kind == kind.name).order_by(FileVersion.id)
     version = session.scalars(query).first()
-    return list(iter_values(kind.fields, version.data)), get_storage().get(version.sha256)
+    return list(iter_values(kind.fields, kind.complete(version.data))), get_storage().get(version.sha256)
 
 
 def list_untraced(session, play):

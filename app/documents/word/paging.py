@@ -1,0 +1,175 @@
+"""Break the pages of minutes so that each page shows its §.
+
+A § that surely fits on a page is kept together, so no page begins in the middle of it. Any other
+gets a section of its own, with its number in the header. A STYLEREF field would need no page
+breaks, but LibreOffice 7.4 does not compute it, and Word takes the § that begins on the page.
+
+This applies to a template that has the style ``RUNNING_HEAD``.
+"""
+
+import re
+from collections.abc import Mapping, Sequence
+from itertools import count
+from math import ceil
+from typing import NamedTuple
+
+from docx.opc.constants import CONTENT_TYPE as CT
+from docx.opc.constants import RELATIONSHIP_TYPE as RT
+
+from app.documents.word import ooxml, text_width
+from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles, as_text, escape
+
+RUNNING_HEAD = "Paragraf i sidhuvud"
+
+_SURE_SHARE = 0.75  # of the height between the margins; a letterhead and the signers' boxes take some
+_LINE_HEIGHT, _PARAGRAPH_GAP = 14, 160  # twips: for each half point of the font, and between paragraphs
+_CHARACTER_WIDTH = 0.9  # digits
+_CONTENT_TYPES = "[Content_Types].xml"
+
+_SECTION = re.compile(r"<w:sectPr\b.*?</w:sectPr>", re.DOTALL)
+_ONLY_AT_START = re.compile(r'<w:(?:titlePg|type|pgNumType)\b[^>]*/>|<w:\w+Reference [^>]*w:type="first"[^>]*/>')
+_LATER_HEADER = re.compile(r'(<w:headerReference (?![^>]*w:type="first")[^>]*r:id=")([^"]+)')
+_HEIGHTS = re.compile(r'<w:pgSz [^>]*w:h="(\d+)"|<w:pgMar [^>]*w:top="(\d+)"[^>]*w:bottom="(\d+)"')
+_TEXT = re.compile(r"<w:t(?: [^>]*)?>([^<]*)")
+_KEEPS = re.compile(r"<w:keep(?:Next|Lines)\b[^>]*/>")
+_PARAGRAPH_START = re.compile(r"<w:p>(?:<w:pPr>(<w:pStyle [^>]*>)?|(?!<w:pPr))")
+_PAGE_BREAK = "<w:pageBreakBefore/>"
+_EMPTY_PARAGRAPH = '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>'
+
+
+class RunningHead(NamedTuple):
+    """A copy of one of the template's headers, with a § number."""
+
+    template_id: str  # the relationship id of the header
+    paragraph_xml: str
+
+
+class _Paragraph(NamedTuple):
+    number: str
+    xml: str
+
+
+def break_pages(state: RenderState) -> dict[str, RunningHead]:
+    """Lay out the §§ in ``state.out``, and return the headers that they need, by relationship id."""
+    style = state.look.style_xml(RUNNING_HEAD)
+    divided = _divide(state) if style else None
+    if divided is None:
+        return {}
+    before, paragraphs, after = divided
+    section = _SECTION.findall(after)[0]
+    heads: dict[str, RunningHead] = {}
+    sections = _group(before, paragraphs, state.look, _measure_page(section) * _SURE_SHARE)
+    state.out = []
+    for index, (number, xml) in enumerate(sections):
+        properties = _ONLY_AT_START.sub("", section) if index else section
+        if number:
+            head = f"<w:p><w:pPr>{style}</w:pPr><w:r>{TEXT_TAG}{escape(number)}</w:t></w:r></w:p>"
+            prefix = f"paragraf{index}"
+            heads |= {prefix + old: RunningHead(old, head) for _, old in _LATER_HEADER.findall(properties)}
+            properties = _LATER_HEADER.sub(rf"\1{prefix}\2", properties)
+        is_last = index == len(sections) - 1
+        state.out.append(xml + after.replace(section, properties) if is_last else _end_section(xml, properties))
+    return heads
+
+
+def _divide(state: RenderState) -> tuple[str, list[_Paragraph], str] | None:
+    """Return the §§ and what surrounds them; None if the template has them in a table or has sections after them."""
+    mark = state.look.style_xml("Paragrafnummer", "rStyle")
+    spans = [(start, end, "".join(state.out[start:end]), item) for start, end, item in state.paragraph_spans]
+    spans = [span for span in spans if mark in span[2]]
+    if not spans:
+        return None
+    before, after = "".join(state.out[: spans[0][0]]), "".join(state.out[spans[-1][1] :])
+    paragraphs = [_Paragraph(as_text(item.get("nummer")), xml) for _, _, xml, item in spans]
+    is_one_run = sum(end - start for start, end, _, _ in spans) == spans[-1][1] - spans[0][0]
+    is_enclosed = any(before.count(f"<w:{tag}>") > before.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
+    if not is_one_run or is_enclosed or (paragraphs[0].xml + after).count("</w:sectPr>") != 1:
+        return None
+    return before, paragraphs, after
+
+
+def _group(before: str, paragraphs: Sequence[_Paragraph], look: TemplateStyles, room: float) -> list[tuple[str, str]]:
+    """Return each section's § number, or "" if it has several, and its XML."""
+    is_long = [len(paragraphs) == 1 or not _fits(paragraph.xml, look, room) for paragraph in paragraphs]
+    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0] or (is_long[0] and len(paragraphs) > 1):
+        before = _drop_page_break(before)
+    if len(paragraphs) == 1:
+        return [(paragraphs[0].number, before + paragraphs[0].xml)]
+    sections: list[tuple[str, list[str]]] = [("", [before])]
+    for paragraph, has_own_section in zip(paragraphs, is_long, strict=True):
+        if has_own_section:
+            sections.append((paragraph.number, [paragraph.xml]))
+        elif sections[-1][0]:
+            sections.append(("", [_keep_together(paragraph.xml)]))
+        else:
+            sections[-1][1].append(_keep_together(paragraph.xml))
+    return [(number, "".join(pieces)) for number, pieces in sections]
+
+
+def _measure_page(section: str) -> int:
+    """Return the height between the margins in twips, or that of the delivered templates."""
+    heights = [int(height) for match in _HEIGHTS.findall(section) for height in match if height]
+    return heights[0] - sum(heights[1:]) if heights[2:] else 13_900
+
+
+def _fits(xml: str, look: TemplateStyles, room: float) -> bool:
+    """Tell whether a § can be kept on one page. Word processors disagree on keeping tables."""
+    if "<w:tbl>" in xml or "<w:drawing>" in xml:
+        return False
+    size = look.size("body text")
+    per_line = look.width / (text_width.get_digit_width(look.font, size) * _CHARACTER_WIDTH)
+    blocks = xml.split("</w:p>")[:-1]
+    lines = sum(ceil(sum(map(len, _TEXT.findall(block))) / per_line) for block in blocks) + xml.count("<w:br/>")
+    return lines * size * _LINE_HEIGHT + len(blocks) * _PARAGRAPH_GAP <= room
+
+
+def _keep_together(xml: str) -> str:
+    """Keep each paragraph whole and with the next one, but not the last with the next §."""
+    head, start, last = _KEEPS.sub("", xml).rpartition("<w:p>")
+    return _add_properties(head, "<w:keepNext/><w:keepLines/>") + _add_properties(
+        start + last, '<w:keepNext w:val="0"/><w:keepLines/>'
+    )
+
+
+def _add_properties(xml: str, properties: str) -> str:
+    return _PARAGRAPH_START.sub(
+        lambda match: f"<w:p><w:pPr>{properties}</w:pPr>" if match[0] == "<w:p>" else match[0] + properties, xml
+    )
+
+
+def _drop_page_break(xml: str) -> str:
+    """Remove a last paragraph that is only a page break, since a second break would leave a page empty."""
+    head, _, last = xml.rpartition("<w:p>")
+    return head if _PAGE_BREAK in last and "<w:r>" not in last else xml
+
+
+def _end_section(xml: str, properties: str) -> str:
+    """Put a section's properties in its last paragraph. One of its own could be all there is on a page."""
+    last = xml.rpartition("<w:p>")[2]
+    if not last.endswith("</w:p>") or last.count("</w:p>") > 1 or "</w:pPr>" not in last:
+        xml += _EMPTY_PARAGRAPH
+    head, end, tail = xml.rpartition("</w:pPr>")
+    return f"{head}{properties}{end}{tail}"
+
+
+def add_header_parts(parts: ooxml.Parts, heads: Mapping[str, RunningHead]) -> ooxml.Parts:
+    """Return the parts with a new header for each of ``heads``."""
+    if not heads:
+        return parts
+    blobs, types = dict(parts.blobs), dict(parts.types)
+    rels_name = ooxml.rels_part_name(parts.names_by_type("document.main+xml")[0])
+    targets = {rel.get("Id"): rel.get("Target", "") for rel in ooxml.parse_part(blobs[rels_name])}
+    drawing_ids = count(100_000)  # they must be unique in the document
+    for number, (rel_id, head) in enumerate(heads.items(), start=1001):
+        source = f"word/{targets[head.template_id].removeprefix('/word/')}"
+        name = f"word/header{number}.xml"
+        xml = re.sub(r'(<wp:docPr [^>]*?\bid=")\d+', lambda m: f"{m[1]}{next(drawing_ids)}", blobs[source].decode())
+        blobs[name] = xml.replace("</w:hdr>", f"{head.paragraph_xml}</w:hdr>").encode()
+        types[name] = CT.WML_HEADER
+        if rels := blobs.get(ooxml.rels_part_name(source)):
+            blobs[ooxml.rels_part_name(name)] = rels
+        override = f'<Override PartName="/{name}" ContentType="{CT.WML_HEADER}"/></Types>'
+        blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
+        relationship = f'<Relationship Id="{rel_id}" Type="{RT.HEADER}" Target="header{number}.xml"/></Relationships>'
+        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", relationship.encode())
+    return ooxml.Parts(blobs, types)
