@@ -8,6 +8,8 @@ from datetime import date, time
 import pytest
 from sqlalchemy import select, update
 
+from app.association.organisation import queries as organisation_queries
+from app.association.organisation import services as organisation
 from app.association.register.models import Record
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
