@@ -124,6 +124,8 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
     assert "Det finns inga Word-mallar i" in imported.stderr
 
 
+SUMMONED = ("ledamoter", "ersattare", "ovriga", "for_kannedom")
+SUMMONS_FIELDS = {"kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED)]}
 PREPARATION_FIELDS = {
     "beredningsunderlag": ["om", "ansoker", "avvikelse", "ram.foreslaget", "ram.enligt_forslaget"],
     "grupprapport": ["sammanstallning", "medel_kvar", "arenden.om", "arenden.yttranden_antal", "arenden.yttranden"],
@@ -142,6 +144,7 @@ PREPARATION_FIELDS = {
                 "beslutsmeddelande": ["andring"],
                 "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring", "utbetalningsvillkor"],
             }
+            | SUMMONS_FIELDS
             | PREPARATION_FIELDS,
         ),
         (
@@ -150,6 +153,7 @@ PREPARATION_FIELDS = {
                 "overenskommelse": ["forbund.orgnr", "forbund.postadress", "utbetalningsvillkor"],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],
             }
+            | SUMMONS_FIELDS
             | PREPARATION_FIELDS,
         ),
     ],

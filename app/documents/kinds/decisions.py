@@ -263,7 +263,6 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
             Empty.GAP,
         ),
         "franvarande": meetings.ABSENT,
-        "manga_paragrafer": meetings.MANY_PARAGRAPHS,
         "utgava": expected("”Publicerad version 1, den 1 december 2016. …”"),
         "justerat": lines(
             "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.", Empty.GAP

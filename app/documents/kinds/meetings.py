@@ -23,7 +23,6 @@ _LISTED: Mapping[str, Entry] = {
 }
 ATTENDED: Mapping[str, Entry] = {"paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden."), **_LISTED}
 ABSENT = people("Ledamöter som inte är med.", more=_LISTED)
-MANY_PARAGRAPHS = Flag("Sant när protokollet har minst tio paragrafer.")
 RESTATED_ATTENDANCE = tuple(
     f"{group}.{name}" for group in ("beslutande", "ej_tjanstgorande", "ovriga", "franvarande") for name in _LISTED
 )
@@ -81,6 +80,8 @@ MINUTES_FIELDS: Mapping[str, Entry] = {
     "justerare": expected("De som justerar: ”Robert Ek”."),
     "paragrafspann": expected("”§§ 57–70”."),
     "beslut_forst": Flag("Sant när beslutet ska stå före bakgrunden."),
+    "manga_paragrafer": Flag("Sant när dokumentet har minst tio paragrafer."),
+    "kort_forsattsblad": Flag("Sant när deltagarna och underskrifterna säkert ryms på första sidan."),
     "paragrafer": PARAGRAPHS,
     "underskrifter": people(
         "De som undertecknar.",
@@ -195,8 +196,6 @@ PROTOKOLL = DocumentKind(
     fields={
         **MINUTES_FIELDS,
         "franvarande": ABSENT,
-        "manga_paragrafer": MANY_PARAGRAPHS,
-        "kort_forsattsblad": Flag("Sant när deltagarna och underskrifterna säkert ryms på första sidan."),
         "kontrollsumma": SIGNED_FILE,
         "justeringens_plats_och_tid": optional("Var och när justeringen äger rum, om det är sagt."),
         "justeras_senast": expected("Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."),

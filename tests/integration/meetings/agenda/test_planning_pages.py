@@ -28,7 +28,7 @@ class TestPlanning:
     def test_form_suggests_the_current_user_as_convener(self, office, world):
         page = office.get("/sammantraden/nytt")
 
-        assert page.value("convener_id") == str(world.director.person_id)
+        assert page.value("convener_id") == str(world.chair.person_id)
 
     def test_the_form_suggests_the_hours_and_place_of_the_latest_meeting(self, office, meeting):
         page = office.get("/sammantraden/nytt")

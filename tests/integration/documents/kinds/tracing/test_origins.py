@@ -140,7 +140,7 @@ def test_a_planted_default_and_a_lost_mark_are_found(play, db_session, monkeypat
 
     assert list_untraced(db_session, play) == [
         ("kallelse", "tid.detaljer", "Kaffe serveras."),
-        ("kallelse", "sammankallande", "Maja Ekhult, förbundschef"),
+        ("kallelse", "sammankallande", "Bengt Alvik, ordförande"),
         ("overenskommelse", "forlanger", "Förra årets insats."),
     ]
     values, docx = read_file(db_session, KALLELSE)

@@ -1,0 +1,153 @@
+"""The summons, the minutes and the extract, read page by page."""
+
+from __future__ import annotations
+
+import re
+from io import BytesIO
+
+import docx
+import pytest
+
+from app.documents.kinds import KALLELSE, KINDS, OMEDELBAR_JUSTERING, PROTOKOLL, PROTOKOLLSUTDRAG, PUBLICERAT_PROTOKOLL
+from app.documents.letterhead import Branding, apply_branding, cleaning
+from app.documents.pdf import to_pdf
+from tests.integration.documents.word.test_templates import (
+    extract_text,
+    fill_template,
+    open_docx,
+    render_sample,
+    sample,
+    template,
+    validator,
+)
+from tests.support import letterheads, printing
+
+OF_MEETINGS = [kind for kind in KINDS.values() if kind.template.parent.name not in {"applications", "year"}]
+
+
+def printed(test):
+    return pytest.mark.libreoffice(pytest.mark.poppler(pytest.mark.slow(test)))
+
+
+def fill(kind, file=None, **changes):
+    return fill_template(kind, file or template(kind), sample(kind) | changes).content
+
+
+def read_pages(content):
+    text = printing.read_text(to_pdf(content, suffix=".docx"), "-layout")
+    return text.replace("\u00a0", " ").split("\f")[:-1]
+
+
+def build_paragraph(number, blocks):
+    """Return a § in which every line says which § it belongs to."""
+    return sample(PROTOKOLL)["paragrafer"][1] | {
+        "nummer": f"§ {number}",
+        "rubrik": f"Rubrik{number}",
+        "bakgrund": [{"stycke": f"text{number} " * 70}] * blocks,
+        "beslut": [f"besluta om text{number}"],
+    }
+
+
+def list_numbers(word, page):
+    return set(re.findall(rf"{word}(\d+)", page))
+
+
+@printed
+@pytest.mark.parametrize("is_branded", [False, True])
+def test_every_page_shows_its_paragraphs(is_branded, tmp_path):
+    file = template(PROTOKOLL)
+    if is_branded:
+        letterhead, _ = cleaning.clean_letterhead(letterheads.build_even_odd_letterhead())
+        file = apply_branding(file, file, Branding("Förbundet", letterhead=letterhead))
+    lengths = [22, 1, 4, 5, 1, 12, 9, 2, 3, 0, 5]
+    content = fill(PROTOKOLL, file, paragrafer=[build_paragraph(n, size) for n, size in enumerate(lengths, start=1)])
+
+    pages = read_pages(content)
+
+    for page in pages:
+        if numbers := list_numbers("text", page):
+            assert list_numbers("§ ?", page) == numbers
+        assert "Justering (sign)" in page
+        assert page.count("Styrelsen beslutar:") == page.count("besluta om text")
+    assert sum("1" in list_numbers("text", page) for page in pages) > 2
+    assert len(list_numbers("Rubrik", "".join(pages).partition("text1")[0])) == len(lengths)
+    assert all("text" in page or "Rubrik" in page for page in pages[1:])
+    (tmp_path / "minutes.docx").write_bytes(content)
+    assert validator().validate(tmp_path / "minutes.docx").is_valid
+
+
+@printed
+def test_a_page_break_before_the_heading_gives_one_paragraph_per_page():
+    document = docx.Document(BytesIO(template(PROTOKOLL)))
+    [heading] = [p for p in document.paragraphs if "paragrafer.nummer" in p.text and p.style.name == "Heading 2"]
+    heading.paragraph_format.page_break_before = True
+    rows = [build_paragraph(n, size) for n, size in enumerate([1, 1, 12, 1], start=1)]
+
+    pages = read_pages(fill(PROTOKOLL, printing.to_bytes(document), paragrafer=rows))
+
+    assert [list_numbers("text", page) for page in pages] == [set(), {"1"}, {"2"}, {"3"}, {"3"}, {"4"}]
+
+
+@printed
+def test_the_signatures_of_a_large_board_are_never_alone_on_a_page():
+    people = sample(PROTOKOLL)["beslutande"][:3] * 5
+    rows = [build_paragraph(1, 1)]
+
+    fifteen = read_pages(fill(PROTOKOLL, beslutande=people, paragrafer=rows))
+    thirty = read_pages(fill(PROTOKOLL, beslutande=people, ej_tjanstgorande=people, paragrafer=rows))
+
+    assert "Namnförtydligande" in fifteen[0]
+    assert ["text1" in page for page in thirty if "Underskrifter" in page and "Namnförtydligande" in page] == [True]
+
+
+@printed
+def test_a_short_extract_is_one_page_with_one_place_to_certify():
+    row = build_paragraph(47, 1) | {"expedieras": ["Norsjö kommun", "Region Västerbotten", "Revisorerna"]}
+
+    [page] = read_pages(fill(PROTOKOLLSUTDRAG, paragrafer=[row], rattelser=[], dnr="2026/0012"))
+
+    assert page.lower().count("bestyrkande") == 1
+    assert "Dnr 2026/0012" in page
+    assert re.search(r"Beslutande +Birger Almqvist +ordförande, Region Västerbotten", page)
+
+
+@printed
+def test_dates_giro_numbers_and_spans_are_whole_and_can_be_searched():
+    values = ("2017-03-31", "5050-1055", "§§ 106–113", "12 34 56-7")
+    text = " ".join(f"{'x' * (n % 7 + 1)} {', '.join(values[:3])} plusgiro {values[3]}" for n in range(30))
+    item = sample(KALLELSE)["arenden"][0] | {"bakgrund": [{"stycke": text}]}
+
+    pages = "".join(read_pages(fill(KALLELSE, arenden=[item])))
+
+    assert [pages.count(value) for value in values] == [30] * 4
+
+
+@printed
+def test_the_summons_begins_with_a_short_agenda_and_who_is_called():
+    first, second, *_ = read_pages(fill(KALLELSE))
+
+    assert re.search(r"13\. +Övriga frågor", first)
+    assert re.search(r"Ledamöter +Birger Almqvist, ordförande +Region Västerbotten", first)
+    assert re.search(r"Förhinder +Anmäl förhinder", first)
+    assert "Styrelsen föreslås besluta" in second
+
+
+def test_short_papers_have_no_list_of_their_items():
+    summons = extract_text(open_docx(fill(KALLELSE, arenden=sample(KALLELSE)["arenden"][:3])))
+    minutes = extract_text(open_docx(fill(PROTOKOLL, paragrafer=sample(PROTOKOLL)["paragrafer"][:9])))
+
+    assert summons.count("Sammanträdet öppnas") == minutes.count("Sammanträdet öppnas") == 1
+    assert "Justeras senast" not in minutes
+
+
+@pytest.mark.parametrize("kind", OF_MEETINGS, ids=lambda kind: kind.name)
+def test_every_table_has_a_header_row(kind):
+    body = open_docx(template(kind)).element.body
+    assert not body.xpath(".//w:tbl[not(w:tr[1]/w:trPr/w:tblHeader and w:tblPr/w:tblLook/@w:firstRow = '1')]")
+
+
+@pytest.mark.parametrize("kind", [PROTOKOLL, PROTOKOLLSUTDRAG, OMEDELBAR_JUSTERING, PUBLICERAT_PROTOKOLL])
+def test_the_number_of_a_paragraph_is_bold_in_word(kind):
+    """Bold in both the paragraph's style and the run's cancels out."""
+    styles = open_docx(render_sample(kind).content).styles
+    assert (styles["Heading 2"].font.bold, styles["Paragrafnummer"].font.bold) == (True, None)
