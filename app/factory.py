@@ -33,6 +33,7 @@ from app.documents.files import wiring as files
 from app.documents.screening import wiring as screening
 from app.documents.sealing import wiring as sealing
 from app.documents.secrecy import wiring as secrecy
+from app.documents.signed_papers import wiring as signed_papers
 from app.finance.activities import wiring as activities
 from app.finance.books import wiring as books
 from app.finance.budget import wiring as budget
@@ -98,6 +99,7 @@ PACKAGES = (
     screening,
     secrecy,
     confirmations,
+    signed_papers,
     organisation,
     reminders,
     register,

@@ -54,3 +54,13 @@ def keep(): files.store(session, content=files.render_document(session, kind, co
 """
 
     assert sorted(list_faults(source)) == ["calls ooxml.build_docx", "imports render", "keep stores a draft"]
+
+
+def test_whatever_takes_a_signed_paper_keeps_what_was_compared() -> None:
+    sources = {str(path.relative_to(ROOT)): path.read_text() for path in (ROOT / "app").rglob("*.py")}
+    packages = {"/".join(name.split("/")[:3]) for name, text in sources.items() if "SCAN_TYPES" in text}
+
+    for package in packages - {"app/documents/files", "app/documents/signed_papers"}:
+        code = "".join(text for name, text in sources.items() if name.startswith(package))
+        assert "accept_scan(" in code, f"{package} takes a scan: pass it to signed_papers.services.accept_scan"
+        assert "compare_upload(" in code, f"{package} takes a scan: call signed_papers.routes.compare_upload"

@@ -68,7 +68,7 @@ PARAGRAPHS = Rows(
     Empty.GAP,
 )
 
-SIGNED_FILE = optional("En mening med SHA-256 för den fil som alla har justerat.")
+SIGNED_FILE = optional("Vilken låst version som har undertecknats, och om ett papper har jämförts med den.")
 
 MINUTES_FIELDS: Mapping[str, Entry] = {
     **COMMON_FIELDS,
@@ -89,7 +89,7 @@ MINUTES_FIELDS: Mapping[str, Entry] = {
         {
             "paragrafer": optional("De paragrafer som underskriften gäller, tomt för alla."),
             "justerat": optional("”Justerat digitalt 2016-11-28 kl. 14.02”."),
-            "kontrollsumma": optional("SHA-256 för den fil som personen har justerat."),
+            "kontrollsumma": optional("SHA-256 för den fil som personen har undertecknat, tomt för papper."),
         },
     ),
     "signatarer": Rows(

@@ -18,6 +18,7 @@ from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.files.domain import SCAN_TYPES
+from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
@@ -362,6 +363,7 @@ def sign_agreement(
     signed_by: SignedBy,
     filename: str,
     content: bytes,
+    check: CheckedScan | None = None,
 ) -> Agreement:
     """Record the signing and its scan, and close the application (rule AGR).
 
@@ -382,6 +384,7 @@ def sign_agreement(
         raise DomainError("decision.awaits_signatures")
     handed_in = None if filename or content else agreement.signed_file
     file = handed_in or _store_signed_copy(session, actor, application, filename, content)
+    accept_scan(session, actor=actor, scan=file, locked=db.require(agreement.file_version), check=check)
     with session.no_autoflush:  # state and day reach the database together
         agreement.signed_on, agreement.signed_by, agreement.signed_file = signed_on, signed_by, file
         log_text = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"

@@ -7,35 +7,52 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
+from app.kernel.text.swedish import join_words
 from app.meetings.minutes.documents import Context, add_person_details, build_signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.domain import describe_signature, initials, sha256_groups
 
 if TYPE_CHECKING:
-    from app.meetings.minutes.models import Attestation, MinutesVersion
+    from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
 
 
-def build_attested_context(version: MinutesVersion) -> Context:
-    """Return the frozen data with how, when and on which bytes each has signed (rule ATT)."""
+def build_attested_context(version: MinutesVersion, *, code: str | None, scans: Mapping[int, str]) -> Context:
+    """Return the frozen data with how, when and what each has signed (rule ATT).
+
+    ``scans`` says, by a scan's id, what was compared of it.
+    """
     attestations = [attestation for attestation in version.signatures if attestation]
     context: dict[str, Any] = build_signed_context(version)
-    pairs = zip(context["underskrifter"], attestations, strict=True)
+    rows = zip(context["underskrifter"], version.signers, attestations, strict=True)
     footer = zip(context["signatarer"], attestations, strict=True)
     return {
         **context,
         **(add_person_details(context) if version.paragraph_id is None else {}),  # older locks lack them
-        "kontrollsumma": f"Alla har justerat samma fil: {_format_checksum(version.sha256)}",
-        "underskrifter": [{**row, **_build_signature_fields(attestation)} for row, attestation in pairs],
+        "kontrollsumma": _describe_signed_text(version, code, scans),
+        "underskrifter": [{**row, **_build_signature_fields(signer, attestation)} for row, signer, attestation in rows],
         "signatarer": [{**row, "initialer": _initials_for(row["namn"], attestation)} for row, attestation in footer],
     }
 
 
-def _build_signature_fields(attestation: Attestation) -> dict[str, str]:
-    return {"justerat": describe_signature(attestation), "kontrollsumma": _format_checksum(attestation.sha256)}
+def _describe_signed_text(version: MinutesVersion, code: str | None, scans: Mapping[int, str]) -> str:
+    """Say which text was signed. Of a paper, only what was compared is known."""
+    locked = f"låst version {version.file_version.number}" + (f", kontrollkod {code}" if code else "")
+    if not scans:
+        return f"Alla har undertecknat samma text: {locked}."
+    names_by_sentence: dict[str, list[str]] = {}
+    for signer, attestation in zip(version.signers, version.signatures, strict=True):
+        if attestation and attestation.scan_id:
+            names_by_sentence.setdefault(scans[attestation.scan_id], []).append(signer.name)
+    is_named = len(names_by_sentence) > 1
+    sentences = [
+        f"{join_words(names)}: {sentence}" if is_named else sentence for sentence, names in names_by_sentence.items()
+    ]
+    return " ".join([f"Det här är {locked}. Det undertecknade papperet är originalet.", *sentences])
 
 
-def _format_checksum(sha256: str) -> str:
-    return f"SHA-256 {' '.join(sha256_groups(sha256))}"
+def _build_signature_fields(signer: Signer, attestation: Attestation) -> dict[str, str]:
+    checksum = "" if attestation.scan_id else f"SHA-256 {' '.join(sha256_groups(attestation.sha256))}"
+    return {"justerat": describe_signature(attestation, signer.role), "kontrollsumma": checksum}
 
 
 def _initials_for(name: str, attestation: Attestation) -> str:

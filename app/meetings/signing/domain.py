@@ -15,7 +15,7 @@ from app.association.accounts.domain import describe_assurance, matches_certifie
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod, group_into_runs
+from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod, SignerRole, group_into_runs
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import Attestation
@@ -62,9 +62,14 @@ METHOD_EXPLAINED = {
 }
 
 
-def describe_signature(attestation: Attestation) -> str:
-    """Return the signature in words: "Godkänt i Klubba 2016-11-21 kl. 14.00, med lösenord …"."""
-    description = f"{METHOD_WORDS[attestation.method]} {attestation.attested_on.isoformat()}"
+def describe_signature(attestation: Attestation, role: SignerRole | None = None) -> str:
+    """Return the signature in words: "Justerat i Klubba 2016-11-21 kl. 14.00, med lösenord …".
+
+    The secretary signs the minutes, but only the others attest them.
+    """
+    is_secretary_in_tool = role is SignerRole.SECRETARY and attestation.method is AttestationMethod.IN_TOOL
+    how = "Undertecknat i Klubba" if is_secretary_in_tool else METHOD_WORDS[attestation.method]
+    description = f"{how} {attestation.attested_on.isoformat()}"
     if attestation.method is not AttestationMethod.IN_TOOL:
         return description
     clock_time = attestation.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")

@@ -16,6 +16,7 @@ from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, Payme
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.signed_papers.routes import compare_upload
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
@@ -431,8 +432,13 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
     if _get_agreement_or_404(application).state is not AgreementState.OFFERED:
         return routes.redirect_to_page("applications.agreement", application.id)
-    form = SigningForm(version=_get_agreement_or_404(application).version_id)
-    if form.run_on_submit(_sign_and_notify_owner, application_id=application.id):
+    offered = _get_agreement_or_404(application)
+    form = SigningForm(version=offered.version_id)
+    is_valid = form.validate_on_submit()
+    check = compare_upload(form.file, db.require(offered.file_version), offered.signed_file) if is_valid else None
+    if is_valid and form.run_service(
+        _sign_and_notify_owner, actor=require_actor(), application_id=application.id, check=check, **form.service_kwargs
+    ):
         message = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if application.extends_id:
             message = "Överenskommelsen är undertecknad, och ändringen gäller."
@@ -448,6 +454,7 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
         doubts=list_doubts(db.session(), [application.id]),
         application=application,
         handed_in=handed_in,
+        check=check,
         recused=recused,
     )
 

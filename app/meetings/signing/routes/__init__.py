@@ -11,7 +11,11 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.send_check import check_before_send
 from app.documents.files import queries as files
+from app.documents.files.services import find_code
+from app.documents.pdf import libreoffice
 from app.documents.sealing import queries as sealing
+from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.routes import compare_upload
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.errors import DomainError, NotFound
@@ -25,7 +29,7 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.documents import build_signed_context
-from app.meetings.minutes.domain.terms import AttestationMethod, list_signed_spans
+from app.meetings.minutes.domain.terms import AttestationMethod, SignerRole, list_signed_spans
 from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_IMMEDIATE, READ_MINUTES, RELOCK_MINUTES
 from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
@@ -38,6 +42,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from app.documents.sealing.models import PdfExport
+    from app.documents.signed_papers.services import CheckedScan
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import MinutesVersion, UnsavedText
 
@@ -118,7 +123,9 @@ def redirect_to_signing(message: str, day: date, number: int | None, category: s
     return redirect_to("signing.attestation", **build_url_values(day, number))
 
 
-def render_signing_page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
+def render_signing_page(
+    version: MinutesVersion, refused: Form | None = None, check: CheckedScan | None = None
+) -> ViewResponse:
     """Render the signing page, with status 422 when a form was refused."""
     session, actor = db.session(), require_actor()
     meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
@@ -149,6 +156,9 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         signed=version.signature_of(actor.person_id) is not None,
         paper_form=_build_paper_form(refused, version) if may_register else None,
         printed=sealing.find_export(session, version.file_version_id, sealed=False) if may_register else None,
+        check=check,
+        code=find_code(version.file_version) if may_register else None,
+        makes_pdf=may_register and libreoffice.find_executable() is not None,
         returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
         again=UnlockForm.submitted_or_blank(refused, "las-upp-") if may_register and is_whole_minutes else None,
         document=document,
@@ -222,6 +232,7 @@ def _build_paper_form(refused: Form | None, version: MinutesVersion) -> PaperFor
 
 def _build_signer_rows(version: MinutesVersion) -> list[dict[str, Any]]:
     spans = list_signed_spans(version.data)
+    scans = describe_scans(db.session(), [given.scan_id for given in version.attestations if given.scan_id])
     return [
         {
             "name": signer.name,
@@ -229,7 +240,9 @@ def _build_signer_rows(version: MinutesVersion) -> list[dict[str, Any]]:
             "spans": span,
             "person_id": signer.person_id,
             "given": signature,
-            "how": domain.describe_signature(signature) if signature else "",
+            "how": domain.describe_signature(signature, signer.role) if signature else "",
+            "verb": "undertecknat" if signer.role is SignerRole.SECRETARY else "justerat",
+            "compared": scans[signature.scan_id] if signature and signature.scan_id else "",
             "on_paper": signature is not None and signature.method is AttestationMethod.ON_PAPER,
             # What a service has shown itself says how; what a person has read does not.
             "read": signature is not None
@@ -312,11 +325,13 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
     form = PaperForm(prefix="papper-").choose_from(version)
     if request.form.get("do") == "alla":
         form.choose_everybody(version)
+    check = None
     if form.validate_on_submit():
+        check = compare_upload(form.file, version.file_version)
         with form.catch_domain_errors(), db.transaction() as session:
             _require_check_before_final(form, version, number)
             attestations = services.register_paper(
-                session, actor=require_actor(), version_id=version.id, **form.service_kwargs
+                session, actor=require_actor(), version_id=version.id, check=check, **form.service_kwargs
             )
         if not form.summary_errors:
             if not minutes.get_version(db.session(), version.id).waiting:
@@ -327,7 +342,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
                 day,
                 number,
             )
-    return render_signing_page(get_readable_version(day, number), form)
+    return render_signing_page(get_readable_version(day, number), form, check)
 
 
 def _require_check_before_final(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
@@ -344,7 +359,9 @@ def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
     """Request a PDF of the frozen document, to print and sign."""
     version = get_version_for_office(day, number)
     with db.transaction() as session:
-        services.request_print_pdf(session, version_id=version.id)
+        export = services.request_print_pdf(session, version_id=version.id)
+    if request.form.get("till") == "utskrift":
+        return redirect_to("sealing.pdf", export_id=export.id)
     anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
     return redirect_to("signing.attestation", **build_url_values(day, number), _anchor=anchor)
 
@@ -386,11 +403,13 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
     """Upload a replacement for a scanned signature page; the earlier scan is kept."""
     version = get_version_for_office(day, number)
     scan_files, form = services.list_scans(db.session(), version, person_id), ReplaceForm()
-    if form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id):
+    check = compare_upload(form.file, version.file_version) if form.validate_on_submit() else None
+    if check and form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id, check=check):
         return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(
         "meetings/signing/replace_scan.html",
         scans=scan_files,
+        check=check,
         at=build_url_values(day, number),
         person_id=person_id,
         name=next(signer.name for signer in version.signers if signer.person_id == person_id),

@@ -15,10 +15,12 @@ from app.documents.files import queries as files
 from app.documents.files import services as file_services
 from app.documents.kinds import KINDS
 from app.documents.sealing import services as sealing
+from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -32,6 +34,7 @@ from app.meetings.signing.services.methods import check_scan
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+    from app.documents.sealing.models import PdfExport
     from app.meetings.minutes.models import Attestation, MinutesVersion
 
 record_audit = audit_log.Recorder("signing")
@@ -216,6 +219,7 @@ def register_paper(
     filename: str,
     content: bytes,
     sha256: str,
+    check: CheckedScan | None = None,
 ) -> list[Attestation]:
     """Register that one or several have signed on paper, with one scan of it (rule ATT).
 
@@ -228,13 +232,17 @@ def register_paper(
     scan = Evidence(filename, check_scan(filename, content), content)
     if not person_ids:
         raise DomainError("signing.nobody_chosen", field="person_ids")
+    verified = VerifiedSignatures(dict.fromkeys(person_ids, attested_on), evidence=scan)
+    stored = db.require(_store_evidence(session, actor, AttestationMethod.ON_PAPER, verified))
+    accept_scan(session, actor=actor, scan=stored, locked=version.file_version, check=check)
     return record_signatures(
         session,
         actor=actor,
         version_id=version.id,
         sha256=sha256,
         method=AttestationMethod.ON_PAPER,
-        verified=VerifiedSignatures(dict.fromkeys(person_ids, attested_on), evidence=scan),
+        verified=verified,
+        stored_evidence=stored,
     )
 
 
@@ -251,7 +259,15 @@ def list_scans(session: Session, version: MinutesVersion, person_id: int) -> lis
 
 
 def replace_scan(
-    session: Session, *, actor: Actor, version_id: int, person_id: int, filename: str, content: bytes, reason: str
+    session: Session,
+    *,
+    actor: Actor,
+    version_id: int,
+    person_id: int,
+    filename: str,
+    content: bytes,
+    reason: str,
+    check: CheckedScan | None = None,
 ) -> FileVersion:
     """Store a replacement scan, for all the signatures that the first one showed.
 
@@ -276,6 +292,7 @@ def replace_scan(
         content=content,
         after=earlier_scans[0],
     )
+    accept_scan(session, actor=actor, scan=new_scan, locked=version.file_version, check=check)
     scan_ids = {scan.id for scan in earlier_scans}
     person_ids = {attestation.person_id for attestation in version.attestations if attestation.scan_id in scan_ids}
     names = ", ".join(signer.name for signer in version.signers if signer.person_id in person_ids)
@@ -300,7 +317,10 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     version = minutes.get_version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]
-    context = build_attested_context(version)
+    scans = describe_scans(
+        session, [attestation.scan_id for attestation in version.attestations if attestation.scan_id]
+    )
+    context = build_attested_context(version, code=file_services.find_code(source), scans=scans)
     last_signed_at = max(attestation.registered_at for attestation in version.attestations)
     properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)
     source_path = PurePosixPath(source.filename)
@@ -315,7 +335,7 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     return document
 
 
-def request_print_pdf(session: Session, *, version_id: int) -> None:
+def request_print_pdf(session: Session, *, version_id: int) -> PdfExport:
     """Request a PDF of the frozen file, to print and sign on paper; safe to repeat."""
     version = minutes.get_version(session, version_id)
-    sealing.request_pdf(session, source=version.file_version, sealed=False, is_awaited=True)
+    return sealing.request_pdf(session, source=version.file_version, sealed=False, is_awaited=True)

@@ -28,6 +28,7 @@ _ALLOWING_TABLES = {
     "summons",
     "packet",
     "pdf_export",
+    "paper_check",
     "application_file",
     "request_file",
     "payment_request",

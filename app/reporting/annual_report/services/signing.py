@@ -1,6 +1,7 @@
 """The signatures under an årsredovisning (rule F22), and the final, sealed document."""
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -12,6 +13,8 @@ from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.domain import SCAN_TYPES
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
+from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.funding.figures.services import store_final_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -85,7 +88,14 @@ def sign_document(session: Session, /, *, actor: Actor, document_id: int, sha256
 
 
 def sign_on_paper(
-    session: Session, *, actor: Actor, document_id: int, person_ids: Collection[int], day: date, file: Upload
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    person_ids: Collection[int],
+    day: date,
+    file: Upload,
+    check: CheckedScan | None = None,
 ) -> None:
     """Record paper signatures, register the scanned page, and notify each signer.
 
@@ -99,6 +109,7 @@ def sign_on_paper(
     names = join_words(signatory.name for signatory in signers)
     title = f"Underskrifter på papper, {document.title.lower()}"
     stored = register_incoming_file(session, actor, document, file, title=title, sender=names)
+    accept_scan(session, actor=actor, scan=stored, locked=db.require(document.frozen), check=check)
     for signer in signers:
         _add_signature(document, signer, SignatureAnswer.PAPER, actor.name, day, stored.id)
     record_audit(session, actor, document, "signed_on_paper", f"registrerade underskrift på papper av {names}")
@@ -175,6 +186,9 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     frozen = db.require(document.frozen)
     adopted_on = db.require(document.adopted_on)
     paper = documents.build_final_paper(document, queries.load_frozen_paper(document), adopted_on, frozen.sha256)
+    if scans := describe_scans(session, [row.paper_id for row in document.signatures if row.paper_id]):
+        compared = " ".join(dict.fromkeys(scans.values()))
+        paper = replace(paper, signing=f"{paper.signing}\nUnderskrifter på papper: {compared}")
     document.final = store_final_word(session, paper, actor=actor, frozen=frozen)
     register.register_record(
         session,

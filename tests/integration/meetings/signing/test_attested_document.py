@@ -10,6 +10,7 @@ from sqlalchemy import func, insert, select
 from sqlalchemy.exc import DBAPIError
 
 from app.documents.files import services as files
+from app.documents.files.services import find_code
 from app.documents.sealing import queries as sealing
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -34,7 +35,7 @@ def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, wor
     assert find_attested_document(db_session, version.id) is None
 
 
-def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_session, world):
+def test_rule_att_the_document_tells_who_signed_when_how_and_which_text(db_session, world):
     _, version = cycle.create_attested_minutes(db_session, world)
 
     signed_file = find_attested_document(db_session, version.id)
@@ -42,9 +43,10 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_sess
     assert signed_file.filename == "protokoll-2016-11-18-justerat.docx"
     assert signed_file.sha256 != version.sha256
     text = read_document_text(signed_file)
-    sha = " ".join(version.sha256[at : at + 8] for at in range(0, 64, 8))
-    assert text.count("Justerat i Klubba 2016-11-21 kl. 14.00") == 3
-    assert text.count(f"SHA-256 {sha}") == 1
+    assert text.count("Undertecknat i Klubba 2016-11-21 kl. 14.00") == 1  # the secretary
+    assert text.count("Justerat i Klubba 2016-11-21 kl. 14.00") == 2
+    assert text.count(f"samma text: låst version 1, kontrollkod {find_code(version.file_version)}.") == 1
+    assert "SHA-256" not in text
     assert "Kontrollsumma" not in read_document_text(version.file_version)
     assert "SHA-256" not in read_document_text(version.file_version)
 

@@ -66,7 +66,7 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(db_s
     office = as_user(world.administrator)
     page = office.get(f"{DAY}/justering")
 
-    pdf_response = office.post(f"{DAY}/justering/pdf", data=page.form(f"{DAY}/justering/pdf"))
+    pdf_response = office.post(f"{DAY}/justering/pdf", data=page.form(f"{DAY}/justering/pdf") | {"till": ""})
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
     people = [str(user.person_id) for user in cycle.signers(world)[:2]]
     form |= {"papper-person_ids": people, "papper-file": (BytesIO(PDF), "sidor.pdf")}

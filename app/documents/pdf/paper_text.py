@@ -1,0 +1,145 @@
+"""Read the words of a scan or a photo, from its text layer or with Tesseract."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
+from dataclasses import dataclass
+from functools import partial
+from io import BytesIO
+from itertools import pairwise
+from statistics import fmean
+from typing import TYPE_CHECKING
+
+from app.documents.pdf import ocr
+from app.documents.pdf.ocr import Line, Word
+from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+
+if TYPE_CHECKING:
+    from PIL.Image import Image
+
+_MAX_PAGES = 200
+_MAX_PIXELS = 60_000_000
+_LONGEST_SIDE = 2340  # pixels: A4 at 200 dpi
+_THREADS = 2
+_LAYER_CONFIDENCE = 90  # of a scanner's own reading
+_MIN_UPRIGHT_CONFIDENCE = 55
+_SKEWS = [step / 4 for step in range(-28, 29)]  # degrees
+_SOFT_HYPHEN = re.compile("[\x02\ufffe]")  # PDFium's hyphen at the end of a line
+
+
+@dataclass(frozen=True, slots=True)
+class PaperPage:
+    lines: Sequence[Line] | None  # None: it could not be read
+    is_exact: bool = False  # real text, not a reading of a picture
+
+
+def read_pages(content: bytes, *, seconds: float) -> list[PaperPage]:
+    """Read a PDF, a JPEG or a PNG. Pages that are not reached within the time stay unread."""
+    deadline = time.monotonic() + seconds
+    is_pdf = b"%PDF" in content[:1024]
+    pages = _read_text_layers(content) if is_pdf else [PaperPage(None)]
+    if all(page.is_exact for page in pages) or ocr.list_missing_packages():
+        return pages
+
+    def read(index: int) -> PaperPage:
+        if pages[index].is_exact or time.monotonic() > deadline:
+            return pages[index]
+        image = _render_page(content, index) if is_pdf else _open_picture(content)
+        with suppress(ocr.OcrError):
+            return PaperPage(_recognise(image, deadline)) if image else pages[index]
+        return pages[index]
+
+    with ThreadPoolExecutor(_THREADS) as pool:
+        return list(pool.map(read, range(len(pages))))
+
+
+def _read_text_layers(content: bytes) -> list[PaperPage]:
+    from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
+
+    from app.documents.pdf.scans import is_picture, is_scan  # noqa: PLC0415
+
+    pages = []
+    try:
+        with PDFIUM_LOCK, closing(open_pdf(content)) as document:
+            for index in range(min(len(document), _MAX_PAGES)):
+                with closing(document[index]) as page:
+                    text = _SOFT_HYPHEN.sub("-", page.get_textpage().get_text_range()).strip()
+                    is_stamp = is_scan(page, text)
+                    is_exact = not is_stamp and not is_picture(page)
+                confidence = 100 if is_exact else _LAYER_CONFIDENCE
+                lines = [[Word(word, confidence) for word in line.split()] for line in text.splitlines()]
+                pages.append(PaperPage(None if is_stamp else lines, is_exact))
+            return pages + [PaperPage(None, is_exact=True)] * (len(document) > _MAX_PAGES)
+    except PdfiumError:
+        return [PaperPage(None, is_exact=True)]
+
+
+def _render_page(content: bytes, index: int) -> Image | None:
+    from pypdfium2 import PdfiumError  # noqa: PLC0415
+
+    with suppress(PdfiumError), PDFIUM_LOCK, closing(open_pdf(content)) as document, closing(document[index]) as page:
+        with closing(page.render(scale=_LONGEST_SIDE / max(page.get_size()), grayscale=True)) as bitmap:
+            image: Image = bitmap.to_pil().convert("L").copy()
+        return image
+    return None
+
+
+def _open_picture(content: bytes) -> Image | None:
+    from PIL import Image, ImageOps  # noqa: PLC0415
+
+    try:
+        picture = Image.open(BytesIO(content), formats=("JPEG", "PNG"))
+        if picture.width * picture.height > _MAX_PIXELS:
+            return None
+        upright = ImageOps.exif_transpose(picture).convert("L")
+        return ImageOps.contain(upright, (_LONGEST_SIDE, _LONGEST_SIDE), Image.Resampling.BICUBIC)
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a decoder raise anything
+        return None
+
+
+def _recognise(image: Image, deadline: float) -> list[Line]:
+    """Read a page, and read it again the right way up if that gives nonsense."""
+    image = _whiten(image)
+    lines = ocr.read_lines(_encode(_straighten(image)), timeout=deadline - time.monotonic())
+    confidences = [word.confidence for line in lines for word in line]
+    if not confidences or fmean(confidences) >= _MIN_UPRIGHT_CONFIDENCE:
+        return lines
+    if turn := ocr.find_rotation(_encode(image), timeout=deadline - time.monotonic()):
+        upright = _straighten(image.rotate(-turn, expand=True))
+        return ocr.read_lines(_encode(upright), timeout=deadline - time.monotonic())
+    return lines
+
+
+def _whiten(image: Image) -> Image:
+    """Remove shadows, grey paper and the grain of a scanner."""
+    from PIL import ImageChops, ImageFilter, ImageOps  # noqa: PLC0415
+
+    image = image.filter(ImageFilter.GaussianBlur(0.8))
+    paper = image.reduce(min(12, *image.size)).filter(ImageFilter.MaxFilter(5)).resize(image.size)
+    ink = ImageChops.subtract(paper, image, offset=-12)
+    return ImageOps.invert(ImageOps.autocontrast(ink))
+
+
+def _straighten(image: Image) -> Image:
+    from PIL import Image  # noqa: PLC0415
+
+    skew = max(_SKEWS, key=partial(_measure_stripes, image.reduce(min(4, *image.size))))
+    return image.rotate(skew, Image.Resampling.BICUBIC, fillcolor=255) if skew else image
+
+
+def _measure_stripes(image: Image, angle: float) -> float:
+    """Return how sharply the rows of pixels alternate, which they do most when the lines are level."""
+    from PIL import Image  # noqa: PLC0415
+
+    rows = image.rotate(angle, fillcolor=255).resize((1, image.height), Image.Resampling.BOX).tobytes()
+    return sum((upper - lower) ** 2 for upper, lower in pairwise(rows)) - abs(angle)
+
+
+def _encode(image: Image) -> bytes:
+    stream = BytesIO()
+    image.save(stream, "PNG", compress_level=1, dpi=(200, 200))
+    return stream.getvalue()

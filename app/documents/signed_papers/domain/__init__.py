@@ -1,0 +1,49 @@
+"""What a comparison of a paper with its locked text can show, and how that is worded."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Outcome(StrEnum):
+    SAME = "same"
+    DIFFERS = "differs"  # stored only when a person has confirmed it
+    PARTLY = "partly"  # no difference in what could be read
+    NOT_COMPARED = "not_compared"
+
+
+@dataclass(frozen=True, slots=True)
+class Difference:
+    """Words that differ, with the words around them. Either side may be empty."""
+
+    place: str  # "§ 54", or a heading
+    locked: str
+    paper: str
+    before: str = ""
+    after: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    outcome: Outcome
+    differences: tuple[Difference, ...] = ()
+    paragraphs: tuple[int, ...] = ()  # the §§ that differ
+
+
+def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirmed_by: str = "") -> str:
+    """Say what was compared, and no more."""
+    where = f" i {'§' if len(paragraphs) == 1 else '§§'} {', '.join(map(str, paragraphs))}" if paragraphs else ""
+    return {
+        Outcome.SAME: "Klubba har jämfört den skannade texten med den låsta och fann ingen skillnad.",
+        Outcome.DIFFERS: f"Klubba fann skillnader mellan den skannade texten och den låsta{where}. "
+        f"{confirmed_by} har läst dem och registrerat underskriften ändå.",
+        Outcome.PARTLY: "Klubba har bara kunnat jämföra en del av papperet med den låsta texten, "
+        "och fann ingen skillnad där.",
+        Outcome.NOT_COMPARED: "Klubba har inte jämfört papperet med den låsta texten.",
+    }[outcome]
+
+
+SENTENCES = {
+    "signed_paper.differs": "Filen skiljer sig från den låsta texten. Inget är registrerat. "
+    "Välj en annan fil, eller bekräfta skillnaderna.",
+    "signed_paper.changed": "Dokumentet ändrades medan filen jämfördes. Ladda om sidan och välj filen igen.",
+}

@@ -1,0 +1,86 @@
+"""Compare a scan with the locked text, and keep the outcome."""
+
+from __future__ import annotations
+
+import hashlib
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.files.domain import CONVERTED_PICTURES, SCAN_TYPES
+from app.documents.pdf.paper_text import PaperPage, read_pages
+from app.documents.pdf.pictures import picture_to_pdf
+from app.documents.signed_papers.domain import Comparison, Outcome
+from app.documents.signed_papers.domain.comparing import compare
+from app.documents.signed_papers.domain.locked_text import read_locked_text
+from app.documents.signed_papers.models import PaperCheck
+from app.documents.word import marks
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+_READING_SECONDS = 40  # a person waits, and a proxy often gives up after 60
+_CONVERSION_SECONDS = 12
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedScan:
+    """A comparison, the two files that it is of, and whether a person has accepted its differences."""
+
+    comparison: Comparison
+    locked_sha256: str
+    scan_sha256: str
+    is_confirmed: bool = False
+
+    @property
+    def key(self) -> str:
+        return hashlib.sha256(f"{self.locked_sha256} {self.scan_sha256}".encode()).hexdigest()
+
+
+def check_scan(docx: bytes, filename: str, content: bytes) -> CheckedScan:
+    """Compare an upload with a locked Word file. It may take most of a minute, so hold no transaction."""
+    pages = _read_upload(filename, content)
+    comparison = Comparison(Outcome.NOT_COMPARED)
+    if any(page.lines for page in pages) and (locked := read_locked_text(docx)):
+        comparison = compare(locked, marks.read_code(docx), pages)
+    return CheckedScan(comparison, hashlib.sha256(docx).hexdigest(), hashlib.sha256(content).hexdigest())
+
+
+def _read_upload(filename: str, content: bytes) -> list[PaperPage]:
+    """A file that is no scan gives no pages; the service that stores it says what is wrong."""
+    with suppress(DomainError):
+        media_type = files.validate_upload(filename, content)
+        if media_type in CONVERTED_PICTURES:
+            content = picture_to_pdf(content, timeout=_CONVERSION_SECONDS)
+        if media_type in SCAN_TYPES:
+            return read_pages(content, seconds=_READING_SECONDS)
+    return []
+
+
+def accept_scan(
+    session: Session, *, actor: Actor | None, scan: FileVersion, locked: FileVersion, check: CheckedScan | None
+) -> None:
+    """Keep what was compared. Every scan of a signed paper passes here; without ``check`` nothing is claimed of it.
+
+    Raises:
+        DomainError: on ``file``, if it differs and nobody has confirmed that, or if other files were compared.
+    """
+    if check is None:
+        return
+    if (check.locked_sha256, check.scan_sha256) != (locked.sha256, scan.sha256):
+        raise DomainError("signed_paper.changed", field="file")
+    outcome = check.comparison.outcome
+    confirmed_by = ""
+    if outcome is Outcome.DIFFERS:
+        if not check.is_confirmed:
+            raise DomainError("signed_paper.differs", field="file")
+        confirmed_by = actor.name if actor else audit_log.SYSTEM_NAME
+    paragraphs = list(check.comparison.paragraphs)
+    session.add(PaperCheck(scan_id=scan.id, outcome=outcome, paragraphs=paragraphs, confirmed_by=confirmed_by))
+    session.flush()
