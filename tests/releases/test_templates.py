@@ -126,9 +126,18 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
 
 SUMMONED = ("ledamoter", "ersattare", "ovriga", "for_kannedom")
 SUMMONS_FIELDS = {"kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED)]}
+AGREEMENT_OPENING = ["forbund.orgnr", "forbund.postadress", "kontakter", "atagande"]
+AGREEMENT_CLAUSES = ["allmanna_villkor", "utbetalningsvillkor", "bilaga"]
 PREPARATION_FIELDS = {
-    "beredningsunderlag": ["om", "ansoker", "avvikelse", "ram.foreslaget", "ram.enligt_forslaget"],
-    "grupprapport": ["sammanstallning", "medel_kvar", "arenden.om", "arenden.yttranden_antal", "arenden.yttranden"],
+    "beredningsunderlag": ["om", "ansoker", "avvikelse", "ram.foreslaget", "ram.enligt_forslaget", "underskrift"],
+    "grupprapport": [
+        "sammanstallning",
+        "medel_kvar",
+        "arenden.om",
+        "arenden.yttranden_antal",
+        "arenden.yttranden",
+        "arenden.berorda",
+    ],
 }
 
 
@@ -141,8 +150,8 @@ PREPARATION_FIELDS = {
             {
                 "protokoll": ["franvarande"],
                 "publicerat_protokoll": ["franvarande"],
-                "beslutsmeddelande": ["andring"],
-                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring", "utbetalningsvillkor"],
+                "beslutsmeddelande": ["mottagare.kontaktperson", "andring"],
+                "overenskommelse": [*AGREEMENT_OPENING, "andring", *AGREEMENT_CLAUSES],
             }
             | SUMMONS_FIELDS
             | PREPARATION_FIELDS,
@@ -150,7 +159,8 @@ PREPARATION_FIELDS = {
         (
             2,
             {
-                "overenskommelse": ["forbund.orgnr", "forbund.postadress", "utbetalningsvillkor"],
+                "beslutsmeddelande": ["mottagare.kontaktperson"],
+                "overenskommelse": [*AGREEMENT_OPENING, *AGREEMENT_CLAUSES],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],
             }
             | SUMMONS_FIELDS

@@ -18,12 +18,13 @@ def column_fields(count: int, label: str) -> Mapping[str, Entry]:
     return {f"k{n}": optional(f"{label}, kolumn {n}.") for n in range(1, count + 1)}
 
 
-def _answer_table(column_count: int) -> Rows:
+def _answer_table(column_count: int, **more: Entry) -> Rows:
     return Rows(
         f"En tabell med {column_count} kolumner, eller ingen.",
         {
             **column_fields(column_count, "Rubriken"),
             "rader": Rows("Tabellens rader.", column_fields(column_count, "Svaret")),
+            **more,
         },
     )
 
@@ -51,6 +52,10 @@ ANSOKAN = DocumentKind(
         **COMMON_FIELDS,
         "utkast": optional("”Utkast. Ansökan är inte inskickad.”, tomt när den är inskickad."),
         "sammanfattning": FACTS,
+        "innehall": Rows(
+            "Innehållsförteckningen, i en lång ansökan.",
+            {"forteckning": optional("Hela förteckningen sätts in i stället för stycket.")},
+        ),
         "sektioner": Rows(
             "Ansökans delar i formulärets ordning.",
             {
@@ -62,6 +67,7 @@ ANSOKAN = DocumentKind(
                         "uppgifter": FACTS,
                         "text": prose("Ett svar i löpande text."),
                         **{f"tabell{n}": _answer_table(n) for n in TEXT_COLUMNS},
+                        "tabell3": _answer_table(3, text_sist=Flag("Sant när den sista kolumnen har löpande text.")),
                         "kort": Rows(
                             "Svar med många kolumner, som kort.", {"rubrik": expected("”Mål 1”."), "uppgifter": FACTS}
                         ),
@@ -107,6 +113,7 @@ ANSOKAN = DocumentKind(
         "inskickning.sha256",
     ),
     styles=("Heading 1", "Heading 2", "Heading 3", "Body Text", "List Bullet", "Etikett"),
+    restating=("innehall",),
 )
 
 
@@ -225,6 +232,7 @@ GRUPPRAPPORT = DocumentKind(
                 "yttranden": lines("Vad varje medlem har svarat, en mening per rad."),
                 "anteckningar": prose("Vad som sades."),
                 "jav": lines("De medlemmar som har anmält jäv, en mening per rad."),
+                "berorda": lines("De närvarande som företräder sökanden eller insatsägaren, och om jäv är anmält."),
                 "stallning_inledning": optional("”LSG föreslår styrelsen”, tomt utan ställningstagande."),
                 "stallning": lines("Gruppens ställningstagande som att-sats, utan ordet ”att”."),
                 "skal": prose("Skälen till gruppens ställningstagande."),
@@ -247,6 +255,8 @@ GRUPPRAPPORT = DocumentKind(
     ),
 )
 
+SIGNED_BY = Group("Den som har skrivit.", {"namn": expected("Namn."), "roll": optional("Befattning: ”förbundschef”.")})
+
 BEREDNINGSUNDERLAG = DocumentKind(
     path="applications/beredningsunderlag.docx",
     title="Beredningsunderlag",
@@ -254,6 +264,8 @@ BEREDNINGSUNDERLAG = DocumentKind(
     fields={
         **COMMON_FIELDS,
         "om": optional("En mening om vad insatsen är."),
+        "om_ar_utdrag": Flag("Sant när meningen också står i en längre sammanfattning."),
+        "om_ar_allt": Flag("Sant när meningen är hela sammanfattningen."),
         "ansoker": optional("En mening om vem som ansöker och om hur mycket."),
         "uppgifter": Rows(
             "Uppgifter om ansökan, en uppgift på varje rad.",
@@ -294,6 +306,7 @@ BEREDNINGSUNDERLAG = DocumentKind(
         "avvikelse": optional("Gruppens ställningstagande och kansliets förslag, när de skiljer sig åt."),
         "forslag_inledning": optional("”Samordningsförbundet föreslås besluta”, tomt utan förslag."),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
+        "underskrift": SIGNED_BY,
     },
     required=(
         "forbund.namn",
@@ -312,7 +325,6 @@ BEREDNINGSUNDERLAG = DocumentKind(
 )
 
 
-SIGNED_BY = Group("Den som har skrivit.", {"namn": expected("Namn."), "roll": optional("Befattning: ”förbundschef”.")})
 BY_YEAR = {"ar": expected("Kalenderår: ”2017”."), "belopp": expected("”150 000 kr”.")}
 
 TJANSTESKRIVELSE = DocumentKind(
@@ -359,7 +371,11 @@ BESLUTSMEDDELANDE = DocumentKind(
         **COMMON_FIELDS,
         "mottagare": Group(
             "Den som ansökte.",
-            {"namn": expected("Organisationens namn."), "adress": optional("Postadress, en eller flera rader.")},
+            {
+                "namn": expected("Organisationens namn."),
+                "kontaktperson": optional("Kontaktpersonens namn."),
+                "adress": optional("Postadress, en eller flera rader."),
+            },
         ),
         "insats": expected("Insatsens namn."),
         "inledning": expected("”Styrelsen har beslutat att bevilja er ansökan.”"),
@@ -368,6 +384,7 @@ BESLUTSMEDDELANDE = DocumentKind(
         "beslut": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
         "belopp": Rows("Det beviljade beloppet per år.", BY_YEAR),
         "summa": optional("Det beviljade beloppet i allt: ”600 000 kr”."),
+        "beviljat": prose("Det beviljade beloppet, i allt och per år, i en mening."),
         "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
         "skal": prose("Skälen, i ett stycke. Tomt när de står i beslutet."),
         "nu": lines("Vad som händer nu, en mening per rad."),
@@ -375,6 +392,7 @@ BESLUTSMEDDELANDE = DocumentKind(
         "underskrift": SIGNED_BY,
     },
     required=("rubrik", "dnr", "mottagare.namn", "inledning", "beslut.text", "overklagande"),
+    restating=("beviljat",),
     styles=(*DEFAULT_STYLES, "Beslutsinledning"),
 )
 
@@ -392,9 +410,28 @@ OVERENSKOMMELSE = DocumentKind(
                 "adress": optional("Postadress, om ansökan har den."),
             },
         ),
+        "kontakter": Group(
+            "Parternas kontaktpersoner: namn, e-postadress och telefon på var sin rad.",
+            {"forbund": optional("Förbundets."), "huvudman": handwritten("Insatsägarens, om ansökan har någon.")},
+        ),
+        "atagande": prose("Vem som finansierar insatsen och vem som genomför den."),
+        "allmanna_villkor": Group(
+            "Förbundets allmänna villkor ur inställningarna, en punkt per rad.",
+            {
+                "ansvar": optional("Parternas ansvar."),
+                "redovisning": optional("Redovisning."),
+                "utbetalning": optional("Utbetalning."),
+                "insyn": optional("Insyn och revision."),
+                "andring": optional("Ändring av insatsen."),
+                "aterbetalning": optional("Slutreglering och återbetalning."),
+                "avslut": optional("Avslut i förtid."),
+                "giltighet": optional("Giltighet."),
+            },
+        ),
+        "bilaga": optional("Vilken ansökan som är bilaga, med version och datum."),
         "insats": expected("Insatsens namn."),
         "inriktning": expected("”Individinriktad” eller ”Strukturövergripande”."),
-        "period": expected("”2017-04-03 till 2020-03-31”."),
+        "period": expected("”3 april 2017 – 31 mars 2020”."),
         "beslutet": expected("Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."),
         "beviljat": expected("Beviljat belopp: ”600 000 kr”."),
         "beviljat_per_ar": Rows("Det beviljade beloppet per år.", BY_YEAR, Empty.GAP),
@@ -411,6 +448,7 @@ OVERENSKOMMELSE = DocumentKind(
                 "ar": optional("Kalenderår."),
                 "kostnad": expected("Kostnaden, eller ”Summa 2017”."),
                 "belopp": expected("Belopp."),
+                "summa": Flag("Sant på en rad med årets summa."),
             },
             Empty.GAP,
         ),
@@ -419,12 +457,14 @@ OVERENSKOMMELSE = DocumentKind(
             {"dag": expected("”2017-08-15”."), "slag": expected("”Lägesrapport” eller ”Slutrapport”.")},
             Empty.GAP,
         ),
-        "utbetalningsvillkor": optional("Hur medlen betalas ut: efter rekvisition, och till vilket konto."),
+        "utbetalningsvillkor": optional(
+            "Hur medlen betalas ut: efter rekvisition, och till vilket konto. En punkt per rad."
+        ),
         "utbetalningar": Rows(
             "Planerade utbetalningar.", {"dag": expected("”2017-04-15”."), "belopp": expected("Belopp.")}, Empty.GAP
         ),
         "utbetalningar_summa": expected("Utbetalningarnas summa."),
-        "villkor": prose("Villkoren."),
+        "villkor": prose("De särskilda villkoren: beslutets och insatsens egna."),
         "underskrifter": Rows(
             "En plats för var och en som undertecknar.",
             {

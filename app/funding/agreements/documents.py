@@ -5,20 +5,28 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
+from app.association.organisation.queries import get_charter
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
+from app.funding.agreements.domain.undertaking import Undertaking
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries import drafts, signatory
 from app.funding.applications import queries
-from app.funding.applications.documents import Context, build_header
+from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain.budget import ApplicationBudget
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period
-from app.kernel.core import money
-from app.kernel.text.swedish import join_words
+from app.funding.rulings.documents import (
+    format_amounts_by_year,
+    format_comparison,
+    format_period_in_words,
+    get_office_signatory,
+)
+from app.kernel.core import clock, money
+from app.kernel.text.swedish import format_day, join_words
 
 
 def get_agreement_context(session: Session, application: Application, agreement: Agreement | None) -> Context:
@@ -26,19 +34,87 @@ def get_agreement_context(session: Session, application: Application, agreement:
     if agreement and agreement.state is not domain.AgreementState.DRAFT:
         if agreement.file_version and agreement.file_version.data:
             return agreement.file_version.data
-        # Agreed outside Klubba, which does not know what it says about requests.
-        return build_agreement_context(session, application, drafts.read_terms(agreement)) | {"utbetalningsvillkor": ""}
+        # Agreed outside Klubba, which knows its figures but not its wording.
+        return _build_facts(session, application, drafts.read_terms(agreement)) | {"utbetalningsvillkor": ""}
     return build_agreement_context(session, application, drafts.get_draft_terms(session, application, agreement))
 
 
 def build_agreement_context(session: Session, application: Application, terms: domain.Terms) -> Context:
     """Build the data for the OVERENSKOMMELSE template from the terms and the ruling in effect."""
+    facts = _build_facts(session, application, terms)
+    is_cancellation = application.topic is Topic.CANCEL
+    undertaking = Undertaking(
+        application.name,
+        sum(drafts.sum_granted_by_year(session, application).values()),
+        application.starts_on,
+        application.ends_on,
+        restates=application.topic is not None,
+        continues=application.extends_id is not None and application.topic is None,
+        cancels=is_cancellation,
+    )
+    return facts | {
+        "kontakter": _build_contacts(session, application, facts["forbund"]),
+        "atagande": undertaking.blocks,
+        "allmanna_villkor": {} if is_cancellation else _build_general_clauses(get_charter(session)),
+        "bilaga": _describe_annex(session, application),
+    }
+
+
+def _build_contacts(session: Session, application: Application, association: Mapping[str, str]) -> dict[str, str]:
+    """Name each party's contact in lines. The director is not named in a case where she is recused."""
+    director = get_office_signatory(session)
+    is_recused = signatory.describe_recused_signatory(session, application, director["namn"])
+    ours = ("Kansliet", "") if is_recused else (director["namn"], director["roll"])
+    theirs = find_contact(session, application.id)
+    return {
+        "forbund": _format_contact(*ours, association["epost"], association["telefon"]),
+        "huvudman": _format_contact(*(theirs.get(key) or "" for key in ("name", "title", "email", "telephone"))),
+    }
+
+
+def _format_contact(name: str, title: str, email: str, telephone: str) -> str:
+    return "\n".join(filter(None, (", ".join(filter(None, (name, title))), email, telephone)))
+
+
+def _build_general_clauses(charter: Charter) -> dict[str, str]:
+    return {
+        "ansvar": charter.clauses_duties,
+        "redovisning": charter.clauses_reporting,
+        "utbetalning": charter.clauses_payment,
+        "insyn": charter.clauses_audit,
+        "andring": charter.clauses_changes,
+        "aterbetalning": charter.clauses_repayment,
+        "avslut": charter.clauses_ending,
+        "giltighet": charter.clauses_validity,
+    }
+
+
+def _describe_annex(session: Session, application: Application) -> str:
+    """Name the version of the application that is the annex, and those of the applications that it builds on."""
+    own, *earlier = (_cite_application(session, each) for each in queries.list_application_chain(session, application))
+    lines = [f"Bilaga 1 är {own}, med de bilagor som hör till den."] if own else []
+    if any(earlier) and application.topic is not Topic.CANCEL:
+        lines.append(f"I det som inte har ändrats gäller också {join_words(filter(None, reversed(earlier)))}.")
+    return "\n".join(lines)
+
+
+def _cite_application(session: Session, application: Application) -> str:
+    submission = queries.find_last_submission(session, application.id)
+    if submission is None:
+        return ""
+    day = format_day(clock.local_date(submission.submitted_at))
+    return f"ansökan {application.name} (dnr {application.case_number}, version {submission.number} från den {day})"
+
+
+def _build_facts(session: Session, application: Application, terms: domain.Terms) -> Context:
     granted = drafts.sum_granted_by_year(session, application)
     moved = drafts.get_moves_since_change(session, application)
     answers = queries.get_answers(session, application.id)
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
     header = build_header(session, "Överenskommelse", heading, application.case_number)
+    association = header["forbund"]  # the address follows the name, and need not repeat it
+    address = association["postadress"].removeprefix(f"{association['namn']}\n")
     comparison = ruling_queries.build_comparison(session, application)
     blank_row = dict.fromkeys(("ar", "kostnad", "dag"), "–")
     no_funds_row = blank_row | {"belopp": "Inga medel" if comparison else "Inga nya medel"}
@@ -48,6 +124,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
     is_cancellation = application.topic is Topic.CANCEL
     return {
         **header,
+        "forbund": association | {"postadress": address},
         "huvudman": {
             "namn": application.organisation,
             "orgnr": application.organisation_number,
@@ -55,7 +132,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
         },
         "insats": application.name,
         "inriktning": application.direction_words,
-        "period": "Genomförs inte" if is_cancellation else format_period(application),
+        "period": "Genomförs inte" if is_cancellation else format_period_in_words(application),
         "beslutet": drafts.cite_decision(application) + (f" ({remark})" if remark else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
@@ -92,8 +169,10 @@ def _describe_payment(rhythm: PaymentRhythm | None, organisation: Mapping[str, A
     """Say how the money is paid, and to the account that the application gives."""
     when = f" {PAYMENT_WORDS[rhythm].lower()}," if rhythm else ""
     accounts = [f"{kind} {organisation[kind]}" for kind in ("bankgiro", "plusgiro") if organisation.get(kind)]
-    where = f", till {join_words(accounts, 'eller')}" if accounts else ""
-    return f"Medlen betalas ut{when} efter rekvisition från insatsägaren{where}."
+    where = "Ansökan anger inget konto. Insatsägaren anger det i rekvisitionen."
+    if accounts:
+        where = f"Betalningen görs till {join_words(accounts, 'eller')}."
+    return f"Medlen betalas ut{when} efter rekvisition från insatsägaren.\n{where}"
 
 
 def _describe_earlier_agreement(session: Session, application: Application) -> str:
@@ -123,9 +202,9 @@ def _build_goal_row(answer: Mapping[str, Any]) -> dict[str, str]:
     }
 
 
-def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
+def _build_budget_rows(budget: ApplicationBudget) -> list[Context]:
     """Build a row per year and cost, plus a total unless the year has just one cost."""
-    rows: list[dict[str, str]] = []
+    rows: list[Context] = []
     for year in sorted(budget.periods):
         costs = [cost for cost in budget.costs if cost.amounts.get(year)]
         rows += [
@@ -133,7 +212,7 @@ def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
         ]
         if len(costs) != 1:
             total = money.format_kronor(sum(cost.amounts[year] for cost in costs))
-            rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": total})
+            rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": total, "summa": True})
     return rows
 
 

@@ -196,14 +196,16 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     )
     association_email = organisation.get_association(session).email
     attachments = notifications.screen_attachment(session, application, file)
+    annex = _screen_annex(session, application) if attachments else []
     email = render_email(
         "funding/agreements/email/offer.txt",
         application=application,
         address=association_email,
         link=notifications.build_application_url(application, "/overenskommelse/las"),
         attachments=attachments,
+        annex=annex,
     )
-    mailed = notifications.queue_emails(session, application, email, attachments=attachments)
+    mailed = notifications.queue_emails(session, application, email, attachments=[*attachments, *annex])
     content = "Överenskommelse för underskrift"
     services.register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     log_text = "skickade överenskommelsen för underskrift"
@@ -211,6 +213,14 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         log_text = "registrerade överenskommelsen för underskrift, utan att någon e-post gick i väg"
     _apply_event(session, actor, agreement, AgreementEvent.OFFER, "offered", log_text)
     return agreement
+
+
+def _screen_annex(session: Session, application: Application) -> list[dict[str, str]]:
+    """Return the last submitted application as an attachment, unless it is erased or may not be e-mailed."""
+    submissions = application_queries.list_submissions(session, application.id)
+    if not submissions or submissions[0].file_version.is_erased:
+        return []
+    return notifications.screen_attachment(session, application, submissions[0].file_version)
 
 
 def recall_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:

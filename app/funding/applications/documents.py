@@ -7,8 +7,10 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import build_letterhead
-from app.association.organisation.queries import get_association
+from app.association.organisation.queries import get_association, may_email
 from app.documents.files.domain import clean_filename_part
+from app.funding.applications import queries
+from app.funding.applications.domain import WriterPart
 from app.kernel.core import clock
 
 Context = dict[str, Any]
@@ -26,6 +28,22 @@ def build_header(
         "dnr": case_number,
         "rubrik": heading,
     }
+
+
+def find_contact(session: Session, application_id: int) -> Context:
+    """Return the answers about the first contact person who has not left, or {}.
+
+    If she has no part in the application, somebody who was made its submitter after it was sent takes her place.
+    """
+    people = queries.get_answers(session, application_id).get("contacts", {}).get("people") or ()
+    contacts = (person for person in people if person.get("role") == "contact" and person.get("name"))
+    named = next((person for person in contacts if not person.get("email") or may_email(session, person["email"])), {})
+    writers = queries.recall_remaining_collaborators(session, application_id)
+    if any(row.person.email.lower() == (named.get("email") or "").lower() for row in writers):
+        return named
+    sent = queries.find_last_submission(session, application_id)
+    successors = [row for row in writers if row.part is WriterPart.SUBMIT and sent and row.added_at > sent.submitted_at]
+    return {"name": successors[-1].person.name, "email": successors[-1].person.email} if successors else named
 
 
 def build_labelled_rows(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:

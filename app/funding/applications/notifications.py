@@ -41,8 +41,7 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
 
     If that gives nobody, as an idea may, the organisation's e-mail address is used. Those who have left are not listed.
     """
-    key = f"remaining collaborators of {application.id}"
-    rows = db.memoize(session, key, lambda: queries.list_remaining_collaborators(session, application.id))
+    rows = queries.recall_remaining_collaborators(session, application.id)
     collaborators = _drop_leavers(session, [Recipient(row.person.name, row.person.email) for row in rows])
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         include_contacts = application.awaits_agreement

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
+from app.documents.word.validation import iter_texts
 from app.funding.applications.documents import Context, build_header, build_labelled_rows, build_table, number_cells
 from app.funding.applications.domain import ApplicationState, changes, differences, tailoring
 from app.funding.applications.domain.budget import (
@@ -159,6 +160,8 @@ def build_amounts_part(
 
 _EMPTY = "—"
 _CARDS_FROM = 5  # columns; so many do not fit beside each other on paper
+_UNEVEN_COLUMNS = 3  # the template has a second table of so many, whose last column is wide
+_CONTENTS_FROM = 6_000  # characters of questions and answers, which fill about five pages
 _SHORT = frozenset(FieldType) - {FieldType.TEXT, FieldType.ROWS}
 
 
@@ -202,7 +205,10 @@ def _build_long_answer_part(field: Field, value: Any) -> Context:
     if len(field.fields) >= _CARDS_FROM:
         return {"kort": _build_cards(field, rows)}
     cells = ([_format_cell(column, row.get(column.name)) for column in field.fields] for row in rows)
-    return {f"tabell{len(field.fields)}": [build_table([column.label for column in field.fields], cells)]}
+    table = build_table([column.label for column in field.fields], cells)
+    if len(field.fields) == _UNEVEN_COLUMNS and field.fields[-1].sort is FieldType.TEXT:
+        table["text_sist"] = True
+    return {f"tabell{len(field.fields)}": [table]}
 
 
 def _build_cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Context]:
@@ -264,22 +270,31 @@ def build_application_context(
     kind = application.about if submission else "Utkast till ansökan"
     name, by = application.name or "Ansökan utan namn", application.applicant or "Sökande"
     day = clock.local_date(submission.at) if submission else None
+    sections = _build_change_parts(application, content) + [
+        {"rubrik": section.title, "svar": build_section_parts(section, content.get(section.key))}
+        for section in tailoring.list_sections(tailoring.narrow_form_to_answers(application.form, content))
+        if section.key != changes.AMOUNTS
+    ]
     return {
         **build_header(session, kind, name, application.case_number, issuer=by, day=day),
         "utkast": "" if submission else _describe_draft(application),
         "sammanfattning": _build_summary(application),
-        "sektioner": _build_change_parts(application, content)
-        + [
-            {"rubrik": section.title, "svar": build_section_parts(section, content.get(section.key))}
-            for section in tailoring.list_sections(tailoring.narrow_form_to_answers(application.form, content))
-            if section.key != changes.AMOUNTS
-        ],
+        **_add_contents(sections),
         "bilagor": [
             {"nr": str(nr), "titel": file.title, "fil": file.filename, "sha256": file.sha256}
             for nr, file in enumerate(files, start=1)
         ],
         "inskickning": _format_submission(submission),
     }
+
+
+def _add_contents(sections: Sequence[Context]) -> Context:
+    """Return the sections, with a table of contents if they are long."""
+    if sum(map(len, iter_texts(sections))) < _CONTENTS_FROM:
+        return {"innehall": [], "sektioner": sections}
+    marked = [section | {"bokmarke": number} for number, section in enumerate(sections, start=1)]
+    entries = [{"niva": 1, "nummer": "", "rubrik": each["rubrik"], "bokmarke": each["bokmarke"]} for each in marked]
+    return {"innehall": [{"forteckning": "Innehåll", "poster": entries}], "sektioner": marked}
 
 
 def _build_comparison_part(comparison: DisplayTable) -> Context:
@@ -309,6 +324,7 @@ def build_decline_context(session: Session, application: Application, *, reporte
         **build_application_context(session, application, {}, ()),
         "dokumenttyp": "Anmälan om avstående",
         "utkast": "",
+        "innehall": [],
         "sammanfattning": [{"etikett": label, "text": text} for label, text in facts.items()],
         "sektioner": [
             _build_comparison_part(

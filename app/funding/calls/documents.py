@@ -43,6 +43,7 @@ def build_blank_form_context(session: Session, form: TailoredForm, call: Call | 
     """Build the ANSOKNINGSBLANKETT template data for a blank application form."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
+    reports += " Överenskommelsen har också allmänna villkor, bland annat om insyn, ändringar och återbetalning."
     terms = (
         "" if form.start is FormPreset.IDEA else join_texts((form.terms or USUAL_TERMS, reports), Notation.SIMPLE, "\n")
     )

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
+from app.documents.word.vocabulary import BLOCK_KEYS
 from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, build_labelled_rows
@@ -17,13 +18,28 @@ from app.funding.applications.domain import ApplicationState, OpinionState, Stan
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CriteriaStatus
 from app.funding.applications.domain.changes import CHANGE, describe_applied_amount
+from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.in_short import describe_in_short
+from app.funding.applications.domain.sentences import format_years
 from app.funding.applications.domain.shares import express_position
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground, MoneyYear
+from app.funding.preparation.domain import (
+    GROUND_WORDS,
+    OPINION_WORDS,
+    Ground,
+    MoneyYear,
+    describe_interested_attendees,
+    extract_involved_parties,
+)
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period, get_office_signatory
+from app.funding.rulings.documents import (
+    format_amounts_by_year,
+    format_comparison,
+    format_period,
+    format_period_in_words,
+    get_office_signatory,
+)
 from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.funding.rulings.domain.positions import Position
@@ -63,7 +79,7 @@ def build_group_report_context(
         "sammanstallning": _build_report_sums(session, rounds),
         "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
         "arenden": [
-            _build_report_item(number, round_, describe_in_short(answers[round_.application_id]))
+            _build_report_item(number, round_, answers[round_.application_id], meeting.present)
             for number, round_ in enumerate(rounds, start=1)
         ],
         "ovrigt": parse_prose(meeting.other_points, pasted=True),
@@ -104,7 +120,7 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
     blocks: list[Any] = [{"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}]
     if total and by_year.total() == total:  # an older partial grant has no amounts by year
-        blocks.append({"stycke": f"Gruppens förslag innebär {_format_years(by_year)}."})
+        blocks.append({"stycke": f"Gruppens förslag innebär {format_years(by_year)}."})
     return blocks
 
 
@@ -125,11 +141,7 @@ def _describe_money_left(years: Iterable[MoneyYear]) -> str:
 
 
 def describe_excess(years: Mapping[int, int]) -> str:
-    return f"Gruppens förslag överstiger det som finns kvar med {_format_years(years)}."
-
-
-def _format_years(years: Mapping[int, int]) -> str:
-    return join_words(f"{money.format_kronor(ore)} för {year}" for year, ore in sorted(years.items()) if ore)
+    return f"Gruppens förslag överstiger det som finns kvar med {format_years(years)}."
 
 
 def _parse_attendee(line: str) -> dict[str, str]:
@@ -138,16 +150,17 @@ def _parse_attendee(line: str) -> dict[str, str]:
     return {"namn": name, "roll": "", "organisation": organisation, "text": line.strip()}
 
 
-def _build_report_item(number: int, preparation: Preparation, about: str) -> Context:
+def _build_report_item(number: int, preparation: Preparation, answers: Content, present: str) -> Context:
     application = preparation.application
     clause = format_position_clause(preparation, application.name)
     applied = describe_applied_amount(application.applied_ore)
+    recused = [opinion.organisation for opinion in preparation.opinions if opinion.state is OpinionState.RECUSED]
     return {
         "nr": str(number),
         "rubrik": application.name,
         "dnr": application.case_number,
         "sokande": f"{application.organisation} söker {applied}.",
-        "om": about,
+        "om": describe_in_short(answers),
         "yttranden_antal": f"Yttranden: {preparation.stance_counts}." if preparation.tally.answered else "",
         "yttranden": [_describe_opinion(row) for row in preparation.opinions if row.state is OpinionState.SENT],
         "anteckningar": [
@@ -160,6 +173,9 @@ def _build_report_item(number: int, preparation: Preparation, about: str) -> Con
             for opinion in preparation.opinions
             if opinion.state is OpinionState.RECUSED
         ],
+        "berorda": describe_interested_attendees(
+            present.splitlines(), extract_involved_parties(answers), recused=recused
+        ),
         "stallning_inledning": f"{preparation.group} föreslår styrelsen" if clause else "",
         "stallning": [clause] if clause else [],
         "skal": parse_prose(preparation.reasons, pasted=True),
@@ -191,7 +207,7 @@ def format_position_clause(preparation: Preparation, name: str) -> str:
     amount = money.format_kronor(preparation.position_ore) if preparation.position_ore is not None else ""
     if years := preparation.share.years:
         divided = sum(map(bool, years.values())) > 1
-        amount = f"{amount}, varav {_format_years(years)}" if divided else _format_years(years)
+        amount = f"{amount}, varav {format_years(years)}" if divided else format_years(years)
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
         Stance.GRANT_IN_PART: f"delvis bevilja ansökan om medfinansiering av {name}, med högst {amount}",
@@ -216,20 +232,31 @@ def build_brief_context(
     preparation = queries.find_latest_round(session, application.id)
     answers = application_queries.get_effective_answers(session, application.id)
     years = queries.list_applied_years(session, application.id)
+    about = describe_in_short(answers)
+    summary = _build_summary(session, application, answers) + _describe_call(application)
     group_name = preparation.group if preparation else ""
     return {
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
-        "om": describe_in_short(answers),
+        "om": about,
+        **_compare_with_summary(about, summary),
         "ansoker": describe_application(ruling_queries.build_matter(application), application.applied_ore),
         "uppgifter": _build_fact_rows(application, answers) + _build_completion_row(session, preparation),
-        "sammanfattning": _build_summary(session, application, answers) + _describe_call(application),
+        "sammanfattning": summary,
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
         **_build_preparation_context(preparation),
         "ram": [_build_brief_frame_row(frame_year) for frame_year in frame],
         "avvikelse": _describe_deviation(get_position(preparation), proposed),
         "forslag_inledning": _get_proposal_lead_in(session) if clauses else "",
         "forslag": list(clauses),
+        "underskrift": get_office_signatory(session),
     }
+
+
+def _compare_with_summary(about: str, summary: Sequence[Any]) -> dict[str, bool]:
+    """Flag a sentence that the summary repeats, so that only one of them is printed."""
+    sentence = about.rstrip(" .…")
+    words = " ".join(" ".join(block.get(key, "") for block in summary for key in BLOCK_KEYS).split()).rstrip(".")
+    return {"om_ar_utdrag": sentence != words and sentence in words, "om_ar_allt": sentence == words}
 
 
 def _describe_deviation(position: Position | None, proposed: Ruling | None) -> str:
@@ -293,18 +320,12 @@ def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[
         ("Insatsägare", owner if owner != application.organisation and not application.topic else ""),
         ("Gäller", application.kind_words),
         ("Inriktning", application.direction_words),
-        ("Tid", "" if application.topic else _format_period(application)),
+        ("Tid", "" if application.topic else format_period_in_words(application)),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Målgrupp", _shorten_for_cell(spell_out_links(target_group), "Hela texten finns i ansökan.")),
         ("Sökt belopp", describe_applied_amount(application.applied_ore).capitalize()),
     )
     return build_labelled_rows(pairs)
-
-
-def _format_period(application: Application) -> str:
-    if application.starts_on is None or application.ends_on is None:
-        return ""
-    return f"{format_day(application.starts_on)} – {format_day(application.ends_on)}"
 
 
 def _build_amount_rows(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str]]:

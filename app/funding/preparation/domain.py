@@ -1,7 +1,7 @@
 """Rules for opinions, and detection of possible recusals (PREP, K12). Pure."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -309,6 +309,26 @@ def list_member_recusal_reasons(member: str, parties: InvolvedParties) -> tuple[
     """Return in Swedish why a member organisation itself may be recused (rules K12, K13)."""
     roles = [role for role, name in parties.organisations if is_same_organisation(member, name)]
     return (f"{member} är {join_words(dict.fromkeys(roles))}",) if roles else ()
+
+
+def describe_interested_attendees(
+    attendees: Iterable[str], involved: InvolvedParties, *, recused: Collection[str]
+) -> list[str]:
+    """Say who of "Gun Berg, Norrsele kommun" represent the applicant or the owner. It judges nobody's jäv."""
+    parties = [party for party in involved.organisations if party[0] != "medfinansiär"]
+    names_by_organisation: dict[str, list[str]] = {}
+    for attendee in attendees:
+        name, _, organisation = attendee.strip().partition(", ")
+        names_by_organisation.setdefault(organisation, []).append(name)
+    sentences = []
+    for organisation, names in names_by_organisation.items():
+        roles = [role for role, party in parties if is_same_organisation(organisation, party)]
+        if not roles:
+            continue
+        sentence = f"{join_words(names)} företräder {organisation}, som är {join_words(roles)}."
+        is_recused = any(is_same_organisation(organisation, member) for member in recused)
+        sentences.append(sentence if is_recused else f"{sentence} {organisation} har inte anmält jäv.")
+    return sentences
 
 
 def _iter_contact_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:

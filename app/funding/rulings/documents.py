@@ -12,16 +12,18 @@ from app.association.register.domain.wording import states_reasons
 from app.decisions.matters.queries.appeals import is_record_annulled
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
-from app.funding.applications.documents import Context, build_header
+from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import format_table_markup
+from app.funding.applications.domain.changes import Topic, format_table_markup
 from app.funding.applications.domain.form import DisplayTable
+from app.funding.applications.domain.sentences import format_years, stress_amount
 from app.funding.applications.models import Application
 from app.funding.rulings import models, queries
-from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES
+from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES, Ruling
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
 from app.kernel.database import db
+from app.kernel.text.notation import Block
 from app.kernel.text.swedish import format_day
 
 
@@ -35,12 +37,11 @@ _OPENINGS = {
     DecisionKind.TABLE: "{body} har bordlagt ärendet om er ansökan.",
 }
 _AGREEMENT_COMES = (
-    "Vi skriver en överenskommelse med er. Den ska vara undertecknad innan insatsen börjar.",
-    "Ingenting betalas ut innan överenskommelsen är undertecknad.",
+    "Överenskommelsen skickas separat. Den ska vara undertecknad innan insatsen börjar och innan något betalas ut.",
     "Kontakta oss om ni vill ändra insatsens upplägg efter beslutet.",
 )
 _CHANGE_COMES = (
-    "Vi skickar en ny överenskommelse. Ändringen gäller när båda parter har undertecknat den.",
+    "En ny överenskommelse skickas separat. Ändringen gäller när båda parter har undertecknat den.",
     "Till dess gäller den tidigare överenskommelsen.",
 )
 _AGREEMENT_STAYS = (
@@ -82,6 +83,12 @@ def format_period(application: Application) -> str:
     return f"{application.starts_on.isoformat()} till {application.ends_on.isoformat()}"
 
 
+def format_period_in_words(application: Application) -> str:
+    if application.starts_on is None or application.ends_on is None:
+        return ""
+    return f"{format_day(application.starts_on)} – {format_day(application.ends_on)}"
+
+
 def build_letter_context(
     session: Session,
     application: Application,
@@ -96,6 +103,7 @@ def build_letter_context(
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     addressed_application = (application.extends if application.topic else None) or application
     organisation = application_queries.get_answers(session, addressed_application.id).get("organisation", {})
+    contact = find_contact(session, (addressed_application if application.topic is Topic.OWNER else application).id)
     table = queries.build_comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
@@ -107,6 +115,7 @@ def build_letter_context(
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
         "mottagare": {
             "namn": addressed_application.organisation,
+            "kontaktperson": contact.get("name", ""),
             "adress": _format_address_lines(organisation.get("postal_address") or ""),
         },
         "insats": application.name,
@@ -116,6 +125,7 @@ def build_letter_context(
         "beslut": clauses,
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
+        "beviljat": [_describe_grant(ruling)] if ruling.total and not table else [],
         "andring": format_comparison(table),
         "skal": [{"stycke": " ".join(reasons.split())}] if reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
@@ -123,6 +133,12 @@ def build_letter_context(
         "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends) if row.kind in OUTCOMES else "",
         "underskrift": get_office_signatory(session),
     }
+
+
+def _describe_grant(ruling: Ruling) -> Block:
+    years = [year for year, ore in ruling.by_year.items() if ore]
+    division = f", varav {format_years(ruling.by_year)}." if len(years) > 1 else f" för {years[0]}."
+    return stress_amount("Beviljat belopp är högst ", ruling.total, division)
 
 
 def _format_opening(session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision) -> str:

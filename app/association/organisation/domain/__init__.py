@@ -10,6 +10,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any, Protocol, Self
 
+from app.association.organisation.domain import agreement_clauses
 from app.association.organisation.domain.grant_terms import USUAL_FINAL_REPORT_DAYS, USUAL_REPORT_DATES
 from app.kernel.core.actor import Role, is_auditor, is_office, permission
 from app.kernel.core.errors import DomainError
@@ -180,8 +181,9 @@ def _find_pattern_text(patterns: Sequence[BodyPattern], body_id: int, year: int)
 
 APPEAL_TEXT = (
     "Beslutet kan prövas genom laglighetsprövning enligt 13 kap. kommunallagen. Den som är medlem "
-    "(invånare) i en kommun eller region som ingår i förbundet har rätt att överklaga. "
-    "Kommunerna, regionen och myndigheterna själva har inte den rätten. "
+    "i en kommun eller region som ingår i förbundet har rätt att överklaga. Medlem är den som är "
+    "folkbokförd, äger fast egendom eller ska betala kommunalskatt i kommunen eller i en kommun inom regionen. "
+    "Kommunerna, regionen och myndigheterna har inte den rätten som förbundsmedlemmar. "
     "Överklagandet ska vara skriftligt och ha kommit in till förvaltningsrätten inom tre veckor "
     "från den dag då det tillkännagavs på kommunernas och regionens anslagstavlor att protokollet "
     "justerats. Ange i överklagandet vilket beslut som överklagas och vilka omständigheter det grundas på."
@@ -211,6 +213,14 @@ class Charter:
     payment_rhythm: str = ""  # a PaymentRhythm; empty until the office has said how it pays
     report_dates: str = USUAL_REPORT_DATES  # of interim reports, unless the call has another rhythm
     final_report_days: int = USUAL_FINAL_REPORT_DAYS  # after the initiative's last day
+    clauses_duties: str = agreement_clauses.DUTIES
+    clauses_reporting: str = agreement_clauses.REPORTING
+    clauses_payment: str = agreement_clauses.PAYMENT
+    clauses_audit: str = agreement_clauses.AUDIT
+    clauses_changes: str = agreement_clauses.CHANGES
+    clauses_repayment: str = agreement_clauses.REPAYMENT
+    clauses_ending: str = agreement_clauses.ENDING
+    clauses_validity: str = agreement_clauses.VALIDITY
     report_days_before: int = 14  # rule LATE
     report_days_after: int = 7
     smallest_group: int = 5  # rule SMALL

@@ -26,6 +26,12 @@ def _create_number_field(name: str, help_text: str = "", required: str = "") -> 
     return WholeNumberField(_get_label(name), [InputRequired(required)], description=help_text)
 
 
+def _create_clauses_field(name: str) -> LongTextField:
+    return LongTextField(
+        _get_label(name), plain="list", limit=3000, description="Varje rad blir en numrerad punkt i överenskommelsen."
+    )
+
+
 class SettingsForm(InlineConflictForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
@@ -110,6 +116,14 @@ class SettingsForm(InlineConflictForm):
     final_report_days = WholeNumberField(
         _get_label("final_report_days"), description="Räknat från insatsens sista dag."
     )
+    clauses_duties = _create_clauses_field("clauses_duties")
+    clauses_reporting = _create_clauses_field("clauses_reporting")
+    clauses_payment = _create_clauses_field("clauses_payment")
+    clauses_audit = _create_clauses_field("clauses_audit")
+    clauses_changes = _create_clauses_field("clauses_changes")
+    clauses_repayment = _create_clauses_field("clauses_repayment")
+    clauses_ending = _create_clauses_field("clauses_ending")
+    clauses_validity = _create_clauses_field("clauses_validity")
     report_days_before = _create_number_field(
         "report_days_before", "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen."
     )
@@ -194,7 +208,8 @@ class SettingsForm(InlineConflictForm):
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Keep the settings that the form of an earlier release does not post."""
-        for name in ("payment_rhythm", "report_dates", "final_report_days"):
+        clauses = (name for name in SETTINGS if name.startswith("clauses_"))
+        for name in ("payment_rhythm", "report_dates", "final_report_days", *clauses):
             if name in self and not self[name].raw_data:
                 self[name].data = self[name].object_data
         return bool(super().validate(extra_validators))

@@ -68,12 +68,10 @@ SIGNED_WORDS = {
 }
 
 
-USUAL_TERMS = """- Medlen används till det som ansökan och beslutet säger. Medel som inte har \
-använts betalas tillbaka.
-- Deltagare redovisas som antal, kvinnor och män var för sig. Inga personuppgifter lämnas till \
-förbundet.
-- Ändringar av syfte, budget eller tid beslutas av styrelsen innan de görs.
-- Inget betalas ut medan en rapport är försenad."""
+# What an initiative's own terms begin with. The general clauses are settings.
+USUAL_TERMS = (
+    "- Deltagare redovisas som antal, kvinnor och män var för sig. Inga personuppgifter lämnas till förbundet."
+)
 
 CANCELLING_TERMS = (
     "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och insatsägaren lämnar inga rapporter."

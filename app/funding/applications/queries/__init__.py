@@ -1,6 +1,8 @@
 """Queries for the parts of one application, in a deterministic order."""
 
 from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 
 from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
@@ -20,6 +22,15 @@ TOPIC = Application.own_form[("change", "topic")].as_string()
 
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
+
+
+@dataclass(frozen=True, slots=True)
+class SubmissionRow:
+    """A submission without its answers."""
+
+    application_id: int
+    number: int
+    submitted_at: datetime
 
 
 def get_application(session: Session, application_id: int) -> Application:
@@ -109,6 +120,12 @@ def list_remaining_collaborators(session: Session, application_id: int) -> Seque
     return db.execute(session, _select_remaining_collaborators(application_id=application_id)).scalars().all()
 
 
+def recall_remaining_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
+    """Return :func:`list_remaining_collaborators`, memoized."""
+    key = f"remaining collaborators of {application_id}"
+    return db.memoize(session, key, lambda: list_remaining_collaborators(session, application_id))
+
+
 @db.prepared
 def _select_remaining_collaborators(*, application_id: int) -> db.Statement:
     return (
@@ -147,6 +164,23 @@ def list_submissions(session: Session, application_id: int) -> Sequence[Submissi
         .options(joinedload(Submission.file_version))
         .order_by(Submission.number.desc())
     ).all()
+
+
+def find_last_submission(session: Session, application_id: int) -> SubmissionRow | None:
+    """Return the version of the application that was sent last; an imported grant has none."""
+    key = f"last submission of {application_id}"
+    return db.memoize(session, key, lambda: _map_last_submissions(session, [application_id])[application_id])
+
+
+def preload_last_submissions(session: Session, application_ids: Sequence[int]) -> None:
+    db.preload(session, "last submission of", _map_last_submissions(session, application_ids))
+
+
+def _map_last_submissions(session: Session, application_ids: Sequence[int]) -> dict[int, SubmissionRow | None]:
+    statement = select(Submission.application_id, Submission.number, Submission.submitted_at)
+    statement = statement.where(Submission.application_id.in_(application_ids)).order_by(Submission.number)
+    rows = db.fetch_all(session, SubmissionRow, statement)
+    return dict.fromkeys(application_ids) | {row.application_id: row for row in rows}
 
 
 def get_effective_answers(session: Session, application_id: int) -> dict[str, Any]:

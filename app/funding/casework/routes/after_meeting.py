@@ -60,6 +60,7 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
         db.memoize(session, "association", lambda: get_association(session))
         ruling_queries.preload_rulings(session, application_ids)
         application_queries.preload_answers(session, application_ids)
+        application_queries.preload_last_submissions(session, application_ids)
         agreement_queries.preload_agreements(session, application_ids)
         return list(_iter_rows(session, meeting, actor, decisions))
 

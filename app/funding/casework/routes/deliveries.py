@@ -28,7 +28,7 @@ def list_messages(
         message
         for message in messages
         if file.created_at <= message.created_at <= until
-        and all(attachment["sha256"] == file.sha256 for attachment in message.attachments)
+        and all(attachment["sha256"] == file.sha256 for attachment in message.attachments[:1])  # annexes follow it
     ]
 
 

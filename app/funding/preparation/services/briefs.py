@@ -149,8 +149,9 @@ def renew_unsent_briefs(session: Session, actor: Actor, meeting: Meeting, *, ski
 
 
 def _says_the_same(brief: FileVersion, context: Context) -> bool:
-    """Compare all but the date: a new one alone would make a revised summons report a changed annex."""
-    return {**(brief.data or {}), "datum": ""} == {**context, "datum": ""}
+    """Compare the content: a new date, author or layout alone would make a revised summons report a changed annex."""
+    ignored = dict.fromkeys(("datum", "underskrift", "om_ar_utdrag", "om_ar_allt"))
+    return (brief.data or {}) | ignored == context | ignored
 
 
 def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVersion:

@@ -16,7 +16,12 @@ from app.funding.applications.domain.in_short import describe_in_short
 from app.funding.applications.domain.shares import Share, derive_position, express_position
 from app.funding.applications.models import Application, Call, GroupMeeting, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.domain import MoneyYear
+from app.funding.preparation.domain import (
+    InvolvedParties,
+    MoneyYear,
+    describe_interested_attendees,
+    extract_involved_parties,
+)
 from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
@@ -46,6 +51,7 @@ class Column:
     share: Share
     undivided_ore: int | None  # a partial grant that was stored as one total for several years
     proposal: ApplicationDecision | None
+    parties: InvolvedParties
 
     @property
     def application(self) -> Application:
@@ -61,6 +67,11 @@ class Column:
         if self.undivided_ore and self.share == Share():
             return Stance.GRANT_IN_PART, self.undivided_ore
         return derive_position(self.share, self.applied)
+
+    def describe_interested(self, attendees: Sequence[str]) -> list[str]:
+        """Return what the report says of the attendees who represent the applicant or the owner."""
+        recused = [row.organisation for row in self.round.opinions if row.state is OpinionState.RECUSED]
+        return describe_interested_attendees(attendees, self.parties, recused=recused)
 
     @property
     def competes(self) -> bool:
@@ -184,6 +195,7 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
             share=share,
             undivided_ore=round_.position_ore if is_shown and share == Share() else None,
             proposal=proposals.get(application.id) if round_.id in latest_ids else None,
+            parties=extract_involved_parties(answers[application.id]),
         )
         columns.append(column)
     return Sheet(columns, _compute_available(session, columns))

@@ -102,7 +102,7 @@ def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_se
     page = office.get(PAGE)
     notice, *others = map_rows(page, READY)
     assert (notice.partition("-")[0], others) == ("notice", [letter, agreement, *minutes])
-    assert "I allt högst 600\xa0000\xa0kr" in page.tree.find(".//article").text_content()
+    assert "Beviljat belopp är högst 600\xa0000\xa0kr" in page.tree.find(".//article").text_content()
     form = fill_press(page, tick="notice", **{f"{letter}-own_lines": "Välkomna till uppstarten."})
     earlier = len(outbox())
 

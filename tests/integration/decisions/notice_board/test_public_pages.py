@@ -83,8 +83,9 @@ def test_rule_f28_the_appeal_text_says_who_may_appeal(db_session, world, client)
 
     words = client.get(f"/anslagstavla/{get_first_posting(db_session, meeting).id}").words
 
-    assert "Den som är medlem (invånare) i en kommun eller region" in words
-    assert "myndigheterna själva har inte den rätten." in words
+    assert "Den som är medlem i en kommun eller region" in words
+    assert "folkbokförd, äger fast egendom eller ska betala kommunalskatt" in words
+    assert "myndigheterna har inte den rätten som förbundsmedlemmar." in words
 
 
 def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_nothing_else(db_session, world, client):

@@ -149,7 +149,7 @@ def test_an_agreement_without_open_points_is_offered_unsaved(office, db_session,
     office.post(f"{url}/steg", data=page.form(f"{url}/steg"))
     assert drafts.find_readiness(db_session, application) == drafts.Readiness(AgreementState.OFFERED)
     assert _read_word(office.get(f"{url}/word")) == draft
-    assert [style for style, text in draft if text.startswith(("Medlen används", "Deltagare"))] == ["List Bullet"] * 2
+    assert [style for style, text in draft if text.startswith("Deltagare redovisas")] == ["List Bullet"]
     assert [text for _, text in draft if text.startswith(world.director.person.name)] != []
 
 

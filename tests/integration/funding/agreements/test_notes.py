@@ -73,7 +73,7 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
     assert sum(payment.ore for payment in agreement.payments) == 60_000_000
     sentence = agreement.file_version.data["utbetalningsvillkor"]
     assert sentence.startswith(
-        "Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren, till "
+        "Medlen betalas ut varje kvartal i efterskott, efter rekvisition från insatsägaren.\nBetalningen görs till "
     )
 
 
@@ -123,6 +123,7 @@ def test_a_day_in_the_conditions_is_added_to_the_plan_or_left(db_session, grante
 
 def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session, office):
     chosen = {"payment_rhythm": "quarter_in_arrears", "report_dates": "09-01", "final_report_days": "30"}
+    chosen["clauses_audit"] = "Revisorn ser allt."
     for wrong in ({"report_dates": "02-30"}, {"final_report_days": ""}, {"payment_rhythm": "ofta"}):
         assert office.post(SETTINGS, data=office.get(SETTINGS).form() | wrong).status_code == 422
     office.post(SETTINGS, data=office.get(SETTINGS).form() | chosen)

@@ -175,4 +175,24 @@ def test_the_brief_begins_with_the_sentence_the_amount_and_the_proposal(db_sessi
     assert [line for line in lines if "Sök själva" in line] == [reasons]
     letter = briefs.build_official_letter(db_session, application)
     assert (letter["forslag"][1:], letter["skal"]) == (["Skäl:\xa0Sök själva för: hyra och resor."], [])
-    assert lines[lines.index("Målgrupp") + 1] == "Unga vuxna. " * 23 + "… (Förkortat. Hela texten finns i ansökan.)"
+    [target_group] = (line.removeprefix("Målgrupp").strip() for line in lines if line.startswith("Målgrupp"))
+    assert target_group == "Unga vuxna. " * 23 + "… (Förkortat. Hela texten finns i ansökan.)"
+
+
+@pytest.mark.parametrize(
+    "initiative",
+    [
+        {"in_short": "Unga får stöd", "summary": "Unga får stöd."},
+        {"in_short": "Unga får stöd", "summary": "Unga får stöd. Det pågår i två år."},
+        {"summary": "Unga får stöd. " + "Det pågår länge. " * 40},
+    ],
+)
+def test_the_brief_prints_the_summary_once_and_names_its_author(db_session, world, initiative):
+    answers = {"initiative": {"name": "Kort", **initiative}}
+    application = create_application(db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers)
+
+    text = read_docx_text(briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id))
+
+    assert text.count("Unga får stöd") == 1
+    assert initiative["summary"].strip() in text
+    assert world.director.person.name in text

@@ -400,3 +400,15 @@ def test_a_matter_that_is_no_number_is_not_found(client, sign_in, world, meeting
     sign_in(client, world.director)
     address = f"/ansokningar/grupper/{meeting.id}/arende"
     assert client.post(address, data={"preparation_id": chosen}).status_code == 404
+
+
+def test_the_report_says_that_the_applicants_official_was_present(db_session, world, meeting):
+    application = create_application_in_preparation(db_session, world)
+    get_latest_round(db_session, application).meeting = meeting
+    save_meeting(db_session, world, meeting, present=f"Gun Berg, {application.organisation}")
+
+    report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+
+    lines = [paragraph.text for paragraph in docx.Document(BytesIO(files.read_content(report))).paragraphs]
+    [line] = (line for line in lines if line.startswith(f"Gun Berg företräder {application.organisation}"))
+    assert line.endswith("har inte anmält jäv.")

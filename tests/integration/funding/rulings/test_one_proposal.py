@@ -69,7 +69,7 @@ def read_money(session, application):
     """Return the row for 2017 in the Word file that is the item's annex, in kronor by heading."""
     brief = find_attached_brief(session, get_item(session, application).id)
     head, row = docx.Document(BytesIO(files.read_content(brief))).tables[-1].rows[:2]
-    cells = zip(head.cells[1:-1], row.cells[1:-1], strict=True)
+    cells = zip(head.cells[1:], row.cells[1:], strict=True)
     return {label.text: int("".join(cell.text.split()).removesuffix("kr")) for label, cell in cells}
 
 

@@ -78,7 +78,7 @@ def test_a_shorter_period_reaches_paragraph_agreement_and_initiative(db_session,
     in_effect = ApplicationMatter(db_session, application).find_ruling_in_effect(decision.record_id)
     assert list(in_effect.clauses) == paragraph.clauses
     context = get_agreement_context(db_session, application, None)
-    assert context["period"].endswith("2017-12-31")
+    assert context["period"].endswith("31 december 2017")
     assert context["rapporter"][-1] == {"dag": "2018-03-01", "slag": "Slutrapport"}
 
     revise(db_session, application, FULL_GRANT)

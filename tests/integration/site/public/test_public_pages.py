@@ -88,7 +88,7 @@ def test_rule_k20_decision_page_shows_the_decision_and_how_to_appeal(
         f"den {long_date(meeting.held_on)}, {granted.paragraph_label}.",
         "Styrelsen beslutar: att bevilja Medlefors folkhögskola medfinansiering",
         "Överklagandet skickas till Förvaltningsrätten i Umeå, Box 193, 901 05 Umeå.",
-        "Den som är medlem (invånare) i en kommun eller region",
+        "Den som är medlem i en kommun eller region",
         f"senast {full_date(last_day)}",
     ):
         assert expected in words, expected

@@ -8,6 +8,7 @@ from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.preparation.domain import (
     InvolvedParties,
     SeatHolder,
+    describe_interested_attendees,
     extract_involved_parties,
     is_same_organisation,
     list_member_recusal_reasons,
@@ -94,3 +95,14 @@ def test_rule_k13_a_member_that_finances_is_itself_involved():
 def test_organisations_match_when_one_name_contains_the_other(first_name, second_name, same):
     assert is_same_organisation(first_name, second_name) is same
     assert is_same_organisation(second_name, first_name) is same
+
+
+def test_an_attendee_of_the_applicant_is_named_with_whether_jav_is_declared():
+    parties = InvolvedParties(organisations=(("sökande", "Älvby kommun"), ("medfinansiär", "Region Norr")))
+    attendees = ["Gun Berg, Älvby kommun", "Bo Ek, Region Norr", "Ann Alm"]
+    fact = "Gun Berg företräder Älvby kommun, som är sökande."
+
+    assert describe_interested_attendees(attendees, parties, recused=["Älvby kommun"]) == [fact]
+    assert describe_interested_attendees(attendees, parties, recused=[]) == [
+        f"{fact} Älvby kommun har inte anmält jäv."
+    ]

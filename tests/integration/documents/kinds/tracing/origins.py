@@ -7,6 +7,7 @@ In an assumed value the groups, or else all of it, must be marked by the note. A
 import re
 from dataclasses import dataclass
 
+from app.association.organisation.domain import agreement_clauses
 from app.funding.agreements.domain import USUAL_TERMS
 
 
@@ -23,6 +24,10 @@ def follows(*patterns):
 
 def standing(*patterns):
     return tuple(Origin("standing wording", pattern) for pattern in patterns)
+
+
+def setting(default):
+    return standing(re.escape(" ".join(default.split())))
 
 
 def assumed(note, *patterns):
@@ -43,6 +48,7 @@ BY_HAND = follows("")
 LAYOUT = follows("Ja")  # a condition, which prints nothing
 
 DAY = r"2027-\d\d-\d\d"
+DAY_IN_WORDS = r"\d\d? \w+ 2027"
 MEETING_DAY = "24 februari 2027"
 AMOUNT = "<typed> kr"
 CASE = follows(r"2027/\d{4}")
@@ -71,6 +77,16 @@ ATTENDING = {
     "text": assumed("attendance", f"(<typed>), {ROLES}"),
     "uppgifter": follows(f"{ROLES}(?:, <typed>)?"),
     "etikett": standing("Beslutande|Ej tjänstgörande ersättare|Övriga deltagande|Frånvarande ledamöter"),
+}
+GENERAL_CLAUSES = {
+    "ansvar": agreement_clauses.DUTIES,
+    "redovisning": agreement_clauses.REPORTING,
+    "utbetalning": agreement_clauses.PAYMENT,
+    "insyn": agreement_clauses.AUDIT,
+    "andring": agreement_clauses.CHANGES,
+    "aterbetalning": agreement_clauses.REPAYMENT,
+    "avslut": agreement_clauses.ENDING,
+    "giltighet": agreement_clauses.VALIDITY,
 }
 COMMON = {
     **under("forbund", each("namn postadress besoksadress telefon epost webb orgnr", TYPED)),
@@ -150,18 +166,20 @@ ORIGINS = {
         **COMMON,
         "dokumenttyp": standing("Beslutsmeddelande"),
         "rubrik": follows("Beslut om er ansökan, <typed>"),
-        **each("mottagare.namn mottagare.adress insats underskrift.namn", TYPED),
+        **each("mottagare.namn mottagare.kontaktperson mottagare.adress insats underskrift.namn", TYPED),
         "inledning": follows(r"Styrelsen har beslutat att bevilja er ansökan\."),
         "beslutet": follows(f"den {MEETING_DAY}, § 5"),
         "beslut_inledning": DECIDES,
         "beslut.text": GRANT,
         **under("belopp", BY_YEAR),
         "summa": follows(AMOUNT),
+        **under("beviljat", each("mellanrubrik punkt", UNUSED)),
+        "beviljat.stycke": follows(rf"Beviljat belopp är högst {AMOUNT} för <typed>\."),
         **under("andring", each("mellanrubrik stycke punkt", UNUSED)),
         **under("skal", PROSE),
         "nu.text": standing(
-            r"Vi skriver en överenskommelse med er\. Den ska vara undertecknad innan insatsen börjar\.",
-            r"Ingenting betalas ut innan överenskommelsen är undertecknad\.",
+            r"Överenskommelsen skickas separat\. "
+            r"Den ska vara undertecknad innan insatsen börjar och innan något betalas ut\.",
             r"Kontakta oss om ni vill ändra insatsens upplägg efter beslutet\.",
         ),
         "overklagande": standing(
@@ -176,7 +194,20 @@ ORIGINS = {
         "organ": standing("Kansliet"),
         "rubrik": follows("Överenskommelse om insatsen <typed>"),
         **each("huvudman.namn huvudman.orgnr huvudman.adress insats inriktning", TYPED),
-        "period": follows("<typed> till <typed>"),
+        "kontakter.forbund": follows(f"<typed>, {ROLE}(?: <typed>)*"),
+        "kontakter.huvudman": follows("<typed>(?:,? <typed>)*"),
+        **under("atagande", each("mellanrubrik punkt", UNUSED)),
+        "atagande.stycke": follows(
+            rf"Förbundet åtar sig att finansiera insatsen <typed> med högst {AMOUNT}\.",
+            f"Insatsägaren åtar sig att genomföra insatsen från den {DAY_IN_WORDS} till och med den {DAY_IN_WORDS}, "
+            r"enligt ansökan och på de villkor som följer\.",
+        ),
+        **under("allmanna_villkor", {name: setting(text) for name, text in GENERAL_CLAUSES.items()}),
+        "bilaga": follows(
+            rf"Bilaga 1 är ansökan <typed> \(dnr 2027/\d{{4}}, version 1 från den {DAY_IN_WORDS}\), "
+            r"med de bilagor som hör till den\."
+        ),
+        "period": follows(f"{DAY_IN_WORDS} – {DAY_IN_WORDS}"),
         "beslutet": follows(f"§ 5 den {MEETING_DAY}"),
         **each("beviljat utbetalningar_summa", follows(AMOUNT)),
         **under("beviljat_per_ar", BY_YEAR),
@@ -184,11 +215,13 @@ ORIGINS = {
         **under("andring", each("mellanrubrik stycke punkt", UNUSED)),
         "forlanger": UNUSED,
         **under("mal", each("mal indikator varde", TYPED)),
-        **under("budget", BY_YEAR | {"kostnad": standing("Medfinansiering")}),
+        **under("budget", BY_YEAR | {"kostnad": standing("Medfinansiering"), "summa": UNUSED}),
         "rapporter.dag": standing("2027-08-15|2028-02-29"),  # the settings' report days, for the typed period
         "rapporter.slag": follows("Lägesrapport|Slutrapport"),
         "utbetalningsvillkor": assumed(
-            "payment_rhythm", r"Medlen betalas ut (varje år i förskott), efter rekvisition från insatsägaren\."
+            "payment_rhythm",
+            r"Medlen betalas ut (varje år i förskott), efter rekvisition från insatsägaren\. "
+            r"Ansökan anger inget konto\. Insatsägaren anger det i rekvisitionen\.",
         ),
         "utbetalningar.dag": assumed("payment_rhythm", DAY),
         "utbetalningar.belopp": follows(AMOUNT),

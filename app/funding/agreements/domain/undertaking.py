@@ -1,0 +1,43 @@
+"""The sentences that open an agreement: who finances the initiative, and who carries it out. Pure."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from app.funding.applications.domain.sentences import stress_amount
+from app.kernel.text.notation import Block
+from app.kernel.text.swedish import format_day
+
+
+@dataclass(frozen=True, slots=True)
+class Undertaking:
+    """``ore`` is the new total if the agreement ``restates`` earlier ones, and what it adds if it ``continues`` one."""
+
+    initiative: str
+    ore: int
+    starts_on: date | None = None
+    ends_on: date | None = None
+    restates: bool = False
+    continues: bool = False
+    cancels: bool = False
+
+    @property
+    def blocks(self) -> list[Block]:
+        if self.cancels:
+            return [{"stycke": f"Parterna är överens om att insatsen {self.initiative} inte ska genomföras."}]
+        return [self._describe_financing(), {"stycke": self._describe_work()}]
+
+    def _describe_financing(self) -> Block:
+        if not self.ore:
+            which = "nya medel" if self.continues else "medel"
+            return {"stycke": f"Förbundet lämnar inga {which} till insatsen {self.initiative}."}
+        limit = "sammanlagt högst" if self.restates else "högst"
+        after = ", utöver det som har beviljats tidigare." if self.continues else "."
+        return stress_amount(
+            f"Förbundet åtar sig att finansiera insatsen {self.initiative} med {limit} ", self.ore, after
+        )
+
+    def _describe_work(self) -> str:
+        period = ""
+        if self.starts_on and self.ends_on:
+            period = f" från den {format_day(self.starts_on)} till och med den {format_day(self.ends_on)},"
+        return f"Insatsägaren åtar sig att genomföra insatsen{period} enligt ansökan och på de villkor som följer."
