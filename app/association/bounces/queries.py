@@ -9,11 +9,11 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.models import Person, User
-from app.association.outgoing.queries import MAY_ARRIVE
+from app.association.outgoing.queries import MAY_ARRIVE, find_word_original
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import outbox
-from app.kernel.mail.attachments import Attachment, Form, get_form, iter_parts
+from app.kernel.mail.attachments import Form, Part, get_form, iter_parts
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import STOPPED_NOTE, DeliveryStatus
 
@@ -63,15 +63,15 @@ def list_mailings(session: Session, sha256: str) -> list[MailedFile]:
     ]
 
 
-def find_word_file(session: Session, *, key: str, number: int, user_id: int) -> Attachment | None:
+def find_word_file(session: Session, *, key: str, number: int, user_id: int) -> Part | None:
     """Return the document whose PDF was an e-mail's attachment, if it went to this login and has not become secret."""
     message = session.scalar(select(OutboxMessage).where(OutboxMessage.message_id == f"<{key}@klubba>", MAY_ARRIVE))
     if message is None or normalize_email(message.recipient) != session.get_one(User, user_id).email:
         return None
     attachment = dict(enumerate(message.attachments, start=1)).get(number)
-    if attachment is None or get_form(attachment) is not Form.PDF or outbox.has_become_secret(session, message):
+    if attachment is None or outbox.has_become_secret(session, message):
         return None
-    return dict(attachment)
+    return find_word_original(session, attachment)
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

@@ -80,7 +80,7 @@ def word_file(key: UUID, number: int) -> ViewResponse:
     """Download the Word file of a PDF that was e-mailed to this user."""
     user_id = require_actor().user_id
     file = db.or_404(queries.find_word_file(db.session(), key=str(key), number=number, user_id=user_id))
-    return download(get_storage().get(file["sha256"]), filename=file["filename"], media_type=file["media_type"])
+    return download(get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
 
 
 def list_undelivered_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

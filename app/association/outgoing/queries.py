@@ -14,13 +14,14 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.outgoing import domain
 from app.association.register.models import Case
-from app.documents.files.domain import ERASED_SHA256
+from app.documents.files.domain import DOCX, ERASED_SHA256, PDF
 from app.documents.files.models import FileSource, FileVersion
+from app.documents.sealing.queries import find_source_of_pdf
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.database.erasure_log import ERASED_TEXT
-from app.kernel.mail.attachments import list_checksums
+from app.kernel.mail.attachments import Attachment, Form, Part, get_form, list_checksums
 from app.kernel.mail.message import Author
 from app.kernel.mail.outbox import SUBJECT_TABLES, Clearance, OutboxMessage
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
@@ -61,6 +62,15 @@ def find_author(session: Session) -> Author | None:
 def has_login(session: Session, address: str) -> bool:
     user = find_user_by_email(session, address)
     return user is not None and user.closed_at is None and bool(user.is_activated)
+
+
+def find_word_original(session: Session, attachment: Attachment) -> Part | None:
+    """Return the Word file whose PDF an e-mail carried, also if its sender attached the sealed PDF itself."""
+    if get_form(attachment) is Form.PDF:
+        return Part(attachment["sha256"], attachment["filename"], DOCX)
+    may_be_export = attachment["media_type"] == PDF and "form" not in attachment
+    source = find_source_of_pdf(session, attachment["sha256"]) if may_be_export else None
+    return Part(source.sha256, source.filename, DOCX) if source and source.media_type == DOCX else None
 
 
 def find_text_file(session: Session, row: HasIdentity) -> FileVersion | None:

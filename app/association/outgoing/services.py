@@ -17,7 +17,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
-from app.kernel.mail.attachments import Form, get_form, iter_parts
+from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import Clearance, OutboxMessage
 from app.kernel.mail.templating import OwnLines, find_secret_case, render_text
 from app.kernel.text.sensitive import personal_number_spans
@@ -98,7 +98,7 @@ def format_word_links(session: Session, message: OutboxMessage) -> str:
     links = [
         (part.filename, f"/brev/word/{key}/{number}")
         for number, (attachment, part) in numbered
-        if get_form(attachment) is Form.PDF
+        if queries.find_word_original(session, attachment)
     ]
     if not (links and queries.has_login(session, message.recipient)):
         return ""

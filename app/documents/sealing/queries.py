@@ -41,6 +41,13 @@ def find_export_by_sha256(session: Session, sha256: str) -> PdfExport | None:
     )
 
 
+def find_source_of_pdf(session: Session, sha256: str) -> FileVersion | None:
+    """Return the file that the archival PDF with this SHA-256 was made from."""
+    export = select(PdfExport).join(PdfExport.file_version).where(FileVersion.sha256 == sha256).order_by(PdfExport.id)
+    found = session.scalar(export.limit(1))
+    return found.source if found else None
+
+
 def list_versions_with(session: Session, sha256: str) -> Sequence[FileVersion]:
     """List the file versions with these bytes, oldest first."""
     statement = select(FileVersion).filter_by(sha256=sha256).order_by(FileVersion.id)

@@ -132,6 +132,12 @@ def _set_author(message: EmailMessage, author: Author) -> None:
         message["Reply-To"] = address
 
 
+def _add_postscript(body: str, postscript: str) -> str:
+    """Put it above the footer, which mail programs may hide."""
+    text, rule, footer = body.rpartition("\n--\n") if "\n--\n" in body else (body, "", "")
+    return f"{text.rstrip()}\n\n{postscript}\n{rule}{footer}"
+
+
 def build_message(
     row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None, postscript: str = ""
 ) -> EmailMessage:
@@ -147,7 +153,7 @@ def build_message(
     # Ask for no out-of-office replies: the first is RFC 3834's way, the second Exchange's.
     message["Auto-Submitted"] = "auto-generated"
     message["X-Auto-Response-Suppress"] = "OOF, AutoReply"
-    message.set_content(f"{row.body.rstrip()}\n\n{postscript}\n" if postscript else row.body)
+    message.set_content(_add_postscript(row.body, postscript) if postscript else row.body)
     if row.calendar:
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]

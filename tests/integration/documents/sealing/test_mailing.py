@@ -208,6 +208,13 @@ def test_the_register_shows_the_pdf_and_a_login_gives_the_word_file_until_it_is_
     assert reader_client.get(path).data == files.read_content(letter)
     assert as_user(other).get(path).status_code == 404
 
+    pdf = db_session.scalars(select(PdfExport)).one().file_version
+    direct = queue(db_session, mail.to_attachment(pdf), to=reader.email)
+    direct.body = "Hej\n\n--\nFot\n"
+    direct_path = f"/brev/word/{direct.message_id[1:37]}/1"
+    assert deliver()[0].get_body().get_content().endswith(f"{direct_path}\n\n--\nFot\n")
+    assert reader_client.get(direct_path).data == files.read_content(letter)
+
     page = f"/brev/diarium/{record.case_id}/{record.serial}/{letter.id}"
     assert page in office.get(f"/diarium/{record.case_id}").text
     assert "siv@example.se Bilaga: Beslut.pdf" in office.get(page).words
