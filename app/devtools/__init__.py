@@ -61,11 +61,12 @@ def demo_code() -> None:
 
 
 @click.command("bench")
-def run_bench() -> None:
-    """Benchmark pages and documents against their budgets; fails if one is missed."""
+@click.argument("parts", nargs=-1)
+def run_bench(parts: tuple[str, ...]) -> None:
+    """Benchmark pages and documents, or only PARTS, against their budgets; fails if one is missed."""
     from app.devtools.bench import report  # noqa: PLC0415 -- takes memory that no worker needs
 
-    report.main()
+    report.main(parts)
 
 
 def init_app(app: Flask, *, developer: bool) -> None:

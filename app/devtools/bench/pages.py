@@ -77,14 +77,18 @@ class Page:
         return f"{self.statements} statements, {self.size // 1024} kB"
 
 
-def measure(folder: Path, aged: Sequence[Installation]) -> Iterator[BenchRow]:
-    """Measure the pages of a large meeting, and each list in associations of one year and of twenty."""
+def measure_meeting(folder: Path) -> Iterator[BenchRow]:
+    """Measure the pages of a large meeting."""
     large = _build_installation(folder / "workspace")
     for (label, path), budget in ((WORKSPACE, budgets.WORKSPACE), (PAPERS, budgets.PAPERS)):
         [page] = measure_page(label, path, large)
         note = f"{page.note}; budget {budgets.STATEMENTS} statements"
         yield BenchRow(label, page.floor_ms, page.own_ms, budget, note, page.statements <= budgets.STATEMENTS)
     yield from measure_writing(folder)
+
+
+def measure_lists(aged: Sequence[Installation]) -> Iterator[BenchRow]:
+    """Measure each list in associations of one year and of twenty."""
     for label, path in (*LISTS, *SEARCHES):
         yield _build_growth_row(YEARS, *measure_page(label, path, *aged))
 

@@ -3,7 +3,8 @@
 import os
 import platform
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
+from functools import cache, partial
 from pathlib import Path
 
 import click
@@ -27,31 +28,62 @@ from app.devtools.bench import (
 
 LOG = ROOT / "docs/development/benchmarks.md"
 MEASURED = "## Pages and documents"
+CRAWL = "crawl"
 
 
-def main() -> None:
-    """Run all benchmarks and write the report."""
-    with tempfile.TemporaryDirectory() as folder:
-        aged = [pages.build_after_years(Path(folder) / f"aged-{count}", count) for count in (1, pages.YEARS)]
-        rows = [
-            *pages.measure(Path(folder), aged),
-            *pages.measure_years(Path(folder)),
-            *file_search.measure(Path(folder)),
-            importing.measure(Path(folder)),
-            *saving.measure(Path(folder) / "saving"),
-            pressing.measure(Path(folder) / "pressing"),
-            *start.measure(Path(folder) / "start"),
-            *documents.measure(),
-            packets.measure(Path(folder) / "packet"),
-            *pdf.measure(),
-            waiting.measure(Path(folder) / "waiting"),
-        ]
-        slowest_pages, faults = crawl.measure_all_pages(*aged)
-    write_report(LOG, rows, slowest_pages, faults)
+def main(names: Collection[str] = ()) -> None:
+    """Run the named parts, or all, and print each row as it is measured. Only a whole run rewrites the log."""
+    rows: list[BenchRow] = []
+    slowest_pages: list[BenchRow] = []
+    faults: list[str] = []
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        build_aged = cache(partial(_build_aged, folder))
+        parts = _map_parts(folder, build_aged)
+        if unknown := set(names) - {*parts, CRAWL}:
+            raise click.UsageError(f"No part {', '.join(sorted(unknown))}. There are: {', '.join([*parts, CRAWL])}.")
+        for part, measure in parts.items():
+            if not names or part in names:
+                rows += _echo_rows(measure())
+        if not names or CRAWL in names:
+            slowest_pages, faults = crawl.measure_all_pages(*build_aged())
+            _echo_rows(slowest_pages)
+    if names:
+        _fail_on_misses([*rows, *slowest_pages], faults)
+    else:
+        write_report(LOG, rows, slowest_pages, faults)
+
+
+def _build_aged(folder: Path) -> list[pages.Installation]:
+    return [pages.build_after_years(folder / f"aged-{count}", count) for count in (1, pages.YEARS)]
+
+
+def _map_parts(
+    folder: Path, build_aged: Callable[[], Sequence[pages.Installation]]
+) -> dict[str, Callable[[], Iterable[BenchRow]]]:
+    return {
+        "meeting": lambda: pages.measure_meeting(folder),
+        "lists": lambda: pages.measure_lists(build_aged()),
+        "year": lambda: pages.measure_years(folder),
+        "search": lambda: file_search.measure(folder),
+        "import": lambda: [importing.measure(folder)],
+        "saving": lambda: [*saving.measure(folder / "saving"), pressing.measure(folder / "pressing")],
+        "start": lambda: start.measure(folder / "start"),
+        "word": documents.measure,
+        "pdf": lambda: [packets.measure(folder / "packet"), *pdf.measure(), waiting.measure(folder / "waiting")],
+    }
+
+
+def _echo_rows(rows: Iterable[BenchRow]) -> list[BenchRow]:
+    echoed = []
+    for row in rows:
+        click.echo(row.line())
+        echoed.append(row)
+    return echoed
 
 
 def write_report(log: Path, rows: Sequence[BenchRow], slowest_pages: Sequence[BenchRow], faults: Sequence[str]) -> None:
-    """Print the tables and replace those of the log; then fail if a budget is missed or the crawl found a fault."""
+    """Replace the tables of the log; then fail if a budget is missed or the crawl found a fault."""
     machine = f"Python {platform.python_version()}, {platform.machine()}, {os.cpu_count()} cores"
     sections = (
         MEASURED,
@@ -62,10 +94,13 @@ def write_report(log: Path, rows: Sequence[BenchRow], slowest_pages: Sequence[Be
         _format_table(slowest_pages),
     )
     text = "\n\n".join(sections) + "\n"
-    click.echo(text)
     before, _, _ = log.read_text(encoding="utf-8").partition(MEASURED)
     log.write_text(before + text, encoding="utf-8")
-    if misses := [*(row.label for row in (*rows, *slowest_pages) if not row.is_within), *faults]:
+    _fail_on_misses([*rows, *slowest_pages], faults)
+
+
+def _fail_on_misses(rows: Sequence[BenchRow], faults: Sequence[str]) -> None:
+    if misses := [*(row.label for row in rows if not row.is_within), *faults]:
         raise click.ClickException(f"Over budget: {'; '.join(misses)}")
 
 

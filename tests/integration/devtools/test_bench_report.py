@@ -39,3 +39,8 @@ def test_a_miss_fails_the_command_after_the_figures_are_written(log, rows, slowe
         report.write_report(log, rows, slowest_pages, faults)
 
     assert "culprit" in log.read_text(encoding="utf-8")
+
+
+def test_an_unknown_part_is_refused_with_the_names_of_the_others():
+    with pytest.raises(click.UsageError, match=r"^No part sidor\. There are: meeting, .*, crawl\.$"):
+        report.main(["word", "sidor"])
