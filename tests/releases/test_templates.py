@@ -162,6 +162,11 @@ PREPARATION_FIELDS = {
                 "beslutsmeddelande": ["mottagare.kontaktperson"],
                 "overenskommelse": [*AGREEMENT_OPENING, *AGREEMENT_CLAUSES],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],
+                "ansokningsblankett": [
+                    "delar.fragor.korta.svar",
+                    "delar.fragor.lang.svar",
+                    *(f"delar.fragor.tabell{n}.rader.k{k}" for n in range(2, 6) for k in range(1, n + 1)),
+                ],
             }
             | SUMMONS_FIELDS
             | PREPARATION_FIELDS,

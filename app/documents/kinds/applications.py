@@ -125,7 +125,10 @@ _QUESTION: Mapping[str, Entry] = {
 
 
 def _blank_table(column_count: int) -> Rows:
-    rows = Rows("Tomma rader.", {"svar": handwritten("Plats att skriva på.")})
+    cells = {
+        f"k{n}": handwritten(f"Svaret i kolumn {n}, eller plats att skriva på.") for n in range(1, column_count + 1)
+    }
+    rows = Rows("Ifyllda och tomma rader.", {**cells, "svar": handwritten("Plats att skriva på, alltid tom.")})
     return Rows(
         f"En tabell med {column_count} kolumner att fylla i, eller ingen.",
         {**column_fields(column_count, "Rubriken"), "rader": rows},
@@ -150,9 +153,18 @@ ANSOKNINGSBLANKETT = DocumentKind(
                     {
                         "korta": Rows(
                             "Frågor med svaret i rutan bredvid.",
-                            {**_QUESTION, "val": lines("Alternativ att kryssa för.")},
+                            {
+                                **_QUESTION,
+                                "svar": handwritten("Svaret, eller plats att skriva på."),
+                                "val": Rows(
+                                    "Alternativ att kryssa för.",
+                                    {"text": expected("Alternativet."), "vald": Flag("Alternativet är valt.")},
+                                ),
+                            },
                         ),
-                        "lang": Rows("En fråga med svaret i rutan under, eller ingen.", _QUESTION),
+                        "lang": Rows(
+                            "En fråga med svaret i rutan under, eller ingen.", {**_QUESTION, "svar": prose("Svaret.")}
+                        ),
                         "rubrik": optional("Tabellens rubrik."),
                         "hjalp": optional("Hur tabellen fylls i."),
                         **{f"tabell{n}": _blank_table(n) for n in _BLANK_COLUMNS},

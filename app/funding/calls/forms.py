@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import Self
 
 from flask_wtf.file import FileField, FileRequired
-from wtforms import BooleanField, RadioField, SelectField
+from wtforms import BooleanField, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
@@ -22,6 +22,13 @@ class FilledInForm(Form):
         description="En Word-fil (.docx).",
         render_kw={"accept": ".docx"},
     )
+    preview = HiddenField()  # a page of 1.0.0 or earlier has none, and saves at once
+
+
+class FormChangesForm(Form):
+    """The changes that a Word form was shown to make."""
+
+    changes = HiddenField()
 
 
 class PresetChoiceForm(Form):

@@ -23,11 +23,11 @@ Letter = tuple[str, Marks]
 _NODE_TYPES = {"stycke": "paragraph", "mellanrubrik": "heading", "punkt": "point"}
 _KINDS = {node_type: kind for kind, node_type in _NODE_TYPES.items()}
 _FORMAT_KEYS = ("lank", "fet", "kursiv")  # in the order of Marks
-_PLAIN: Marks = ("", False, False)
+PLAIN: Marks = ("", False, False)
 _MAX_NUMBER = 9999
-_BREAK = "\u2028"  # a line break among letters; never stored
-_BREAK_WITH_SPACES = re.compile(rf"(?<!\s)\s*{_BREAK}\s*")
-_BETWEEN_NUMBERS = re.compile(rf"(?<=[0-9]){_BREAK}(?=[-–−+]? ?[0-9])")
+BREAK = "\u2028"  # a line break among letters; never stored
+_BREAK_WITH_SPACES = re.compile(rf"(?<!\s)\s*{BREAK}\s*")
+_BETWEEN_NUMBERS = re.compile(rf"(?<=[0-9]){BREAK}(?=[-–−+]? ?[0-9])")
 _SPACE, _NUMBER_SEPARATOR = " ", "; "  # 100 above 200 must not read 100 200
 _get_character, _get_marks = itemgetter(0), itemgetter(1)
 
@@ -57,7 +57,7 @@ def build_tree(blocks: Iterable[Block]) -> Node:
 
 def _build_node(block: Block) -> Node:
     kind = get_kind(block)
-    letters = _list_letters(block[kind], block.get("utseende", ()))
+    letters = list_letters(block[kind], block.get("utseende", ()))
     if "tabell" in block:
         rows = [
             {"type": "row", "content": [_build_cell(cell) for cell in _split(line, "\t")]}
@@ -72,16 +72,16 @@ def _build_node(block: Block) -> Node:
     return node
 
 
-def _list_letters(text: str, formats: Sequence[Block]) -> list[Letter]:
+def list_letters(text: str, formats: Sequence[Block]) -> list[Letter]:
     """Pair each character of the text with its link, bold and italic marks."""
-    columns: dict[str, list[Any]] = {key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)}
+    columns: dict[str, list[Any]] = {key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, PLAIN, strict=True)}
     for fmt in formats:
         span = slice(fmt["fran"], fmt["till"])
         for key in fmt.keys() & columns.keys():
             columns[key][span] = [fmt[key]] * len(text[span])
     letters = list(zip(text, zip(*columns.values(), strict=True), strict=True))
     for start, end in sorted(find_line_breaks(text, formats).items(), reverse=True):
-        letters[start:end] = [(_BREAK, letters[start][1])]
+        letters[start:end] = [(BREAK, letters[start][1])]
     return letters
 
 
@@ -108,8 +108,8 @@ def _build_text_node(node_type: str, letters: Iterable[Letter]) -> Node:
     for (link, bold, italic), run in groupby(letters, _get_marks):
         marks: list[Node] = [{"type": "link", "attrs": {"href": link}}] if link else []
         marks += [{"type": name} for name, is_on in (("bold", bold), ("italic", italic)) if is_on]
-        for text in filter(None, re.split(f"({_BREAK})", _join_text(run))):
-            inline: Node = {"type": "line_break"} if text == _BREAK else {"type": "text", "text": text}
+        for text in filter(None, re.split(f"({BREAK})", _join_text(run))):
+            inline: Node = {"type": "line_break"} if text == BREAK else {"type": "text", "text": text}
             runs.append(inline | ({"marks": marks} if marks else {}))
     return {"type": node_type, **({"content": runs} if runs else {})}
 
@@ -137,8 +137,8 @@ def _parse_node(node: Node) -> Block:
     if node["type"] == "table":
         letters = _join(map(_join_cells, _parse_rows(node)), "\n")
         head = {"rubrikrad": bool(node["attrs"]["head"])}
-        return _build_block("stycke", letters) | {"tabell": head}
-    block = _build_block(_KINDS[node["type"]], _parse_letters(node, node["type"]))
+        return build_block("stycke", letters) | {"tabell": head}
+    block = build_block(_KINDS[node["type"]], _parse_letters(node, node["type"]))
     return block | _parse_point(node["attrs"]) if "punkt" in block else block
 
 
@@ -160,7 +160,7 @@ def _join_cells(cells: Iterable[list[Letter]]) -> list[Letter]:
 
 
 def _join(parts: Iterable[list[Letter]], separator: str) -> list[Letter]:
-    return [letter for part in parts for letter in ((separator, _PLAIN), *part)][1:]
+    return [letter for part in parts for letter in ((separator, PLAIN), *part)][1:]
 
 
 def _parse_point(attrs: Node) -> Block:
@@ -180,9 +180,9 @@ def _parse_letters(node: Node, node_type: str) -> list[Letter]:
     letters: list[Letter] = []
     for run in _get_children(node, node_type):
         marks = _parse_marks(run.get("marks", ()))
-        letters += zip(_BREAK if run.get("type") == "line_break" else clean_inline(run["text"]), repeat(marks))
+        letters += zip(BREAK if run.get("type") == "line_break" else clean_inline(run["text"]), repeat(marks))
     for gap in reversed([*_BREAK_WITH_SPACES.finditer(_join_text(letters))]):
-        letters[gap.start() : gap.end()] = [letters[gap.start() + gap[0].index(_BREAK)]]
+        letters[gap.start() : gap.end()] = [letters[gap.start() + gap[0].index(BREAK)]]
     text = _join_text(letters)
     return letters[len(text) - len(text.lstrip()) : len(text.rstrip())]
 
@@ -197,7 +197,7 @@ def _parse_marks(marks: Iterable[Node]) -> Marks:
     return link or "", "bold" in by_type, "italic" in by_type
 
 
-def _build_block(kind: str, letters: Sequence[Letter]) -> Block:
+def build_block(kind: str, letters: Sequence[Letter]) -> Block:
     letters, breaks = _spell_out_breaks(letters)
     formats = sorted([*_list_formats(letters), *breaks], key=lambda fmt: fmt["fran"])
     text = _join_text(letters)
@@ -207,12 +207,12 @@ def _build_block(kind: str, letters: Sequence[Letter]) -> Block:
 def _spell_out_breaks(letters: Sequence[Letter]) -> tuple[Sequence[Letter], list[Block]]:
     """Return the letters with a separator for each line break, and the formats of those separators."""
     text = _join_text(letters)
-    if _BREAK not in text:
+    if BREAK not in text:
         return letters, []
     spelled: list[Letter] = []
     breaks = []
     for index, (character, marks) in enumerate(letters):
-        if character == _BREAK:
+        if character == BREAK:
             separator = _NUMBER_SEPARATOR if _BETWEEN_NUMBERS.match(text, index) else _SPACE
             breaks.append({"fran": len(spelled), "till": len(spelled) + len(separator), "radbrytning": True})
             spelled += zip(separator, repeat(marks))

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import re
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, islice
 
 from lxml import etree
 
@@ -42,6 +42,7 @@ class Paragraph:
     bold: bool = False
     heading: bool = False  # by its style
     in_text_box: bool = False
+    style: str = ""  # its name, in lower case
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,16 +78,22 @@ class Document:
     unread: tuple[str, ...]
 
 
-def read_document(archive: zipfile.ZipFile, *, mark_pages: bool = False) -> Document | None:
+def read_document(
+    archive: zipfile.ZipFile, *, mark_pages: bool = False, prepare: Callable[[etree._Element], None] | None = None
+) -> Document | None:
     """Read a Word file's body, margins and notes; return None if it is not a Word file.
 
-    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began.
+    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began. ``prepare`` may change the
+    body's XML before it is read.
     """
     names = sorted(archive.namelist())
     main = next((name for name in names if re.fullmatch(r"word/document\d*\.xml", name)), None)
     if main is None:
         return None
     reader, root = _Reader(archive), parse_part(archive, main)
+    if prepare:
+        prepare(root)
+    _join_paragraphs(root)
     for page_break in list(root.iter(f"{W}lastRenderedPageBreak")) if mark_pages else ():
         page_break.tag, page_break.text = f"{W}t", PAGE_MARK
 
@@ -98,6 +105,19 @@ def read_document(archive: zipfile.ZipFile, *, mark_pages: bool = False) -> Docu
     margins = read_parts(r"word/(header|footer)\d*\.xml")
     notes = read_parts(r"word/(foot|end)notes\.xml")
     return Document(body, margins, notes, tuple(_list_unread(root, notes)))
+
+
+def _join_paragraphs(root: etree._Element) -> None:
+    """Move the text before a paragraph mark that is tracked as deleted into the next paragraph."""
+    for mark in list(root.iter(f"{W}del", f"{W}moveFrom")):
+        holders = list(islice(mark.iterancestors(), 3))
+        if [holder.tag for holder in holders] != [f"{W}rPr", f"{W}pPr", f"{W}p"]:
+            continue
+        paragraph, following = holders[-1], next(holders[-1].itersiblings(f"{W}p", f"{W}tbl"), None)
+        has_text = any(map(_read_run, _iter_nearest(paragraph, f"{W}r")))
+        if has_text and following is not None and following.tag == f"{W}p":
+            start = 0 if following.find(f"{W}pPr") is None else 1
+            following[start:start] = [child for child in paragraph if child.tag != f"{W}pPr"]
 
 
 def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str]:
@@ -215,6 +235,7 @@ class _Reader:
             bold=bool(worded) and all(is_on("b", run) for run in worded),
             heading=any(name.startswith(("heading", "rubrik", "title")) for name in names),
             in_text_box=boxed,
+            style=names[0] if names else "",
         )
         for run in runs:
             for box in _iter_nearest(run, f"{W}txbxContent"):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from flask_wtf.file import FileField, FileRequired
 from wtforms import HiddenField
 
 from app.kernel.http.forms import Form, LongTextField
@@ -38,4 +39,15 @@ class RefusalForm(Form):
         plain="reason",
         limit=2000,
         description="Skälet sparas i historiken och skickas till kansliet.",
+    )
+
+
+class EditedMinutesForm(Form):
+    """Minutes that somebody has edited in Word."""
+
+    file = FileField(
+        "Ändrat protokoll",
+        [FileRequired("Välj den ändrade filen.")],
+        description="Filen som hämtades med Hämta som Word, sparad som .docx.",
+        render_kw={"accept": ".docx"},
     )

@@ -9,8 +9,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import REDACTED, append_only
-from app.kernel.database.db import Base
+from app.kernel.database.db import Base, enum_check
+from app.kernel.text.word_diff import TextPiece, diff_words
 from app.meetings.minutes.models import MinutesVersion, Paragraph
+from app.meetings.review.domain.word_edits import FIELD_LABELS, Target
 
 REMOVED_COMMENT = "(kommentaren är borttagen)"
 
@@ -20,6 +22,30 @@ def _signer_foreign_key(name: str, person: str = "person_id") -> ForeignKeyConst
     return ForeignKeyConstraint(
         ["minutes_version_id", person], ["signer.minutes_version_id", "signer.person_id"], name=f"fk_{name}_signer"
     )
+
+
+class WordEdit(Base):
+    """What a comment that came from a Word file adds: the words before and after, or the passage and its commenter."""
+
+    __tablename__ = "review_word_edit"
+    __table_args__ = (enum_check("target", Target),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    comment_id: Mapped[int] = mapped_column(ForeignKey("review_comment.id"), unique=True)
+    target: Mapped[Target]
+    old_text: Mapped[str] = mapped_column(info=holds.typed("Tidigare lydelse i en ändring från Word"))
+    new_text: Mapped[str] = mapped_column(info=holds.typed("Ny lydelse i en ändring från Word"))
+    author: Mapped[str] = mapped_column(info=holds.typed("Namn vid en kommentar från Word"))  # as the file says
+    fingerprint: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the same at every upload of the change
+    applied_at: Mapped[datetime | None]
+
+    @property
+    def is_remark(self) -> bool:
+        return self.target is Target.REMARK
+
+    @property
+    def difference(self) -> tuple[tuple[TextPiece, ...], tuple[TextPiece, ...]]:
+        return diff_words(self.old_text, self.new_text)
 
 
 class ReviewComment(Base):
@@ -55,6 +81,13 @@ class ReviewComment(Base):
     resolved_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
 
     version: Mapped[MinutesVersion | None] = relationship()
+    edit: Mapped[WordEdit | None] = relationship(lazy="joined", cascade="all, delete-orphan")
+
+    @property
+    def is_applicable(self) -> bool:
+        """Whether it is an open change from Word that can be put into its §."""
+        edit = self.edit
+        return bool(edit and edit.target in FIELD_LABELS and not edit.applied_at and self.paragraph_id and self.open)
 
     @property
     def version_label(self) -> str:

@@ -14,7 +14,7 @@ from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, Paragraph, Signer
+from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, OfficeElection, Paragraph, Signer
 from app.meetings.minutes.queries.frozen import is_version_of, select_current_signers
 from app.meetings.review import models
 from app.meetings.review.domain import ReadingRow, WaitingSigner
@@ -73,6 +73,17 @@ def _list_comments_where(session: Session, condition: ColumnElement[bool]) -> Se
     return session.scalars(
         statement.options(contains_eager(models.ReviewComment.version)).order_by(models.ReviewComment.id)
     ).all()
+
+
+def list_edit_fingerprints(session: Session, meeting_id: int) -> set[str]:
+    """Return the fingerprints of the changes from Word that a meeting's minutes have got."""
+    statement = select(models.WordEdit.fingerprint).join_from(models.WordEdit, models.ReviewComment)
+    return set(session.scalars(statement.where(models.ReviewComment.meeting_id == meeting_id)))
+
+
+def has_election(session: Session, paragraph_id: int) -> bool:
+    """Return whether a § has an att-sats that gives somebody a seat as chair or vice chair."""
+    return bool(session.scalar(select(exists().where(OfficeElection.paragraph_id == paragraph_id))))
 
 
 def list_draft_requests(session: Session, meeting_id: int) -> Sequence[models.DraftRequest]:

@@ -9,12 +9,15 @@ from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.services.taking_back import minutes_dropped
 from app.meetings.review import domain, routes, services
+from app.meetings.review.domain import word_edits
 from app.meetings.review.routes import drafts as draft_pages
+from app.meetings.review.routes import word_files
 from app.meetings.review.services import drafts, reminders
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
+    errors.register_messages(word_edits.SENTENCES)
     app.register_blueprint(routes.pages)
     minutes.unlocked.subscribe(services.notify_earlier_signers)
     minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from urllib.parse import urlsplit
 
 import docx
 import pytest
@@ -64,7 +65,9 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima.link("Läs in en ifylld blankett", "Läs in en ifylld blankett")
     fatima.field("Ifylld blankett").set_input_files(file)
     fatima.press("Läs in svaren")
-    fatima.link("Organisation: Organisationsnummer", "Organisation")
+    expect(fatima.page.get_by_text("Organisation: Organisationsnummer.")).to_be_visible()
+    fatima.press("Spara ändringarna")
+    fatima.goto(f"{urlsplit(draft).path}/del/organisation", "Organisation")
     answers = {**VAGEN_VIDARE, "initiative": VAGEN_VIDARE["initiative"] | {"ends_on": "2017-12-31"}}
     for page in list_sections(build_preset_form(FormPreset.SHORT))[:-1]:
         fill_page(fatima, page, answers[page.key])

@@ -55,13 +55,15 @@ def read_active_template(rows: AssetRows, kind: DocumentKind) -> bytes:
     return read_custom_template(rows, kind) or read_delivered_template(kind)
 
 
-def read_branded_template(rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
-    """Return the active template with the office's logotype and letterhead applied."""
+def read_branded_template(
+    rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value], *, as_delivered: bool = False
+) -> bytes:
+    """Return the active template, or the delivered one, with the office's logotype and letterhead applied."""
     association = context.get("forbund")
     name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
-    return letterhead.apply_branding(
-        read_active_template(rows, kind), read_delivered_template(kind), _load_branding(rows, name)
-    )
+    delivered = read_delivered_template(kind)
+    template = delivered if as_delivered else read_active_template(rows, kind)
+    return letterhead.apply_branding(template, delivered, _load_branding(rows, name))
 
 
 def _load_branding(rows: AssetRows, association_name: str) -> letterhead.Branding:

@@ -37,15 +37,16 @@ def render_document(
     properties: Properties | None = None,
     *,
     mark: marks.Mark | None = None,
+    as_delivered: bool = False,
 ) -> Rendered:
     """Render the kind's template; the same data, look and mark give the same bytes.
 
     Every Word file passes here, and is a draft made now unless ``mark`` says otherwise (ADR 80).
     A missing value becomes a visible gap in the document and a path in ``gaps``. ``properties``
-    defaults to the kind's own, dated now.
+    defaults to the kind's own, dated now. ``as_delivered`` passes over the office's own template.
     """
     properties = properties or kind.properties(context, clock.now())
-    docx = read_branded_template(queries.get_current_stationery(session), kind, context)
+    docx = read_branded_template(queries.get_current_stationery(session), kind, context, as_delivered=as_delivered)
     mark = mark or marks.mark_draft(clock.now())
     return render(
         docx, context, properties=properties, vocabulary=kind.vocabulary, mark=mark, read_picture=_read_picture

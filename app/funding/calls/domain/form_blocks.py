@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from lxml import etree
 
+from app.documents.word.stamps import Origin, read_origin
 from app.funding.calls.domain.word_form import Block, Notice, Unread
 from app.kernel.core.errors import DomainError
 from app.kernel.text import word_reader
@@ -42,6 +43,15 @@ def read_blocks(content: bytes) -> list[Block]:
     return [block for block in blocks if block]
 
 
+def read_file_origin(content: bytes) -> Origin:
+    """Return what a file that ``read_blocks`` could read says of its origin; nothing if that part is corrupt."""
+    try:
+        with open_archive(content) as archive:
+            return read_origin(archive)
+    except (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error):
+        return Origin("", "", "", "")
+
+
 def _read_table(table: word_reader.Table) -> list[list[str]]:
     return [["\n".join(_iter_lines(cell)) for cell in row] for row in table.rows if row]
 
@@ -52,4 +62,4 @@ def _iter_lines(cell: word_reader.Cell) -> Iterator[str]:
         if isinstance(block, word_reader.Table):
             yield from ("\t".join(row).replace("\n", " ") for row in _read_table(block))
         else:
-            yield f"- {block.text}" if block.text and block.is_list_item else block.text
+            yield f"- {block.text}" if block.text and (block.is_list_item or block.label == "-") else block.text

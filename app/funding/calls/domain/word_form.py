@@ -13,9 +13,13 @@ from typing import Any
 
 from app.funding.applications.domain import INHERITING, answers, budget, refusals, tailoring
 from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, FieldType, Section
+from app.funding.calls.domain import printed_answers
+from app.funding.calls.domain.printed_answers import PrintedRow
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing, unread
+from app.kernel.text.rewording import fold_line, measure_likeness, reword
+from app.kernel.text.stored_text import BLOCKS_SUFFIX, count_characters
 
 SENTENCES = {
     "paper.not_word": ("Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."),
@@ -23,6 +27,15 @@ SENTENCES = {
         "Filen har inte blankettens rubriker och frågor. Hämta den tomma blanketten och fyll i "
         "den, eller lägg filen som en bilaga."
     ),
+    "paper.other_document": (
+        "Filen är inte blanketten, och inget har lästs in. Välj ”Hämta blanketten med era svar” och gör "
+        "ändringarna i den filen."
+    ),
+    "paper.other_application": (
+        "Blanketten är hämtad från en annan ansökan, och inget har lästs in. Välj ”Hämta blanketten med era svar” "
+        "och gör ändringarna i den filen."
+    ),
+    "paper.changed": "Ansökan har ändrats sedan ändringarna visades, och inget är sparat. Läs in filen igen.",
     "paper.too_long": "{cause}",
     "paper.empty": "Blanketten är tom. Spara den när den är ifylld, och välj den sparade filen.",
 }
@@ -59,6 +72,7 @@ Block = str | Table | Notice | Unread
 
 _AMOUNT = Field("ore", "Belopp i kronor", FieldType.WHOLE)
 _KEYS = {"period", "year", "financier"}  # rows are put together by these: half of one is another
+_ALIKE = 0.3  # the share of common words that makes a text an edit of the earlier one
 _BUDGET_HELP = {
     "costs": "En rad för varje kostnad och år eller fas. Summor räknas ut när blanketten läses in.",
     "financing": "Egna medel, andra finansiärer och bidrag i annat än pengar.",
@@ -124,18 +138,49 @@ class FormImport:
     left: list[ImportNote] = field(default_factory=list)
 
 
+def map_answer_texts(pages: Sequence[Section], blocks: Iterable[Block]) -> dict[str, str]:
+    """Return what is written under each question that the file has, by "page.name", in a form for comparing."""
+    readers = {_normalise(page.title): _PageReader(page, [], {}, wanted=()) for page in pages}
+    reader = None
+    for block in blocks:
+        if isinstance(block, str):
+            reader = readers.get(_normalise(block), reader)
+        elif reader and not isinstance(block, Notice | Unread):
+            reader.read_table(block, ())
+    return {path: "\n".join(lines) for reader in readers.values() for path, lines in reader.lines.items()}
+
+
+def is_other_document(pages: Sequence[Section], blocks: Iterable[Block], texts: Collection[str]) -> bool:
+    """Say whether the long questions are headings and not boxes, as in the application's own Word file."""
+    long = {f"{page.key}.{each.name}": each for page in pages for each in page.fields if each.sort is FieldType.TEXT}
+    labels = {_normalise_label(question.label) for question in long.values()} - {
+        _normalise(page.title) for page in pages
+    }
+    return long.keys().isdisjoint(texts) and any(
+        isinstance(each, str) and _normalise(each) in labels for each in blocks
+    )
+
+
 def parse_filled_form(
-    pages: Sequence[Section], filled: Iterable[Block], *, blank: Iterable[Block], before: Content
+    pages: Sequence[Section],
+    filled: Iterable[Block],
+    *,
+    blank: Iterable[Block],
+    before: Content,
+    wanted: Collection[str] | None = None,
 ) -> FormImport:
     """Parse a filled-in form, and overlay its answers on those in ``before``.
 
-    ``blank`` is the empty form: text that it also has was not written by the applicant.
+    ``blank`` is the empty form: text that it also has was not written by the applicant. ``wanted`` limits the
+    reading to some questions, by "page.name"; one of those that is empty in the file loses its answer.
 
     Raises:
         DomainError: on ``file``: ``paper.not_the_form``, ``paper.empty``.
     """
     form_import = FormImport()
-    readers = {_normalise(page.title): _PageReader(page, form_import.left) for page in pages}
+    readers = {
+        _normalise(page.title): _PageReader(page, form_import.left, before.get(page.key, {}), wanted) for page in pages
+    }
     blank = list(blank)
     template_lines = {"", *readers, *map(_normalise, [*_iter_lines(blank), *_FORMER_HELP])}
     current_reader = None
@@ -154,9 +199,11 @@ def parse_filled_form(
     if not any(reader.recognised for reader in readers.values()):
         raise DomainError("paper.not_the_form", field="file")
     for reader in readers.values():
-        if answers := reader.overlay_on(before.get(reader.page.key, {})):
+        reader.clear_emptied()
+        if (answers := reader.overlay()) is not None:
             form_import.content[reader.page.key] = answers
-    if not form_import.content and not form_import.left:
+    is_written = any(lines for reader in readers.values() for lines in reader.lines.values())
+    if not (form_import.content or form_import.left or (is_written and wanted is not None)):
         raise DomainError("paper.empty", field="file")
     return form_import
 
@@ -181,12 +228,30 @@ class _PageReader:
 
     page: Section
     notes: list[ImportNote]
+    before: Answers
+    wanted: Collection[str] | None
     answers: dict[str, Any] = field(default_factory=dict)
+    # What is written under each question, by "page.name".
+    lines: dict[str, list[str]] = field(default_factory=dict)
     # The file has at least one of this page's questions.
     recognised: bool = False
 
     def add_note(self, where: str, why: str) -> None:
         self.notes.append(ImportNote(self.page.key, f"{self.page.title}: {where}", why))
+
+    def _keep_lines(self, question: Field, lines: Iterable[str]) -> bool:
+        """Keep what is written under a question, and say whether it is to be read."""
+        path = f"{self.page.key}.{question.name}"
+        untouched = {_normalise(f"{_BOX} {label}") for label in (question.choices or {}).values()}
+        written = (line for line in lines if _normalise(line).strip("-") and _normalise(line) not in untouched)
+        self.lines.setdefault(path, []).extend(map(fold_line, written))
+        return self.wanted is None or path in self.wanted
+
+    def clear_emptied(self) -> None:
+        for question in self.page.fields:
+            path = f"{self.page.key}.{question.name}"
+            if path in (self.wanted or ()) and self.lines.get(path) == []:
+                self.answers[question.name] = None
 
     def read_table(self, table: Table, template_lines: Collection[str]) -> None:
         """Read the answers in one table: rows under headings, or question and answer pairs."""
@@ -198,7 +263,7 @@ class _PageReader:
         if len(headings) == 1:  # the question above its answer
             table = [[cell for row in table for cell in row]]
         for label, *cells in table:
-            self._read_answer(label, "\n".join(cells).strip(), template_lines)
+            self._read_answer(label, "\n".join(cells).strip(" \n"), template_lines)
 
     def _read_answer(self, label: str, text: str, template_lines: Collection[str]) -> None:
         """Store one question's answer, noting stray, unticked or duplicate text."""
@@ -212,6 +277,8 @@ class _PageReader:
             lines = label.strip().splitlines()[1 if question else 0 :]
             if applicant_text := _quote_applicant_text(lines, template_lines):
                 self.add_note(applicant_text, "Texten står i frågans ruta, inte i svarsrutan.")
+        if question and not self._keep_lines(question, text.splitlines()):
+            return
         if question and question.choices:
             unticked = [line for line in text.splitlines() if line not in marked]
             expected_lines = {
@@ -227,13 +294,33 @@ class _PageReader:
         elif question.name in self.answers:
             self.add_note(question.label, "Frågan är besvarad två gånger. Det första svaret är med.")
         else:
-            self.answers |= self._parse_value(question, text, question.label)
+            self.answers |= self._reword(question, text) or self._parse_value(question, text.strip(), question.label)
+
+    def _reword(self, question: Field, text: str) -> dict[str, Any]:
+        """Return an edited running text with the look that it has in Klubba; {} for any other answer."""
+        if question.sort is not FieldType.TEXT or question.is_list:
+            return {}
+        earlier = printed_answers.read_running_text(question, self.before)
+        shares_line = not set(map(fold_line, earlier.split("\n"))).isdisjoint(
+            filter(None, map(fold_line, text.split("\n")))
+        )
+        if not shares_line and measure_likeness(earlier, text) < _ALIKE:
+            return {}
+        reworded = reword(earlier, text.splitlines())
+        return {question.name: reworded} if count_characters(reworded) <= question.limit else {}
 
     def _read_rows(self, question: Field, rows: Table) -> None:
         """Store a table's rows, skipping empty ones and the budget's sum rows."""
         self.recognised = True
+        if not self._keep_lines(question, map(_fold_row, rows)):
+            return
+        printed = {_fold_row(row.cells): row for row in printed_answers.list_printed_rows(question, self.before)}
+        edited = [printed[text] for text in printed if text not in set(map(_fold_row, rows))]
         for number, cells in enumerate(rows, start=1):
             where = f"{question.label}, rad {number}"
+            if unchanged := printed.get(_fold_row(cells)):
+                self.answers.setdefault(question.name, []).append(unchanged.values)
+                continue
             if self.page.key == BUDGET and _SUM.match(_normalise(" ".join(cells))):
                 row_description = f"{_quote(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
                 if not re.search(r"\d", cells[-1]):
@@ -242,18 +329,27 @@ class _PageReader:
                     self.add_note(where, f"{row_description} är en summa av raderna ovanför, och är inte med.")
                     continue
                 where = f"{where}, {row_description}"
-            if "".join(cells).strip() and (row := self._parse_row(question.fields, cells, where)):
+            if "".join(cells).strip() and (row := self._parse_row(question.fields, cells, where, edited)):
                 self.answers.setdefault(question.name, []).append(row)
 
-    def _parse_row(self, columns: Sequence[Field], cells: Sequence[str], where: str) -> dict[str, Any]:
-        """Parse a row; empty, with a note, if it is misshapen or a partial budget row."""
+    def _parse_row(
+        self, columns: Sequence[Field], cells: Sequence[str], where: str, edited: Sequence[PrintedRow]
+    ) -> dict[str, Any]:
+        """Parse a row; empty, with a note, if it is misshapen or a partial budget row.
+
+        A cell that reads as in one of the ``edited`` rows keeps its stored value.
+        """
         is_budget = self.page.key == BUDGET
         if len(cells) != len(columns):
             self.add_note(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
             return {}
         row: dict[str, Any] = {}
-        for column, cell in zip(columns, cells, strict=True):
-            row |= self._parse_value(column, cell.strip(), f"{where}, {column.label}")
+        for index, (column, cell) in enumerate(zip(columns, cells, strict=True)):
+            same = (each.values for each in edited if cell.strip() and fold_line(each.cells[index]) == fold_line(cell))
+            if earlier := next(same, None):
+                row[column.name] = earlier[column.name]
+            else:
+                row |= self._parse_value(column, cell.strip(), f"{where}, {column.label}")
         if is_budget and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
             row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
         missing_labels = [
@@ -297,12 +393,19 @@ class _PageReader:
                 self.add_note(where, f"{guess} Ändra svaret om det är fel.")
         return {} if value is None else {question.name: value}
 
-    def overlay_on(self, before: Answers) -> dict[str, Any] | None:
+    def overlay(self) -> dict[str, Any] | None:
         """Overlay the parsed answers on the earlier ones, dropping any that cause errors."""
         if not self.answers:
             return None
-        parsed = self.answers | (_pivot_costs(self.answers["costs"]) if "costs" in self.answers else {})
-        merged, errors = answers.parse_answers(self.page, {**before, **parsed}, answers.list_personal_numbers(before))
+        before = {
+            name: value for name, value in self.before.items() if name.removesuffix(BLOCKS_SUFFIX) not in self.answers
+        }
+        parsed = self.answers | (
+            _pivot_costs(self.answers["costs"] or (), self.before) if "costs" in self.answers else {}
+        )
+        merged, errors = answers.parse_answers(
+            self.page, {**before, **parsed}, answers.list_personal_numbers(self.before)
+        )
         if not errors:
             return merged
         name = "costs" if errors[0].path[0] == "periods" else str(errors[0].path[0])
@@ -311,7 +414,7 @@ class _PageReader:
             return None
         self.add_note(next(question.label for question in self.page.fields if question.name == name), errors[0].text)
         del self.answers[name]
-        return self.overlay_on(before)
+        return self.overlay()
 
 
 def _is_subtotal(amount: str, above: Sequence[Answers]) -> bool:
@@ -320,19 +423,31 @@ def _is_subtotal(amount: str, above: Sequence[Answers]) -> bool:
         ore = parsing.parse_ore(amount)
     except parsing.ParseError:
         return False
+    above = [row for row in above if "ore" in row]
     groups = sum_by_key(((column, row[column]), row["ore"]) for row in above for column in row.keys() - {"ore"})
     return ore in {0, *accumulate(row["ore"] for row in reversed(above)), *groups.values()}
 
 
-def _pivot_costs(rows: Sequence[Answers]) -> dict[str, Any]:
-    """Pivot rows of one amount each into budget costs with a column per period."""
+def _fold_row(cells: Iterable[str]) -> str:
+    return "\t".join(" ".join(cleaning.fold_for_search(cell).split()) for cell in cells)
+
+
+def _pivot_costs(rows: Sequence[Answers], before: Answers) -> dict[str, Any]:
+    """Pivot rows of one amount each into budget costs with a column per period.
+
+    The earlier periods keep their order, and one that had no amount, and so no row, stays.
+    """
     costs: dict[tuple[str, str, str], dict[str, int]] = {}
     for row in rows:
         cost_key = (row["category"], row.get("text", ""), budget.parse_financier(row.get("financier", "")))
         amounts = costs.setdefault(cost_key, {})
-        amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
+        if "ore" in row:
+            amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
+    periods = list(dict.fromkeys(row["period"] for row in rows if "ore" in row))
+    printed = {period for cost in before.get("costs", ()) for period in cost["amounts"]}
+    kept = [period for period in before.get("periods", ()) if period in periods or period not in printed]
     return {
-        "periods": list(dict.fromkeys(row["period"] for row in rows)),
+        "periods": kept if set(periods) <= set(kept) else periods,
         "costs": [
             {"category": category, "text": text, "financier": payer, "amounts": amounts}
             for (category, text, payer), amounts in costs.items()

@@ -1,6 +1,8 @@
 """A call's questions as page, Word and PDF, and the import of a filled-in Word form."""
 
-from flask import flash, render_template
+from functools import partial
+
+from flask import flash, render_template, request
 
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Call
@@ -17,14 +19,17 @@ from app.funding.applications.routes import (
 )
 from app.funding.calls import queries
 from app.funding.calls.documents import build_blank_form_context
-from app.funding.calls.forms import FilledInForm
+from app.funding.calls.forms import FilledInForm, FormChangesForm
 from app.funding.calls.routes import questions
 from app.funding.calls.routes.calls import funding
+from app.funding.calls.services import filled_form
 from app.funding.calls.services import word_form as services
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import current_actor, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
+
+_SAVED = "Blanketten är inläst. Läs igenom svaren innan ansökan skickas in."
 
 
 def _get_readable_call(call_id: int) -> Call:
@@ -82,26 +87,63 @@ def blank(application_id: int) -> ViewResponse:
     return download_word_file(services.render_blank_form(db.session(), application.form, application.call))
 
 
+@pages.get(f"{ONE}/blankett-med-svar.docx")
+@requires(WRITE_APPLICATION)
+def filled(application_id: int) -> ViewResponse:
+    """Download the Word form with the draft's present answers."""
+    return download_word_file(filled_form.render_filled_form(db.session(), _get_new_draft_or_404(application_id)))
+
+
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def bring_in(application_id: int) -> ViewResponse:
-    """Import a filled-in Word form into a draft, and list what was skipped."""
-    application, form, notes = _get_new_draft_or_404(application_id), FilledInForm(), []
-    if form.validate_on_submit() and (
-        form_import := form.run_for_result(
-            services.import_filled_form,
-            actor=require_actor(),
-            application_id=application_id,
-            filename=form.file.data.filename or "",
-            content=form.file.data.read(),
-        )
+    """Show what a filled-in Word form would change in a draft, and what it has that cannot be read."""
+    application, form = _get_new_draft_or_404(application_id), FilledInForm()
+    is_preview = bool(form.preview.data)
+    form.preview.data = "y"
+    reading = form.validate_on_submit() and form.run_for_result(
+        filled_form.read_filled_form if is_preview else partial(filled_form.import_filled_form, actor=require_actor()),
+        application_id=application_id,
+        filename=form.file.data.filename or "",
+        content=form.file.data.read(),
+    )
+    if not reading:
+        return form.render("funding/calls/bring_in.html", application=application, left=[], is_saved=False)
+    if not reading.left and not is_preview:
+        return redirect_to_page("applications.check", application_id, _SAVED)
+    if not reading.left and not reading.changes:
+        return redirect_to_page("applications.bring_in", application_id, "Blanketten ändrar inget i ansökan.")
+    # Shown at once and kept nowhere, since it may quote a personnummer.
+    notes = [
+        {"href": build_section_url(application_id, note.key), "text": note.where, "note": note.why}
+        for note in reading.left
+    ]
+    if not is_preview or not reading.changes:
+        return form.render("funding/calls/bring_in.html", application=application, left=notes, is_saved=not is_preview)
+    packed = filled_form.pack_changes(application_id, reading.changes)
+    return render_template(
+        "funding/calls/form_changes.html",
+        application=application,
+        form=FormChangesForm(formdata=None, changes=packed),
+        changes=reading.changes,
+        is_stamped=reading.is_stamped,
+        left=notes,
+    )
+
+
+@pages.post(f"{ONE}/blankett/spara")
+@requires(WRITE_APPLICATION)
+def save_form_changes(application_id: int) -> ViewResponse:
+    """Save the changes that were shown."""
+    _get_new_draft_or_404(application_id)
+    form = FormChangesForm()
+    if form.validate_on_submit() and form.run_service(
+        filled_form.save_shown_changes,
+        actor=require_actor(),
+        application_id=application_id,
+        packed=form.changes.data or "",
+        replacing=request.form.getlist("replace"),
     ):
-        if not form_import.left:
-            message = "Blanketten är inläst. Läs igenom svaren innan ansökan skickas in."
-            return redirect_to_page("applications.check", application_id, message)
-        # Shown at once and kept nowhere, since it may quote a personnummer.
-        notes = [
-            {"href": build_section_url(application_id, note.key), "text": note.where, "note": note.why}
-            for note in form_import.left
-        ]
-    return form.render("funding/calls/bring_in.html", application=application, left=notes)
+        return redirect_to_page("applications.check", application_id, _SAVED)
+    form.flash_errors()
+    return redirect_to("applications.bring_in", application_id=application_id)

@@ -15,6 +15,7 @@ from app.association.organisation.domain import Charter
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.kernel.core import clock
+from app.kernel.core.actor import is_office
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -33,6 +34,7 @@ from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
 from app.meetings.minutes.queries.treatments import list_confirmations
 from app.meetings.minutes.services import access, attestation, freezing
+from app.meetings.review.services.word_files import stamp_draft
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -61,6 +63,8 @@ def read(day: date) -> ViewResponse:
         may_freeze=version is None and actor.may(policies.FREEZE_MINUTES, meeting),
         may_extract=meeting.state in terms.ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting),
         attested=meeting.state in terms.ATTESTED,
+        may_return=version is None
+        or (bool(version.waiting) and (is_office(actor, None) or version.is_signer(actor.person_id))),
         signs=version is not None and version.waits_for(actor.person_id),
         notes=_map_notes_by_number(meeting) if version else {},
         immediate=_list_immediate_numbers(meeting, context),
@@ -104,7 +108,8 @@ def word(day: date) -> ViewResponse:
         file = access.get_display_file(session, version)
         return download(files.read_content(file), filename=file.filename, media_type=domain.DOCX)
     draft_file = freezing.render_minutes(session, meeting.day, None)
-    return download(draft_file.rendered.content, filename=draft_file.filename, media_type=domain.DOCX)
+    content = stamp_draft(session, meeting, draft_file.rendered.content)
+    return download(content, filename=draft_file.filename, media_type=domain.DOCX)
 
 
 @routes.pages.get("/beslut")

@@ -244,6 +244,8 @@ def _render_review_page(
         ready=actor.person_id in ready_ids,
         signed=version.signature_of(actor.person_id) is not None,
         writes=actor.may(WRITE_MINUTES, version.meeting),
+        is_locked=version.meeting.state is MeetingState.FROZEN,
+        may_fetch=actor.may(READ_MINUTES, version.meeting),
         attests=actor.may(ATTEST_MINUTES, version) and is_signer,
         rows=_build_signer_rows(version, readings, ready_ids),
         dates=minutes.get_attestation_dates(session, version.meeting_id),

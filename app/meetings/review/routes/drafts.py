@@ -19,7 +19,7 @@ from app.kernel.text.swedish import join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.routes import get_meeting_for_minutes
 from app.meetings.minutes.services.access import build_current_context
 from app.meetings.review import domain, queries
@@ -152,6 +152,8 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
         beside=beside,
         comment_url=url_for("review.comment_on_draft", day=meeting.day),
         writes=may_write,
+        is_locked=False,
+        may_fetch=actor.may(READ_MINUTES, meeting),
         requests=requests,
         own_request=next((row for row in requests if row.person_id == actor.person_id), None),
         send_check=check_before_send(session, chair_ids, with_entry_links=True) if may_send else None,

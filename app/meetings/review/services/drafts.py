@@ -115,6 +115,7 @@ def remove_comment(session: Session, *, actor: Actor, meeting: Meeting, comment_
         raise NotFound
     act = erasure.record_withdrawal(session, actor.name, f"kommentar {comment.id}")
     erasure.overwrite(session, act, comment, text=REMOVED_COMMENT)
+    comment.edit = None
     erasure.request_compaction(session)
     if comment.open:
         comment.resolved_at, comment.resolved_by = clock.now(), actor.name

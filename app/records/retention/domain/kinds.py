@@ -71,7 +71,7 @@ KINDS = (
         (
             *("meeting", "attendance", "attendance_change", "non_participation", "motion_mover"),
             *("vote", "dissent", "statement", "signer", "attestation", "signing_request"),
-            *("review_reading", "review_mark", "review_comment", "review_draft_request"),
+            *("review_reading", "review_mark", "review_comment", "review_word_edit", "review_draft_request"),
             *("review_refusal", "review_reminder", "correction", "signed_ruling", "commission"),
             *("correction_proposal", "correction_signature", "exposure"),
             *("office_election", "recusal_release", "left_mark", "note_confirmation", "paper_check"),

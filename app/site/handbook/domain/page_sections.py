@@ -245,6 +245,7 @@ PAGE_SECTIONS = {
     "results.index": "rapporter#granska-en-rapport",
     "retention": "allmanna-handlingar#gallra-efter-fristerna",
     "review": "ledamot#justera-protokollet",
+    "review.read_word": "protokoll#läs-in-ändringar-från-word",
     "review.draft": "ledamot#läs-och-kommentera-utkastet",
     "saved_mail": "post#diarieför-ett-e-postmeddelande",
     "saved_mail.show": "post#läs-ett-meddelande-och-använd-bilagorna",

@@ -99,8 +99,10 @@ def _write_cell(cell, question, value):
 
 
 def upload_word_form(browser, application, content, name="blankett.docx"):
+    """Post the file as the page of 1.0.0 did, which saves at once."""
     url = f"/ansokningar/{application.id}/blankett"
     data = {**browser.get(url).form(), "file": (BytesIO(content), name)}
+    del data["preview"]
     return browser.post(url, data=data, content_type="multipart/form-data")
 
 

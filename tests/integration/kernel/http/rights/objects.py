@@ -361,6 +361,8 @@ BY_ENDPOINT = {
         f"SELECT held_on AS day, x.id AS comment_id FROM review_comment x {_IN_MEETING} "
         "WHERE minutes_version_id IS NULL"
     ),
+    "review.apply": _COMMENTS,
+    "review.open_field": _COMMENTS,
     "review.reopen": _COMMENTS,
     "review.resolve": _COMMENTS,
     "saved_mail.propose": query(

@@ -1,0 +1,200 @@
+"""The Word form with a draft's answers: handing it out, and reading it back (ADR 82)."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from hashlib import sha256
+from itertools import groupby
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import domain
+from app.documents.files import services as files
+from app.documents.files.services import RenderedFile
+from app.documents.kinds import ANSOKAN, ANSOKNINGSBLANKETT
+from app.documents.word import Rendered
+from app.documents.word.stamps import Stamper, add_stamp
+from app.funding.applications import queries as application_queries
+from app.funding.applications import services
+from app.funding.applications.domain.form import Answers, Content, Section
+from app.funding.applying.queries import list_municipality_names
+from app.funding.applying.services.drafts import save_section
+from app.funding.calls import documents
+from app.funding.calls.domain import printed_answers, word_form
+from app.funding.calls.domain.form_blocks import read_blocks, read_file_origin
+from app.funding.calls.domain.printed_answers import AnswerChange, NewAnswer
+from app.funding.calls.domain.word_form import ImportNote
+from app.funding.calls.services.word_form import render_blank_form
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+
+if TYPE_CHECKING:
+    from app.funding.applications.models import Application
+
+_ANSWER_FIELDS = ("korta.svar", "lang.svar.stycke", *(f"tabell{n}.rader.k{n}" for n in range(2, 6)))
+
+
+def _get_stamper(purpose: str = "application form") -> Stamper:
+    return Stamper(settings().secret_key, purpose)
+
+
+def _load_content(session: Session, application: Application) -> Content:
+    rows = application_queries.map_section_rows_by_key(session, application.id)
+    return {"initiative": {"kind": str(application.kind)}} | {key: row.content for key, row in rows.items()}
+
+
+def _list_pages(session: Session, application: Application, content: Content) -> Sequence[Section]:
+    places = [*list_municipality_names(session, clock.today())]
+    chosen = content["initiative"].get("municipalities", ()) if places else ()
+    return word_form.list_printed_pages(application.form, [*places, *chosen])
+
+
+def _render(session: Session, application: Application, pages: Sequence[Section], content: Content) -> Rendered:
+    """Render the form with the answers; from the delivered template if the office's own has no place for them."""
+    context = documents.build_filled_form_context(session, application.form, application.call, pages, content)
+    lacks_answers = any(
+        files.is_field_omitted(session, ANSOKNINGSBLANKETT, f"delar.fragor.{name}") for name in _ANSWER_FIELDS
+    )
+    return files.render_document(session, ANSOKNINGSBLANKETT, context, as_delivered=lacks_answers)
+
+
+def render_filled_form(session: Session, application: Application) -> RenderedFile:
+    """Render the form with the present answers, and stamp it with a hash of each."""
+    content, stamper = _load_content(session, application), _get_stamper()
+    pages = _list_pages(session, application, content)
+    rendered = _render(session, application, pages, content)
+    texts = word_form.map_answer_texts(pages, read_blocks(rendered.content))
+    stamp = stamper.pack([application.id, {path: stamper.hash_text(text) for path, text in texts.items()}])
+    stamped = add_stamp(rendered.content, stamp)
+    filename = f"Blankett {domain.clean_filename_part(application.name or 'med svar')}.docx"
+    return RenderedFile(filename, replace(rendered, content=stamped, sha256=sha256(stamped).hexdigest()))
+
+
+@dataclass(frozen=True, slots=True)
+class FormReading:
+    """What a file would change, and what it has that was skipped or guessed."""
+
+    changes: Sequence[AnswerChange]
+    left: Sequence[ImportNote]
+    is_stamped: bool
+
+
+def read_filled_form(session: Session, *, application_id: int, filename: str, content: bytes) -> FormReading:
+    """Return what a filled-in Word form would change, and save nothing.
+
+    Only answers that were changed in the file are read. An empty box removes an answer only if the file was
+    fetched with one there. The file is not kept: it may hold a personnummer (rule F4).
+
+    Raises:
+        DomainError: on ``file`` when it is not this application's form.
+    """
+    if files.validate_upload(filename, content) != domain.DOCX:
+        raise DomainError("paper.not_word", field="file")
+    blocks, origin, stamper = read_blocks(content), read_file_origin(content), _get_stamper()
+    application = application_queries.get_application_for_update(session, application_id)
+    before = _load_content(session, application)
+    pages = _list_pages(session, application, before)
+    texts = word_form.map_answer_texts(pages, blocks)
+    if origin.keywords.startswith(", ".join(ANSOKAN.about.keywords[:2])) or word_form.is_other_document(
+        pages, blocks, texts
+    ):
+        raise DomainError("paper.other_document", field="file")
+    stamped_id, fetched = stamper.unpack(origin.stamp) or (application_id, None)
+    if stamped_id != application_id:
+        raise DomainError("paper.other_application", field="file")
+    present = word_form.map_answer_texts(pages, read_blocks(_render(session, application, pages, before).content))
+    wanted = {path for path, text in texts.items() if text != present.get(path, "")}
+    if fetched is None:
+        wanted = {path for path in wanted if texts[path]}
+        has_lost_stamp = documents.FILLED_INSTRUCTION in blocks
+        disputed = {path for path in wanted if has_lost_stamp and present.get(path)}
+    else:
+        wanted = {path for path in wanted if stamper.hash_text(texts[path]) != fetched.get(path)}
+        disputed = {path for path in wanted if stamper.hash_text(present.get(path, "")) != fetched.get(path)}
+    blank = [
+        *read_blocks(render_blank_form(session, application.form, application.call).rendered.content),
+        *read_blocks(_render(session, application, pages, {}).content),
+    ]
+    parsed = word_form.parse_filled_form(pages, blocks, blank=blank, before=before, wanted=wanted)
+    changes = list(_iter_changes(pages, before, parsed.content, wanted, disputed))
+    return FormReading(changes, parsed.left, is_stamped=fetched is not None)
+
+
+def _iter_changes(
+    pages: Sequence[Section], before: Content, after: Content, wanted: Collection[str], disputed: Collection[str]
+) -> Iterator[AnswerChange]:
+    for page in (page for page in pages if page.key in after):
+        old, new = before.get(page.key, {}), after[page.key]
+        for question in page.fields:
+            path, values = f"{page.key}.{question.name}", printed_answers.pick_values(question.name, new)
+            if path in wanted and values != printed_answers.pick_values(question.name, old):
+                yield AnswerChange(
+                    NewAnswer(page.key, question.name, values, _hash_answer(question.name, old), path in disputed),
+                    ": ".join(dict.fromkeys([page.title, question.label])),
+                    printed_answers.describe_answer(question, old),
+                    printed_answers.describe_answer(question, new),
+                )
+
+
+def _hash_answer(name: str, answers: Answers) -> str:
+    return _get_stamper().hash_text(json.dumps(printed_answers.pick_values(name, answers), sort_keys=True))
+
+
+def pack_changes(application_id: int, changes: Sequence[AnswerChange]) -> str:
+    """Return the changes as a signed text, which the page carries until they are saved."""
+    return _get_stamper(f"changes of application {application_id}").pack([change.answer for change in changes])
+
+
+def save_shown_changes(
+    session: Session, *, actor: Actor, application_id: int, packed: str, replacing: Collection[str]
+) -> None:
+    """Save the changes that were shown. A disputed one is saved only if its path is in ``replacing``.
+
+    Raises:
+        DomainError: ``paper.changed`` if one of those answers has been changed since; as ``save_section``.
+    """
+    shown = _get_stamper(f"changes of application {application_id}").unpack(packed)
+    if shown is None:
+        raise DomainError("paper.changed")
+    answers = (NewAnswer(*each) for each in shown)
+    _save(session, actor, application_id, [each for each in answers if not each.is_disputed or each.path in replacing])
+
+
+def import_filled_form(
+    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes
+) -> FormReading:
+    """Read a form and save it at once, except for the answers that are disputed; those get a note."""
+    reading = read_filled_form(session, application_id=application_id, filename=filename, content=content)
+    _save(session, actor, application_id, [each.answer for each in reading.changes if not each.answer.is_disputed])
+    why = "Svaret kan ha ändrats i Klubba efter att blanketten hämtades, och står kvar."
+    kept = [ImportNote(each.answer.key, each.label, why) for each in reading.changes if each.answer.is_disputed]
+    return replace(reading, left=[*reading.left, *kept])
+
+
+def _save(session: Session, actor: Actor, application_id: int, answers: Sequence[NewAnswer]) -> None:
+    """Save answers, each only over the one that it was compared with. A second time changes nothing."""
+    application = application_queries.get_application_for_update(session, application_id)
+    before = _load_content(session, application)
+    rows = application_queries.map_section_rows_by_key(session, application_id)
+    answers = [
+        each for each in answers if each.values != printed_answers.pick_values(each.name, before.get(each.key, {}))
+    ]
+    if any(each.replaced != _hash_answer(each.name, before.get(each.key, {})) for each in answers):
+        raise DomainError("paper.changed")
+    for key, of_page in groupby(answers, lambda each: each.key):
+        merged = {**before.get(key, {}), **{name: value for each in of_page for name, value in each.values.items()}}
+        save_section(
+            session,
+            actor=actor,
+            application_id=application_id,
+            key=key,
+            version=rows[key].version_id if key in rows else 0,
+            content={name: value for name, value in merged.items() if value is not None},
+        )
+    if answers:
+        services.record_audit(session, actor, application, "form_brought_in", "läste in en ifylld blankett")

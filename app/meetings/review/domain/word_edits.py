@@ -1,0 +1,324 @@
+"""What was changed in a Word copy of the minutes, § by §, and how a change is put into its field (ADR 82). Pure."""
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from difflib import SequenceMatcher
+from enum import StrEnum
+from itertools import groupby
+
+from app.documents.word.returned import Line
+from app.kernel.text.rewording import ITEM, Pair, fold_line, measure_likeness, pair_lines
+from app.meetings.review.domain import word_layout
+from app.meetings.review.domain.word_layout import COVER, Keys, Layout, Section
+
+SENTENCES = {
+    "review.not_word": (
+        "Bara Word-filer (.docx) kan läsas in. Spara filen i det formatet, eller skriv kommentarer vid paragraferna."
+    ),
+    "review.other_file": (
+        "Filen går inte att känna igen som det här protokollet, och inget har lästs in. Välj ”Hämta som Word” och "
+        "gör ändringarna i den filen, eller skriv kommentarer vid paragraferna."
+    ),
+    "review.attested": "Protokollet är justerat och kan inte ändras. Ett skrivfel rättas under Rättelser.",
+    "review.locked": "Protokollet är låst. Lås upp det under Justering, och för sedan in ändringen.",
+    "review.not_applicable": "Den här kommentaren kan inte föras in i texten. Ändra i paragrafen.",
+    "review.text_changed": "Texten har ändrats sedan filen lästes in, så ändringen är inte införd. Ändra i paragrafen.",
+}
+
+
+class Target(StrEnum):
+    """The field that a change can be put into, or else where the secretary is led."""
+
+    HEADING = "heading"
+    BACKGROUND = "background"
+    NOTES = "notes"
+    DISPATCH = "dispatch_to"
+    CLAUSE = "clause"
+    PARAGRAPH = "paragraph"
+    ATTENDANCE = "attendance"
+    REMARK = "remark"  # a comment in Word's margin
+
+
+FIELD_LABELS = {
+    Target.HEADING: "Rubrik",
+    Target.BACKGROUND: "Bakgrund",
+    Target.NOTES: "Anteckningar",
+    Target.DISPATCH: "Expedieras till",
+    Target.CLAUSE: "Att-sats",
+}
+_OF_LINES = {Target.BACKGROUND, Target.NOTES, Target.DISPATCH}
+_ATTENDANCE_LABELS = {"Närvaro", "Jäv"}
+_PRESENTER = "Föredragande"  # printed among the sentences on attendance, but typed in the §
+_OPENING_LABELS = {*_ATTENDANCE_LABELS, _PRESENTER, "Diarienummer"}
+_DECIDING = re.compile(r"att\s|.*\bbeslut\w*:$")
+_SAME_LINE = 0.4
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """A review comment to be. ``identity`` depends only on the file, so that it is the same at every upload."""
+
+    paragraph_id: int
+    target: Target
+    text: str
+    identity: str
+    old: str = ""
+    new: str = ""
+    author: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Present:
+    """A § as it is today."""
+
+    lines: Sequence[Line] = ()  # as printed
+    fields: Mapping[Target, Sequence[str]] = field(default_factory=dict)  # the lines of what may be applied
+    parts: Mapping[str, str] = field(default_factory=dict)  # all its text, by label
+    is_attested: bool = False  # by itself, before the rest (rule IMM)
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """``known`` has the text of the printed lines that can still be told, by key."""
+
+    layout: Layout
+    keys: Keys
+    known: Mapping[str, Line]
+    present: Mapping[int, Present]
+    secret_ids: Collection[int]
+    generated: Collection[str]  # sentences that Klubba keeps up to date inside typed text
+
+
+def list_edits(comparison: Comparison, lines: Sequence[Line]) -> Iterator[Edit]:
+    """Yield every difference between the file and what was printed, and every comment in it."""
+    layout, keys = comparison.layout, comparison.keys
+    returned = word_layout.divide(layout, lines, keys)
+    order = [section.paragraph_id for section in layout if section.paragraph_id in returned]
+    blocks = SequenceMatcher(None, order, list(returned), autojunk=False).get_matching_blocks()
+    in_place = {paragraph_id for start, _, size in blocks for paragraph_id in order[start : start + size]}
+    owners = word_layout.map_owners(layout)
+    secret_keys = {key: owner for key, owner in owners.items() if owner in comparison.secret_ids}
+    is_renumbered = False
+    for section in layout:
+        paragraph_id, own = section.paragraph_id, returned.get(section.paragraph_id)
+        if own is None:
+            if paragraph_id in comparison.present:
+                yield Edit(paragraph_id, Target.PARAGRAPH, "Paragrafen är struken i Word.", "deleted")
+            continue
+        if paragraph_id not in in_place:
+            yield Edit(paragraph_id, Target.PARAGRAPH, "Paragrafen är flyttad i Word.", "moved")
+        is_renumbered |= keys.find_label(own[0]).split() not in ([], section.label.split())
+        foreign = {key for key, owner in secret_keys.items() if owner != paragraph_id}
+        yield from _SectionComparer(comparison, section, own, foreign).list_edits()
+    if is_renumbered:
+        yield Edit(COVER, Target.PARAGRAPH, "Paragrafnummer är ändrade i Word. Klubba numrerar själv.", "renumbered")
+
+
+class _SectionComparer:
+    """Compares one § of the file with what was printed for it."""
+
+    def __init__(
+        self, comparison: Comparison, section: Section, lines: Sequence[Line], secret: Collection[str]
+    ) -> None:
+        self._section, self._keys = section, comparison.keys
+        self._present = comparison.present.get(section.paragraph_id, Present())
+        self._present_keys = [*map(self._keys.of, self._present.lines)]
+        self._old = [comparison.known.get(key) for key in section.keys]
+        self._new, self._new_keys = lines, [*map(self._keys.of, lines)]
+        self._secret = secret
+        self._generated = [*map(fold_line, comparison.generated)]
+
+    def list_edits(self) -> Iterator[Edit]:
+        old_texts = [self._keys.strip_label(line) if line else "" for line in self._old]
+        new_texts, at = [*map(self._keys.strip_label, self._new)], self._section.heading_at
+        if self._section.paragraph_id and at < len(self._new) and self._new[at].style == self._section.style:
+            old_texts[at] = new_texts[at] = FIELD_LABELS[Target.HEADING]  # a pair, however little they have in common
+        pairs = pair_lines(self._section.keys, self._new_keys, old_texts, new_texts)
+        targets = self._list_targets(pairs)
+        for target, group in groupby(range(len(pairs)), targets.__getitem__):
+            run = list(group)
+            is_line_by_line = all(None not in pairs[position] for position in run)
+            for positions in [] if target is None else [[each] for each in run] if is_line_by_line else [run]:
+                if edit := self._build_edit(target or Target.PARAGRAPH, pairs, positions):
+                    yield edit
+        for index, line in enumerate(self._new):
+            for remark in line.remarks:
+                is_quoted = (index or self._section.paragraph_id) and self._new_keys[index] not in self._secret
+                identity = f"remark {self._new_keys[index]} {remark.author} {fold_line(remark.text)}"
+                quote = line.text if is_quoted else ""
+                yield Edit(
+                    self._section.paragraph_id, Target.REMARK, remark.text, identity, quote, author=remark.author
+                )
+
+    def _list_targets(self, pairs: Sequence[Pair]) -> list[Target | None]:
+        """Return the field of each pair, or None where nothing has changed."""
+        targets: list[Target | None] = []
+        for is_added, group in groupby(range(len(pairs)), lambda position: pairs[position][0] is None):
+            run = list(group)
+            if is_added:
+                targets += self._list_added_targets(pairs, run)
+                continue
+            for i, j in (pairs[position] for position in run):
+                is_same = i is None or (j is not None and self._section.keys[i] == self._new_keys[j])
+                targets.append(None if is_same else self._find_field(i)[0])
+        return targets
+
+    def _list_added_targets(self, pairs: Sequence[Pair], run: Sequence[int]) -> Iterator[Target]:
+        """Give added lines to the running text beside them, but not those of a new § or a decision."""
+        above, below = (self._find_field(_get_old(pairs, position))[0] for position in (run[0] - 1, run[-1] + 1))
+        target = next((each for each in (above, below) if each in _OF_LINES), Target.PARAGRAPH)
+        is_first_text = self._is_opening(pairs, run[0] - 1) and self._present.fields.get(Target.BACKGROUND) == []
+        target = Target.BACKGROUND if target is Target.PARAGRAPH and is_first_text else target
+        for line in (self._new[pairs[position][1] or 0] for position in run):
+            is_heading = self._keys.find_label(line) or (line.is_heading and line.style == self._section.style)
+            if is_heading or line.label.strip() == "att" or _DECIDING.match(line.text):
+                target = Target.PARAGRAPH
+            yield target
+
+    def _is_opening(self, pairs: Sequence[Pair], position: int) -> bool:
+        """Say whether a line is the heading, or one of those that are printed between it and the background."""
+        index = _get_old(pairs, position)
+        line = None if index is None else self._old[index]
+        return line is not None and (index == self._section.heading_at or self._find_part(line.text) in _OPENING_LABELS)
+
+    def _find_field(self, index: int | None) -> tuple[Target, str]:
+        """Return the field that a printed line is in today, and the line as the field has it."""
+        line = None if index is None else self._old[index]
+        if index is None or line is None:
+            return Target.PARAGRAPH, ""
+        text, fields = fold_line(line.text), self._present.fields
+        if self._section.paragraph_id and index == self._section.heading_at:
+            headings = [
+                each for each in fields.get(Target.HEADING, ()) if self._section.keys[index] in self._present_keys
+            ]
+            return (Target.HEADING, headings[0]) if headings else (Target.PARAGRAPH, "")
+        printed = [fold_line(each.text) for each in self._present.lines]
+        for target, own in ((name, each) for name in fields if name is not Target.HEADING for each in fields[name]):
+            words = _fold_item(own) if line.label else fold_line(own)
+            holders = [each for each in printed if each == words] or [each for each in printed if words in each]
+            if holders == [text]:
+                return target, own
+        return Target.ATTENDANCE if self._find_part(text) in _ATTENDANCE_LABELS else Target.PARAGRAPH, ""
+
+    def _find_part(self, text: str) -> str:
+        cells = [cell for cell in fold_line(text).split("\t") if cell]
+        if text.startswith(_PRESENTER):
+            return _PRESENTER
+        labels = (
+            label for label, part in self._present.parts.items() if all(cell in fold_line(part) for cell in cells)
+        )
+        return next(labels, "") if cells else ""
+
+    def _build_edit(self, target: Target, pairs: Sequence[Pair], positions: Sequence[int]) -> Edit | None:
+        olds = [i for position in positions if (i := pairs[position][0]) is not None]
+        news = [j for position in positions if (j := pairs[position][1]) is not None]
+        old_keys, new_keys = [self._section.keys[i] for i in olds], [self._new_keys[j] for j in news]
+        is_gone = [key not in self._present_keys for key in old_keys]
+        if (
+            all(is_gone)
+            and all(key in self._present_keys for key in new_keys)
+            and not set(new_keys) & set(self._section.keys)
+        ):
+            return None  # Klubba already says so
+        identity = " ".join([*old_keys, ">", *new_keys])
+        edit = Edit(self._section.paragraph_id, target, "", identity)
+        if any(key in self._secret for key in new_keys):
+            text = "Text ur en paragraf med sekretess har lagts här i Word. Den visas inte och förs inte in."
+            return replace(edit, target=Target.PARAGRAPH, text=text)
+        if target in FIELD_LABELS and (texts := self._find_field_texts(target, pairs, positions)):
+            return replace(edit, text=f"Ändring i Word: {FIELD_LABELS[target]}.", old=texts[0], new=texts[1])
+        new = [self._new[j] for j in news]
+        old = [line for i in olds if (line := self._old[i])]
+        text = self._describe(old, new, has_changed=any(is_gone))
+        if len(old) < len(olds):
+            old = self._list_nearest_present(new)
+            text += " Ändringen visas mot dagens text." if old else ""
+        target = Target.ATTENDANCE if target is Target.ATTENDANCE or not edit.paragraph_id else Target.PARAGRAPH
+        return replace(edit, target=target, text=text, old=_join(old), new=_join(new))
+
+    def _describe(self, old: Sequence[Line], new: Sequence[Line], *, has_changed: bool) -> str:
+        if not self._present.lines:
+            return f"Ändring i Word av {self._section.label}, som inte längre finns."
+        if self._present.is_attested:
+            return "Ändring i Word av en paragraf som redan är justerad. Den kan inte föras in."
+        if has_changed:
+            return "Ändring i Word av text som har ändrats i Klubba sedan filen hämtades."
+        if not old and self._keys.find_label(new[0]):
+            return "Ny paragraf i Word. Den läggs till i protokollet för hand."
+        part = self._find_part(old[0].text) if old else ""
+        return f"Ändring i Word{f': {part}' if part else ''}. Den görs för hand i fältet."
+
+    def _list_nearest_present(self, new: Sequence[Line]) -> list[Line]:
+        """Return today's lines that have come since the printing and resemble the new ones."""
+        return [
+            line
+            for line, key in zip(self._present.lines, self._present_keys, strict=True)
+            if key not in self._section.keys
+            and any(measure_likeness(line.text, each.text) >= _SAME_LINE for each in new)
+        ]
+
+    def _find_field_texts(
+        self, target: Target, pairs: Sequence[Pair], positions: Sequence[int]
+    ) -> tuple[str, str] | None:
+        """Return the field's lines before and after, or None if the change does not keep within the field."""
+        run = [pairs[position] for position in positions]
+        if target not in _OF_LINES and (len(run) > 1 or None in run[0]):
+            return None
+        if all(i is None for i, _ in run):  # the line beside them says where they go
+            if self._find_field(_get_old(pairs, positions[0] - 1))[0] is target:
+                run.insert(0, pairs[positions[0] - 1])
+            elif self._find_field(_get_old(pairs, positions[-1] + 1))[0] is target:
+                run.append(pairs[positions[-1] + 1])
+        before, after = [], []
+        for i, j in run:
+            own = self._find_field(i)[1]
+            before += [own] if own else []
+            if j is not None:
+                after.append(self._strip_frame(target, own, None if i is None else self._old[i], self._new[j]))
+        if not all(after) or replace_lines(self._present.fields[target], before, after) is None:
+            return None
+        old, new = "\n".join(before), "\n".join(after)
+        return (
+            None
+            if any(each in fold_line(old) and each not in fold_line(new) for each in self._generated)
+            else (old, new)
+        )
+
+    def _strip_frame(self, target: Target, own: str, old: Line | None, new: Line) -> str:
+        """Return a line without what the template prints around the field; nothing if that has changed."""
+        mark = ITEM if new.label and target in {Target.BACKGROUND, Target.NOTES} else ""
+        if old is None:
+            return mark + new.text
+        before, found, after = self._keys.strip_label(old).partition(_fold_item(own) if old.label else fold_line(own))
+        if not found or not (before or after or target is Target.HEADING):
+            return mark + new.text
+        text = self._keys.strip_label(new)
+        is_framed = text.startswith(before) and text.endswith(after)
+        words = text.removeprefix(before).removesuffix(after) if is_framed else ""
+        return words and mark + _restore_signs(words, new.text)
+
+
+def _restore_signs(folded: str, original: str) -> str:
+    """Return a folded passage with the dashes and spaces that it has in the original."""
+    pattern = "".join(r"\s+" if sign.isspace() else r"\W" if sign == "-" else re.escape(sign) for sign in folded)
+    return [folded, *re.findall(pattern, original)][-1]
+
+
+def _get_old(pairs: Sequence[Pair], position: int) -> int | None:
+    return pairs[position][0] if 0 <= position < len(pairs) else None
+
+
+def _fold_item(line: str) -> str:
+    return fold_line(line.removeprefix(ITEM))
+
+
+def _join(lines: Sequence[Line]) -> str:
+    return "\n".join(f"{line.label.strip()} {line.text}".strip() for line in lines)
+
+
+def replace_lines(lines: Sequence[str], old: Sequence[str], new: Sequence[str]) -> list[str] | None:
+    """Return a field's lines with the change, or None unless the old ones stand in it exactly once."""
+    folded, wanted = [*map(fold_line, lines)], [*map(fold_line, old)]
+    starts = [start for start in range(len(lines) + 1) if folded[start : start + len(wanted)] == wanted]
+    return [*lines[: starts[0]], *new, *lines[starts[0] + len(old) :]] if len(starts) == 1 else None

@@ -1,0 +1,244 @@
+"""Minutes that have been edited in Word: their changes become comments, which the secretary applies (ADR 82)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.files.domain import DOCX
+from app.documents.kinds import PROTOKOLL
+from app.documents.word import NotWordError
+from app.documents.word.returned import ReturnedFile, read_returned
+from app.documents.word.stamps import Stamper, add_stamp
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+from app.kernel.database import audit_log, secrecy
+from app.kernel.text.notation import Notation
+from app.kernel.text.rewording import list_lines, reword
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
+from app.meetings.minutes.domain.terms import ClauseSource
+from app.meetings.minutes.queries.frozen import list_versions
+from app.meetings.minutes.services import access, writing
+from app.meetings.minutes.services.decisions import lock_decision_for_edit
+from app.meetings.review import domain, queries, services
+from app.meetings.review.domain import word_edits, word_layout
+from app.meetings.review.domain.word_edits import Edit, Present, Target
+from app.meetings.review.domain.word_layout import COVER, Heading, Keys, Layout, Section
+from app.meetings.review.models import ReviewComment, WordEdit
+from app.meetings.review.services import drafts
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_record_audit = audit_log.Recorder("review")
+_LEAST_REMAINDER = 0.3  # with less in common, the file has been used for something else
+
+
+def _get_stamper(meeting: Meeting) -> Stamper:
+    return Stamper(settings().secret_key, f"minutes of meeting {meeting.id}")
+
+
+def _list_headings(facts: MinutesFacts) -> list[Heading]:
+    return [Heading(paragraph.id, paragraph.label, paragraph.heading) for paragraph in facts.paragraphs]
+
+
+def _build_keys(meeting: Meeting, headings: Sequence[Heading | Section]) -> Keys:
+    return Keys.for_labels([each.label for each in headings if each.label], _get_stamper(meeting).hash_text)
+
+
+def _build_layout(meeting: Meeting, file: ReturnedFile, headings: Sequence[Heading]) -> Layout:
+    return word_layout.build_layout(file.lines, headings, _build_keys(meeting, headings))
+
+
+def stamp_draft(session: Session, meeting: Meeting, content: bytes) -> bytes:
+    """Return the draft's Word file with a stamp of what it says, so that later changes can be told from it."""
+    layout = _build_layout(meeting, read_returned(content), _list_headings(minutes.load_minutes(session, meeting.id)))
+    return add_stamp(content, _get_stamper(meeting).pack(layout))
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """The comments that a file gave, and how many it had given before."""
+
+    added: Sequence[ReviewComment]
+    repeated: int
+
+
+def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, filename: str, content: bytes) -> Reading:
+    """Make a comment of each change and each comment in the file. The minutes do not change, and the file is not kept.
+
+    Raises:
+        DomainError: on ``file`` for any other file; ``review.attested``, ``review.not_draft``.
+    """
+    if not filename.lower().endswith(".docx") or files.validate_upload(filename, content) != DOCX:
+        raise DomainError("review.not_word", field="file")
+    try:
+        returned = read_returned(content)
+    except NotWordError:
+        raise DomainError("review.other_file", field="file") from None
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    version = minutes.find_current_version(session, meeting.id)
+    if version is not None and not services.is_open(version):
+        raise DomainError("review.attested")
+    facts = minutes.load_minutes(session, meeting.id)
+    edits = list(word_edits.list_edits(_compare(session, meeting, facts, returned), returned.lines))
+    earlier, added = queries.list_edit_fingerprints(session, meeting.id), []
+    for fingerprint, edit in _pair_with_fingerprints(meeting, edits):
+        if fingerprint in earlier:
+            continue
+        values: dict[str, Any] = {"actor": actor, "text": edit.text}
+        values["paragraph_id"] = edit.paragraph_id if facts.paragraph(edit.paragraph_id) else None
+        if version is None:
+            comment = drafts.comment_on_draft(session, meeting=meeting, **values)
+        else:
+            comment = services.add_comment(session, version_id=version.id, **values)
+        comment.edit = WordEdit(
+            target=edit.target, old_text=edit.old, new_text=edit.new, author=edit.author, fingerprint=fingerprint
+        )
+        added.append(comment)
+    return Reading(added, len(edits) - len(added))
+
+
+def _pair_with_fingerprints(meeting: Meeting, edits: Sequence[Edit]) -> Iterator[tuple[str, Edit]]:
+    """Count along, since a file may make the same change twice in one §."""
+    seen: Counter[str] = Counter()
+    for edit in edits:
+        identity = f"{edit.paragraph_id} {edit.identity}"
+        seen[identity] += 1
+        yield _get_stamper(meeting).hash_text(f"{identity} {seen[identity]}"), edit
+
+
+def _compare(session: Session, meeting: Meeting, facts: MinutesFacts, returned: ReturnedFile) -> word_edits.Comparison:
+    """Collect what the file was made from, and what the minutes say today."""
+    layout, source = _find_source(session, meeting, returned)
+    keys = _build_keys(meeting, layout)
+    context = access.build_current_context(session, facts)
+    today = read_returned(files.render_document(session, PROTOKOLL, context).content)
+    printed = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
+    parts = domain.map_parts_by_place(context)
+    present = {COVER: Present(printed[COVER], {}, domain.extract_texts(domain.FRONT, context))}
+    for paragraph in facts.paragraphs:
+        texts = domain.extract_texts(paragraph.number, parts[paragraph.number])
+        fields = _map_fields(session, facts, paragraph)
+        present[paragraph.id] = Present(printed.get(paragraph.id, ()), fields, texts, _is_attested(paragraph))
+    lines = [*returned.lines, *returned.untracked, *(source.lines if source else ()), *today.lines]
+    secret_ids = secrecy.map_grounds(session, "paragraph", [paragraph.id for paragraph in facts.paragraphs])
+    known = {keys.of(line): line for line in lines}
+    return word_edits.Comparison(layout, keys, known, present, secret_ids, _list_generated_sentences(facts))
+
+
+def _find_source(session: Session, meeting: Meeting, returned: ReturnedFile) -> tuple[Layout, ReturnedFile | None]:
+    """Return what was printed: as a draft's stamp says, or as the locked version with the file's title and time."""
+    stamp = _get_stamper(meeting).unpack(returned.origin.stamp)
+    sources: list[tuple[Layout, ReturnedFile | None]] = [([Section(*each) for each in stamp], None)] if stamp else []
+    ids = queries.map_paragraph_ids(session, meeting.id)
+    for version in () if returned.origin.stamp else list_versions(session, meeting.id, None):
+        try:
+            locked = read_returned(files.read_content(version.file_version))
+        except NotWordError:  # erased
+            continue
+        if (locked.origin.title, locked.origin.created) == (returned.origin.title, returned.origin.created):
+            headings = [Heading(ids[row["tal"]], row["nummer"], row["rubrik"]) for row in version.data["paragrafer"]]
+            sources.append((_build_layout(meeting, locked, headings), locked))
+
+    def measure(source: tuple[Layout, ReturnedFile | None]) -> float:
+        return word_layout.measure_remainder(source[0], returned.lines, _build_keys(meeting, source[0]))
+
+    best = max(sources, key=measure, default=None)
+    if best is None or measure(best) < _LEAST_REMAINDER:
+        raise DomainError("review.other_file", field="file")
+    return best
+
+
+def _is_attested(paragraph: ParagraphFacts) -> bool:
+    return bool(paragraph.immediate_version and paragraph.immediate_version.attested_on)
+
+
+def _list_generated_sentences(facts: MinutesFacts) -> list[str]:
+    """List the sentences on the justering and the closing, which follow their fields."""
+    days = (None, facts.hours.last_day)
+    closings = [sentences.closing_sentence(facts.closed_at, day) for day in days if facts.closed_at]
+    attestation = sentences.attestation_sentence(facts.attestation_place, facts.attestation_on, facts.attestation_time)
+    return [*closings, *filter(None, [attestation])]
+
+
+def _map_fields(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[Target, list[str]]:
+    """Return the lines of each field that a change in Word may be put into. Reading and applying both ask here.
+
+    An att-sats is among them only if it is free text in a § where nothing else depends on its words (rule DEC).
+    """
+    if _is_attested(paragraph):
+        return {}
+    decision = compute_decision(facts, paragraph)
+    has_effect = (
+        any((decision.ruling, paragraph.draft.ruling, paragraph.proposed_ruling))
+        or any((paragraph.deliberation.motions, paragraph.deliberation.ballots))
+        or paragraph.standing is not StandingPart.NONE
+        or queries.has_election(session, paragraph.id)
+    )
+    return {
+        Target.HEADING: [paragraph.heading],
+        Target.BACKGROUND: list_lines(RichText.from_text(paragraph.background, Notation.SIMPLE)),
+        Target.NOTES: list_lines(RichText.from_text(paragraph.notes, Notation.NONE)),
+        Target.DISPATCH: list(split_nonblank_lines(paragraph.dispatch_to)),
+        Target.CLAUSE: [] if has_effect else [each.text for each in decision.typed if each.source is ClauseSource.FREE],
+    }
+
+
+def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: int) -> ReviewComment:
+    """Put a change from Word into its field and resolve its comment; a second press changes nothing.
+
+    Raises:
+        DomainError: ``review.locked``, ``review.not_applicable``, ``review.text_changed``, ``immediate.frozen``.
+    """
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    comment = queries.get_comment(session, comment_id)
+    session.refresh(comment)
+    edit = comment.edit
+    if edit and edit.applied_at:
+        return comment
+    if edit is None or comment.paragraph_id is None or not comment.is_applicable:
+        raise DomainError("review.not_applicable")
+    if version := minutes.find_current_version(session, meeting.id):
+        raise DomainError("review.locked" if services.is_open(version) else "review.attested")
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, comment.paragraph_id)
+    own = _map_fields(session, facts, paragraph).get(edit.target, [])
+    lines = word_edits.replace_lines(own, edit.old_text.splitlines(), edit.new_text.splitlines())
+    if lines is None:
+        raise DomainError("review.text_changed")
+    typed = compute_decision(facts, paragraph).typed
+    values: dict[str, Any] = {name: getattr(row, name) for name in ("heading", "background", "notes", "dispatch_to")}
+    clauses = [clause.text for clause in typed]
+    if edit.target is Target.CLAUSE:
+        new_by_old = dict(zip(own, lines, strict=True))
+        clauses = [new_by_old.get(text, text) for text in clauses]
+    elif edit.target in {Target.BACKGROUND, Target.NOTES}:
+        values[edit.target.value] = reword(values[edit.target.value], lines)
+    else:
+        values[edit.target.value] = "\n".join(lines)
+    writing.save_paragraph(
+        session,
+        actor=actor,
+        meeting=meeting,
+        paragraph_id=row.id,
+        version=row.version_id,
+        clauses=clauses,
+        keys=[clause.key for clause in typed],
+        **values,
+    )
+    edit.applied_at = comment.resolved_at = clock.now()
+    comment.resolved_by = actor.name
+    _record_audit(session, actor, comment, "applied", f"förde in en ändring från Word i {paragraph.label}")
+    return comment

@@ -1,0 +1,300 @@
+"""Minutes that were edited in Word come back as comments, which the secretary applies."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from io import BytesIO
+
+import docx
+import pytest
+
+from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.documents.files import services as files
+from app.documents.files.services.templates import read_delivered_template
+from app.documents.kinds import PROTOKOLL
+from app.kernel.text.rich_text import RichText
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.decisions import store_decision
+from app.meetings.review import queries
+from tests.factories import cycle
+from tests.support.snapshots import snapshot
+from tests.support.word_editing import WordFile, save_in_libreoffice
+
+pytestmark = pytest.mark.slow
+
+MEETING = "/sammantraden/2016-11-18"
+REVIEW = f"{MEETING}/granskning"
+FIRST = {"stycke": "Hyran stiger med fyra procent.", "utseende": [{"fran": 0, "till": 5, "fet": True}]}
+STEPS = [{"punkt": "Begär anbud", "nummer": 1}, {"punkt": "Jämför priser", "nummer": 2}]
+TABLE = {"stycke": "År\tHyra\n2017\t90 000", "tabell": {"rubrikrad": True}}
+TEXTS = {
+    "Nya lokaler": ([FIRST, *STEPS, TABLE], "säga upp hyresavtalet"),
+    "Personalfråga": ([{"stycke": "En anställd är sjukskriven."}], "anlita en vikarie"),
+    "Webbplatsen": ([{"stycke": "Sidorna är gamla."}, {"stycke": "Bilderna saknar text."}], "beställa en granskning"),
+}
+
+
+@snapshot
+def create_written_minutes(session, world):
+    meeting = cycle.create_closed_meeting(session, world)
+    for heading, (blocks, clause) in TEXTS.items():
+        row = writing.add_paragraph(session, actor=cycle.office(world), meeting=meeting, heading=heading)
+        writing.save_paragraph(
+            session,
+            actor=cycle.office(world),
+            meeting=meeting,
+            paragraph_id=row.id,
+            version=row.version_id,
+            heading=heading,
+            background=RichText.from_blocks(blocks),
+            clauses=[clause],
+            confirmed=True,
+        )
+    return meeting
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    return create_written_minutes(db_session, world)
+
+
+def fetch(client):
+    return WordFile(client.get(f"{MEETING}/protokoll.docx").data)
+
+
+def upload(client, content, name="protokoll.docx"):
+    return client.post(f"{REVIEW}/word", data={"file": (BytesIO(content), name)}, content_type="multipart/form-data")
+
+
+def list_comments(session, meeting):
+    session.flush()
+    session.expire_all()
+    return queries.list_meeting_comments(session, meeting.id)
+
+
+def summarise(session, meeting):
+    """Return the § of each comment, what it goes into, and its new words or else its text."""
+    return [
+        (
+            session.get(Paragraph, row.paragraph_id).heading if row.paragraph_id else "",
+            row.edit.target.value,
+            row.edit.new_text or row.text,
+        )
+        for row in list_comments(session, meeting)
+    ]
+
+
+def get_paragraph(session, heading):
+    session.flush()
+    session.expire_all()
+    return session.query(Paragraph).filter_by(heading=heading).one()
+
+
+def apply_all(office, session, meeting):
+    for comment_id in [row.id for row in list_comments(session, meeting)]:
+        for _ in range(2):
+            assert office.post(f"{REVIEW}/kommentar/{comment_id}/for-in").status_code == 303
+
+
+def edit_as_chair(file):
+    return (
+        file.replace("fyra", "fem", tracked=True)
+        .add("Mät ytan", after="Begär anbud")
+        .replace("90 000", "95 000")
+        .replace("säga upp", "förlänga", tracked=True)
+        .replace("Webbplatsen", "Vår webbplats – ny")
+        .comment("Vilka bilder?", at="Bilderna saknar", author="Ingrid Lund")
+        .delete("Sidorna är gamla")
+        .save()
+    )
+
+
+@pytest.mark.parametrize("is_resaved", [False, pytest.param(True, marks=pytest.mark.libreoffice)])
+def test_changes_become_comments_and_each_is_applied_with_one_press(
+    db_session, world, meeting, office, as_user, tmp_path, is_resaved
+):
+    chair = as_user(world.chair)
+    content = edit_as_chair(fetch(chair))
+    content = save_in_libreoffice(content, tmp_path) if is_resaved else content
+
+    upload(chair, content)
+
+    assert summarise(db_session, meeting) == [
+        ("Nya lokaler", "background", "Hyran stiger med fem procent."),
+        ("Nya lokaler", "background", "- Begär anbud\n- Mät ytan"),
+        ("Nya lokaler", "background", "2017\t95 000"),
+        ("Nya lokaler", "clause", "förlänga hyresavtalet"),
+        ("Webbplatsen", "heading", "Vår webbplats – ny"),
+        ("Webbplatsen", "background", "Ändring i Word: Bakgrund."),
+        ("Webbplatsen", "remark", "Vilka bilder?"),
+    ]
+    assert get_paragraph(db_session, "Nya lokaler").background.blocks[0] == FIRST
+    for page in (f"{REVIEW}/utkast", f"{MEETING}/protokoll/skriv"):
+        assert "Kommentar i Word av Ingrid Lund, vid ”Bilderna saknar text.”" in office.get(page).words
+
+    apply_all(office, db_session, meeting)
+    upload(office, content)
+
+    premises = get_paragraph(db_session, "Nya lokaler")
+    assert premises.texts == ("förlänga hyresavtalet",)
+    assert premises.background.blocks == [
+        FIRST | {"stycke": "Hyran stiger med fem procent."},
+        STEPS[0],
+        {"punkt": "Mät ytan", "nummer": 2},
+        STEPS[1] | {"nummer": 3},
+        TABLE | {"stycke": "År\tHyra\n2017\t95 000"},
+    ]
+    assert get_paragraph(db_session, "Vår webbplats – ny").background == "Bilderna saknar text."
+    assert [row.open for row in list_comments(db_session, meeting)] == [*[False] * 6, True]
+
+
+def test_what_the_secretary_has_changed_since_is_never_reverted(db_session, world, meeting, office):
+    file = fetch(office).replace("Sidorna är gamla", "Sidorna är mycket gamla").replace("anställd", "kollega")
+    get_paragraph(db_session, "Webbplatsen").background = "Sidorna är nya.\nBilderna har text."
+    writing.remove_paragraph(
+        db_session, actor=None, meeting=meeting, paragraph_id=get_paragraph(db_session, "Nya lokaler").id
+    )
+
+    upload(office, file.save())
+    get_paragraph(db_session, "Personalfråga").background = "Två anställda är sjukskrivna."
+    apply_all(office, db_session, meeting)
+
+    assert summarise(db_session, meeting) == [
+        ("Personalfråga", "background", "En kollega är sjukskriven."),
+        ("Webbplatsen", "paragraph", "Sidorna är mycket gamla."),
+    ]
+    assert [(row.open, row.edit.old_text) for row in list_comments(db_session, meeting)][1] == (True, "Sidorna är nya.")
+    assert get_paragraph(db_session, "Personalfråga").background == "Två anställda är sjukskrivna."
+    assert get_paragraph(db_session, "Webbplatsen").background == "Sidorna är nya.\nBilderna har text."
+
+
+def use_own_template(session, world):
+    """Print the number on a line of its own, words around the fields, no styles, and the list of §§ last."""
+    template = docx.Document(BytesIO(read_delivered_template(PROTOKOLL)))
+    start = next(each._p for each in reversed(template.paragraphs) if each.text == "{{#paragrafer}}")
+    heading = next(
+        each
+        for each in template.paragraphs
+        if "{{paragrafer.rubrik}}" in each.text and start in each._p.itersiblings(preceding=True)
+    )
+    heading.style, heading.text = "Normal", "{{paragrafer.rubrik}}"
+    heading.insert_paragraph_before("{{paragrafer.nummer}}")
+    next(
+        each for each in template.paragraphs if each.text == "{{paragrafer.beslut.text}}"
+    ).text = "Beslut: {{paragrafer.beslut.text}}."
+    template.add_paragraph("{{paragrafer.nummer}} {{paragrafer.rubrik}}")
+    stream = BytesIO()
+    template.save(stream)
+    files.upload_template(session, actor=cycle.office(world), kind=PROTOKOLL, file=("egen.docx", stream.getvalue()))
+
+
+@pytest.mark.parametrize("has_own_template", [False, True])
+def test_the_paragraphs_are_found_after_one_is_deleted_and_one_added(
+    db_session, world, meeting, office, has_own_template
+):
+    if has_own_template:
+        use_own_template(db_session, world)
+    labels = {each.heading: each.label for each in cycle.load_minutes_facts(db_session, meeting).paragraphs}
+    file = fetch(office)
+    if has_own_template:
+        for line in file.document.paragraphs[-3:]:
+            line.text = line.text.replace(" ", "\N{NO-BREAK SPACE}")  # so that the search finds the §§
+    file.delete(labels["Personalfråga"], until=labels["Webbplatsen"]).replace(
+        labels["Webbplatsen"], labels["Personalfråga"]
+    )
+    file.add("§ 90\tJulbordet", after="säga upp", like="Nya lokaler").add(
+        "Det blir sill.", after="Julbordet", like="Hyran"
+    )
+    file.replace("Bilderna", "Fotona").replace("Utses att justera", "Justerare")
+
+    upload(office, file.save())
+
+    [cover, *others] = summarise(db_session, meeting)
+    assert (cover[:2], cover[2].split("\t")[0]) == (("", "attendance"), "Justerare")
+    assert others == [
+        ("Nya lokaler", "paragraph", "§ 90\tJulbordet\nDet blir sill."),
+        ("Personalfråga", "paragraph", "Paragrafen är struken i Word."),
+        ("Webbplatsen", "background", "Fotona saknar text."),
+        ("", "paragraph", "Paragrafnummer är ändrade i Word. Klubba numrerar själv."),
+    ]
+
+
+def test_computed_text_leads_to_its_field_and_is_never_applied(db_session, meeting, office):
+    premises = get_paragraph(db_session, "Nya lokaler")
+    ruling = MatterRuling(Verdict.ADOPT, clauses=("anslå 90 000 kr till flytten",))
+    store_decision(
+        db_session,
+        premises,
+        replace(cycle.load_minutes_facts(db_session, meeting).by_id(premises.id).draft, ruling=ruling),
+    )
+    file = fetch(office).replace("till flytten", "till möbler").replace("säga upp", "behålla")
+    file.replace("justera protokollet", "skriva under").replace("avslutar sammanträdet", "avbryter sammanträdet")
+    before = freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting))
+
+    upload(office, file.save())
+    apply_all(office, db_session, meeting)
+
+    comments = list_comments(db_session, meeting)
+    assert [(row.edit.target.value, row.open) for row in comments] == [("paragraph", True)] * 4
+    assert freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting)) == before
+    [comment] = [row for row in comments if "möbler" in row.edit.new_text]
+    assert f"oppen={premises.position}" in office.get(f"{REVIEW}/kommentar/{comment.id}/falt").location
+
+
+def test_a_secret_paragraph_s_text_is_not_carried_into_another(db_session, meeting, office):
+    get_paragraph(db_session, "Personalfråga").behind_closed_doors = True
+    file = fetch(office).add("En anställd är sjukskriven.", after="Sidorna är gamla")
+
+    upload(office, file.comment("Flyttat hit", at="sjukskriven", author="").save())
+    apply_all(office, db_session, meeting)
+
+    comments = list_comments(db_session, meeting)
+    assert [(row.edit.old_text, row.edit.new_text) for row in comments] == [("", "")] * 2
+    assert "sjukskriven" not in get_paragraph(db_session, "Webbplatsen").background
+
+
+def test_a_signer_returns_locked_minutes_which_are_unlocked_before_the_change(
+    db_session, world, meeting, office, as_user
+):
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    [attester] = [user for user in cycle.signers(world) if user not in {world.chair, world.director}]
+    content = fetch(as_user(attester)).replace("gamla", "föråldrade").save()
+    outsider = next(user for user in world.board_users if user not in cycle.signers(world))
+
+    assert upload(as_user(outsider), content).status_code == 404
+    upload(as_user(attester), content)
+    apply_all(office, db_session, meeting)
+
+    [comment] = list_comments(db_session, meeting)
+    assert (comment.signer_id, comment.open) == (attester.person_id, True)
+    assert "Lås upp protokollet för att ändra" in office.get(REVIEW).words
+    freezing.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Ordval")
+    apply_all(office, db_session, meeting)
+    upload(office, content)
+    assert get_paragraph(db_session, "Webbplatsen").background.startswith("Sidorna är föråldrade.")
+    assert len(list_comments(db_session, meeting)) == 1
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+    assert "är justerat och kan inte ändras" in upload(office, content).words
+
+
+def test_any_other_file_is_refused_and_an_unchanged_one_gives_nothing(db_session, world, meeting, office):
+    other = cycle.create_closed_meeting(db_session, world, cycle.HELD.replace(month=12))
+    content = fetch(office).save()
+    emptied = fetch(office)
+    emptied.document.element.body.clear_content()
+    refused = {
+        "annat.docx": (office.get(f"/sammantraden/{other.day}/protokoll.docx").data, "går inte att känna igen"),
+        "tomt.docx": (emptied.save(), "går inte att känna igen"),
+        "protokoll.pdf": (b"%PDF-1.4\n%%EOF", "Bara Word-filer"),
+        "protokoll.doc": (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "Bara Word-filer"),
+        "protokoll.docm": (content, "Bara Word-filer"),
+        "avbruten.docx": (content[:-200], "avbruten.docx"),
+    }
+
+    for name, (file, message) in refused.items():
+        response = upload(office, file, name)
+        assert (response.status_code, message in response.words) == (422, True), name
+    assert upload(office, content).status_code == 303
+    assert list_comments(db_session, meeting) == []
