@@ -1,6 +1,7 @@
 """Papers as they come back: edited in Word, printed, signed and scanned."""
 
 import random
+import re
 import zipfile
 from io import BytesIO
 from typing import Any
@@ -16,8 +17,9 @@ def edit(docx: bytes, changes: dict[str, str]) -> bytes:
         for name in source.namelist():
             content = source.read(name)
             for old, new in changes.items() if name == "word/document.xml" else ():
-                assert old.encode() in content, old
-                content = content.replace(old.encode(), new.encode(), 1)
+                pattern = re.escape(old).replace("\\ ", "(?: |\xa0)").encode()
+                content, count = re.subn(pattern, new.encode(), content, count=1)
+                assert count, old
             target.writestr(name, content)
     return stream.getvalue()
 

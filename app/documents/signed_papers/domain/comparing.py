@@ -17,6 +17,7 @@ from app.documents.signed_papers.domain.pages import Page, PaperWord, list_pages
 from app.documents.word.marks import CODE_ALPHABET, CODE_LABEL
 
 _SURE = 88  # Tesseract's confidence in a word
+_SURE_OF_FIGURE = 75  # no dictionary raises it for a figure
 _CLEAR_PAGE = 88  # its mean on a page
 _MAX_LOST_AT_PAGE_BREAK = 12  # words; more is taken for a page that was not scanned
 _MAX_UNREAD_SHARE = 0.02
@@ -24,8 +25,9 @@ _MIN_FOREIGN_WORDS = 40
 _CONTEXT = 4  # words
 _MAX_SHOWN = 40  # words
 _NEGATIONS = {"inte", "ej", "icke", "ingen", "inga", "inget"}
+_SHORT_ANSWERS = {"ja", "ej", "en"}
 _LIST_LABEL = re.compile(r"att|\d{1,2}|[a-z]|[ivx]+")
-_LOOKALIKES = str.maketrans("0158lj", "oisbii")
+_LOOKALIKES = str.maketrans({"0": "o", "5": "s", "8": "b", "u": "ii"} | dict.fromkeys("1fjlt", "i"))
 _CODE = re.compile(rf"version.{{0,8}}{CODE_LABEL}\s+([{CODE_ALPHABET}]{{4}}\W[{CODE_ALPHABET}]{{4}})\b")
 _DRAFT = re.compile(r"Utkast \d{4}-\d\d-\d\d kl\. ?\d\d\.\d\d")
 _MAX_MISREAD_IN_CODE = 3
@@ -157,9 +159,19 @@ def _drop_what_printing_explains(gap: _Gap) -> None:
     if gap.blocks[0] is not gap.blocks[-1] or gap.start == 0:
         keys = {word.key for word in gap.locked}
         has_figure = any(key.isdecimal() for key in keys)
-        labels = [word for word in gap.paper if word.starts_line and _LIST_LABEL.fullmatch(word.key)]
+        labels = list(_iter_labels(gap.paper))
         labels = [word for word in labels if word.key not in keys and not (has_figure and word.key.isdecimal())]
         gap.paper = [word for word in gap.paper if word not in labels]
+
+
+def _iter_labels(words: Sequence[PaperWord]) -> Iterator[PaperWord]:
+    """Yield what may be the label of a list item or a heading: "att", "3." or "2.1"."""
+    is_within_label = False
+    for word in words:
+        is_label = (word.starts_line or is_within_label) and bool(_LIST_LABEL.fullmatch(word.key))
+        is_within_label = is_label and word.text.endswith(".")
+        if is_label:
+            yield word
 
 
 def _is_exact(gap: _Gap) -> bool:
@@ -195,18 +207,17 @@ def _is_surely_read_otherwise(gap: _Gap) -> bool:
         return False
     if not gap.paper:
         is_running_text = all(word.block.row is None for word in gap.locked)
-        return (
-            is_running_text
-            and all(map(_is_sure, gap.neighbours))
-            and any(_has_weight(word.key, gap) for word in gap.locked)
-        )
+        is_negation = all(word.key in _NEGATIONS for word in gap.locked)
+        is_seamless = all(map(_is_sure, gap.neighbours)) and any(_has_weight(word.key, gap) for word in gap.locked)
+        return is_negation or (is_running_text and is_seamless)
     if any(word.key.startswith("§") for word in gap.locked) and len(gap.locked) <= 2:  # noqa: PLR2004
         return False  # the sign is read as a figure
-    return _is_mostly_sure(gap.paper)
+    is_speck = all(len(word.key) <= 2 and word.key.isalpha() and word.key not in _SHORT_ANSWERS for word in gap.paper)  # noqa: PLR2004
+    return _is_mostly_sure(gap.paper) and not is_speck
 
 
 def _is_sure(word: PaperWord) -> bool:
-    return word.confidence >= _SURE
+    return word.confidence >= (_SURE_OF_FIGURE if word.key.isdecimal() else _SURE)
 
 
 def _is_mostly_sure(words: Sequence[PaperWord]) -> bool:
