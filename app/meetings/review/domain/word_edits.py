@@ -36,7 +36,7 @@ class Target(StrEnum):
     DISPATCH = "dispatch_to"
     CLAUSE = "clause"
     PARAGRAPH = "paragraph"
-    ATTENDANCE = "attendance"
+    ATTENDANCE = "attendance"  # with the duties and times
     REMARK = "remark"  # a comment in Word's margin
 
 
@@ -226,10 +226,12 @@ class _SectionComparer:
         if any(key in self._secret for key in new_keys):
             text = "Text ur en paragraf med sekretess har lagts här i Word. Den visas inte och förs inte in."
             return replace(edit, target=Target.PARAGRAPH, text=text)
-        if target in FIELD_LABELS and (texts := self._find_field_texts(target, pairs, positions)):
-            return replace(edit, text=f"Ändring i Word: {FIELD_LABELS[target]}.", old=texts[0], new=texts[1])
         new = [self._new[j] for j in news]
         old = [line for i in olds if (line := self._old[i])]
+        if any(each in fold_line(_join(old)) and each not in fold_line(_join(new)) for each in self._generated):
+            target = Target.ATTENDANCE
+        if target in FIELD_LABELS and (texts := self._find_field_texts(target, pairs, positions)):
+            return replace(edit, text=f"Ändring i Word: {FIELD_LABELS[target]}.", old=texts[0], new=texts[1])
         text = self._describe(old, new, has_changed=any(is_gone))
         if len(old) < len(olds):
             old = self._list_nearest_present(new)
@@ -278,12 +280,7 @@ class _SectionComparer:
                 after.append(self._strip_frame(target, own, None if i is None else self._old[i], self._new[j]))
         if not all(after) or replace_lines(self._present.fields[target], before, after) is None:
             return None
-        old, new = "\n".join(before), "\n".join(after)
-        return (
-            None
-            if any(each in fold_line(old) and each not in fold_line(new) for each in self._generated)
-            else (old, new)
-        )
+        return "\n".join(before), "\n".join(after)
 
     def _strip_frame(self, target: Target, own: str, old: Line | None, new: Line) -> str:
         """Return a line without what the template prints around the field; nothing if that has changed."""

@@ -5,7 +5,7 @@ A ``Layout`` is what was printed: a hash of every line, § by § after the cover
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise, takewhile
 from typing import NamedTuple
@@ -69,10 +69,7 @@ def build_layout(lines: Sequence[Line], headings: Sequence[Heading], keys: Keys)
     """Divide a file that Klubba has printed. A list of the §§, first or last, is not taken for the §§ themselves."""
     texts = [fold_line(line.text) for line in lines]
     candidates = [_list_heading_lines(lines, texts, heading) for heading in headings]
-    forwards, backwards = _choose_in_order(candidates, 1), _choose_in_order(candidates, -1)
-    found = max(
-        backwards, forwards, key=lambda chosen: max(chosen.values(), default=0) - min(chosen.values(), default=0)
-    )
+    found = max(_iter_series(candidates), key=lambda series: (len(series), _measure_span(series)), default={})
     starts, floor = [(0, Heading(COVER, "", ""), 0)], 1
     for number, at in sorted(found.items()):
         label = fold_line(headings[number].label)
@@ -94,15 +91,21 @@ def _list_heading_lines(lines: Sequence[Line], texts: Sequence[str], heading: He
     return [index for index in indexes if lines[index].is_heading] or indexes
 
 
-def _choose_in_order(candidates: Sequence[Sequence[int]], step: int) -> dict[int, int]:
-    """Choose each §'s nearest line after the one before it, or with ``step`` -1 before the one after it."""
-    chosen: dict[int, int] = {}
-    last = None
-    for number, indexes in list(enumerate(candidates))[::step]:
-        at = next((index for index in indexes[::step] if last is None or (index - last) * step > 0), None)
-        if at is not None:
-            chosen[number] = last = at
-    return chosen
+def _iter_series(candidates: Sequence[Sequence[int]]) -> Iterator[dict[int, int]]:
+    """Yield a line for each §, once for every time that the file goes through them."""
+    last = 0
+    while True:
+        series = {}
+        for number, indexes in enumerate(candidates):
+            if later := [index for index in indexes if index > last]:
+                series[number] = last = later[0]
+        if not series:
+            return
+        yield series
+
+
+def _measure_span(series: Mapping[int, int]) -> int:
+    return max(series.values()) - min(series.values())
 
 
 def map_owners(layout: Layout) -> dict[str, int]:

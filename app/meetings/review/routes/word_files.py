@@ -106,7 +106,7 @@ def apply(day: date, comment_id: int) -> ViewResponse:
     facts = minutes.load_minutes(db.session(), meeting.id)
     paragraph = facts.paragraph(comment.paragraph_id or 0)
     if facts.writable and paragraph and request.form.get("page") == "editor":
-        return redirect_to("minutes.edit", day=day, _anchor=f"rad-{paragraph.place}")
+        return redirect_to("minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}")
     anchor = f"granska-{paragraph.number if paragraph else domain.FRONT}"
     return redirect_to("review.draft" if facts.writable else "review.newest", day=day, _anchor=anchor)
 

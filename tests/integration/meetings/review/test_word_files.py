@@ -220,6 +220,21 @@ def test_the_paragraphs_are_found_after_one_is_deleted_and_one_added(
     ]
 
 
+def test_a_list_of_the_paragraphs_is_not_taken_for_them(db_session, meeting, office):
+    for number in range(25):
+        writing.add_paragraph(db_session, actor=None, meeting=meeting, heading=f"Fråga {number % 20}")
+    file = fetch(office)
+    assert file.document.element.xml.count("Webbplatsen") == 2
+
+    upload(office, file.delete("Fråga 12").replace("Fråga 3", "Fråga tre").replace("Webbplatsen", "Hemsidan").save())
+
+    assert summarise(db_session, meeting) == [
+        ("Webbplatsen", "heading", "Hemsidan"),
+        ("Fråga 12", "paragraph", "Paragrafen är struken i Word."),
+        ("Fråga 3", "heading", "Fråga tre"),
+    ]
+
+
 def test_computed_text_leads_to_its_field_and_is_never_applied(db_session, meeting, office):
     premises = get_paragraph(db_session, "Nya lokaler")
     ruling = MatterRuling(Verdict.ADOPT, clauses=("anslå 90 000 kr till flytten",))
@@ -236,7 +251,7 @@ def test_computed_text_leads_to_its_field_and_is_never_applied(db_session, meeti
     apply_all(office, db_session, meeting)
 
     comments = list_comments(db_session, meeting)
-    assert [(row.edit.target.value, row.open) for row in comments] == [("paragraph", True)] * 4
+    assert sorted(row.edit.target.value for row in comments if row.open) == ["attendance", *["paragraph"] * 3]
     assert freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting)) == before
     [comment] = [row for row in comments if "möbler" in row.edit.new_text]
     assert f"oppen={premises.position}" in office.get(f"{REVIEW}/kommentar/{comment.id}/falt").location
