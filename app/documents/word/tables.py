@@ -50,7 +50,10 @@ class Cell(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A row. ``bar`` is the start and length, in per cent, of what a column of bars shows."""
+    """A row. ``bar`` is the start and length, in per cent, of what a column of bars shows.
+
+    Two more lengths may follow: of an outline and of a thin line, which the bar is compared with.
+    """
 
     cells: Sequence[Cell]
     kind: RowKind = RowKind.PLAIN
@@ -230,12 +233,30 @@ def _text_xml(cell: Cell, state: RenderState, *, is_bold: bool, is_resized: bool
 def _bar_cell_xml(span: Sequence[int], width: int, state: RenderState, *, keep: bool) -> str:
     """Draw a bar as a shaded empty paragraph; ``span`` is its start and length in per cent."""
     room = width - 2 * CELL_MARGIN
-    start, length = (room * share // 100 for share in span)
-    return (
-        f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>'
-        f"<w:p><w:pPr>{'<w:keepNext/>' * keep}"
-        f'<w:shd w:val="clear" w:color="auto" w:fill="{state.look.colour("Diagram")}"/>'
-        '<w:spacing w:before="70" w:after="0" w:line="150" w:lineRule="exact"/>'
-        f'<w:ind w:left="{start}" w:right="{max(0, room - start - max(length, _MIN_BAR))}"/>'
-        '<w:rPr><w:sz w:val="2"/></w:rPr></w:pPr></w:p></w:tc>'
-    )
+    scale = room - _MIN_BAR if span[2:] else room  # the edge of an outline stands outside it
+    start, length, *compared = (scale * share // 100 for share in span)
+    colour = state.look.colour("Diagram")
+    shading = f'<w:shd w:val="clear" w:color="auto" w:fill="{colour}"/>'
+
+    def draw(look: str, twips: int, *, before: int, height: int) -> str:
+        return (
+            f"<w:p><w:pPr>{'<w:keepNext/>' * keep}{look}"
+            f'<w:spacing w:before="{before}" w:after="0" w:line="{height}" w:lineRule="exact"/>'
+            f'<w:ind w:left="{start}" w:right="{max(0, room - start - max(twips, _MIN_BAR))}"/>'
+            '<w:rPr><w:sz w:val="2"/></w:rPr></w:pPr></w:p>'
+        )
+
+    if compared:
+        outline, line = compared
+        edge = f'w:val="single" w:sz="4" w:space="0" w:color="{colour}"'
+        box = f"<w:pBdr><w:top {edge}/><w:left {edge}/><w:bottom {edge}/><w:right {edge}/></w:pBdr>"
+        underline = f'<w:pBdr><w:bottom w:val="single" w:sz="12" w:space="0" w:color="{colour}"/></w:pBdr>'
+        bars = (
+            draw(box if outline else "", outline, before=50, height=80)
+            + draw(shading if length else "", length, before=0, height=110)
+            + draw(underline if line else "", line, before=0, height=30)
+            + draw("", room, before=0, height=40)
+        )
+    else:
+        bars = draw(shading, length, before=70, height=150)
+    return f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>{bars}</w:tc>'

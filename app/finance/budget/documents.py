@@ -1,5 +1,6 @@
-"""Content of the budget's Word documents: budget, members' views, contribution request."""
+"""Content of the budget's Word documents: budget, follow-up, members' views, contribution request."""
 
+from datetime import date
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -12,10 +13,12 @@ from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.budget.domain.sharing import MemberShare, Request
 from app.finance.budget.models import Budget, BudgetYear, ContributionYear
 from app.finance.ledger import queries as ledger_queries
-from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
+from app.finance.ledger.domain.outlook import OutlookColumn
+from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Table, WholeDocument
 from app.funding.figures.domain.secrecy import mask_chapters
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import capfirst, format_day
 
@@ -23,6 +26,8 @@ from app.kernel.text.swedish import capfirst, format_day
 _FOR_INFORMATION = (
     "Uppgifterna nedan är upplysningar och gällde när dokumentet skapades. De ingår inte i den budget som fastställs."
 )
+FOLLOW_UP = "Budgetuppföljning"
+_FOLLOW_UP_COLUMNS = (OutlookColumn.BUDGET, OutlookColumn.BOOKED, OutlookColumn.FORECAST)
 
 
 def _case_number(year: BudgetYear | None) -> str:
@@ -50,6 +55,53 @@ def build_budget_document(session: Session, budget: Budget, plan: BudgetPlan | N
         day=budget.decided_on or clock.today(),
         case_number=_case_number(queries.find_budget_year(session, budget.year)),
         chapters=mask_chapters([Chapter("Budget och plan", tuple(filter(None, parts)))], list_secret_names(session)),
+    )
+
+
+def describe_books(booked_to: date | None) -> str:
+    return f"Bokföring till och med den {format_day(booked_to)}" if booked_to else "Ingen bokföring är inläst"
+
+
+def build_follow_up_document(session: Session, year: int) -> WholeDocument:
+    """Build what Ekonomi shows today as one chapter, with secret names masked (O3).
+
+    Raises:
+        DomainError: ``budget.no_amounts``.
+    """
+    follow_up = ledger_queries.read_follow_up(session, year)
+    standing, pace = follow_up.standing, follow_up.pace
+    outlook = standing.outlook
+    if not outlook.rows:
+        raise DomainError("budget.no_amounts", year=year)
+    figures = (
+        f"- **{figure.label}: {figure.amount}.** {'. '.join(filter(None, (figure.verdict, figure.basis)))}"
+        for figure in standing.figures
+    )
+    doubts = (
+        f"{row.item.name} och {outlook.labels[other]} kan vara samma insats, och räknas i så fall två gånger."
+        for row, other in outlook.doubles
+        if not outlook.closed
+    )
+    parts: list[Part | None] = [
+        Caption("Året i korthet"),
+        standing.sentence,
+        "\n".join(figures),
+        " ".join(filter(None, (outlook.budget_source, standing.caveat, *doubts))),
+        pace.exhibit,
+        Caption("Avvikelser"),
+        "\n".join(f"- {deviation.text}" for deviation in pace.deviations) or pace.reassurance,
+        pace.rule,
+        follow_up.history,
+        *outlook.list_tables(only=_FOLLOW_UP_COLUMNS),
+    ]
+    title = f"{FOLLOW_UP} {year}"
+    return WholeDocument(
+        kind=FOLLOW_UP,
+        title=title,
+        subtitle=describe_books(outlook.booked_to),
+        state=f"Uppgifter per den {format_day(clock.today())}",
+        day=clock.today(),
+        chapters=mask_chapters([Chapter(title, tuple(filter(None, parts)))], list_secret_names(session)),
     )
 
 

@@ -6,12 +6,13 @@ from app.association.personal_links.services import link_kinds
 from app.association.register.services import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
-from app.finance.budget.services import matter, returned_links
+from app.finance.budget.services import matter, offers, returned_links
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
 from app.meetings.agenda.queries import budget_cases
+from app.meetings.agenda.services import annex_offers
 
 _MENU_ITEMS = (
     ("Budgetuppföljning", "outlook", 36, ()),
@@ -29,6 +30,7 @@ def init_app(app: Flask) -> None:
     matter_of_case.subscribe(matter.find_budget_matter)
     matters_waiting.subscribe(matter.list_waiting_matters)
     budget_cases.subscribe(queries.select_budget_cases)
+    annex_offers.subscribe(offers.offer_follow_up)
     tasks.subscribe(versions.list_budget_tasks)
     case_panels.subscribe(versions.build_case_panel)
     for label, name, order, extra_prefixes in _MENU_ITEMS:

@@ -5,8 +5,10 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Self
 
+from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import get_charter, get_hidden_features
 from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import BookLine
@@ -16,14 +18,20 @@ from app.finance.budget.domain.analysis import Equity
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
 from app.finance.budget.domain.sharing import EntryKind
 from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
+from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart, drop_missing_equity
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
+from app.finance.ledger.domain.pace import Pace
+from app.finance.ledger.domain.standing import Standing
+from app.funding.figures.domain.exhibits import Chart
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
 from app.funding.payments.queries import sum_beyond_lines
 from app.funding.payments.queries.debts import map_groundless_waivers
+from app.funding.rulings.queries.frame import load_frame_year
 from app.kernel.core import clock
+from app.kernel.core.features import Feature
 from app.kernel.database import db
 
 _INTERIM_MONTH_DAY = (8, 31)  # the day whose forecast is judged, in a year that is not under way
@@ -237,3 +245,71 @@ def project_equity(session: Session, plan: BudgetPlan) -> Equity | None:
         return None
     forecast_equity = opening_equity + read_outlook(session, previous_year).result()
     return Equity(plan, forecast_equity, expected=True, booked_to=booked.ends_on if booked else None)
+
+
+def read_standing(session: Session, year: int, sources: Sources | None = None) -> Standing:
+    """Return how a year stands, for Ekonomi, Översikt and the annex. ``sources`` must cover the year before too."""
+    this_year = sources or Sources.read(session, year)
+    outlook = this_year.outlook(year)
+    opening_equity = _find_opening_equity(session, year, this_year)
+    is_forecast = False
+    if opening_equity is None and outlook.expected_result is not None:
+        last_year = sources or Sources.read(session, year - 1)
+        earlier_equity = _find_opening_equity(session, year - 1, last_year)
+        if earlier_equity is not None and (result := last_year.outlook(year - 1).expected_result) is not None:
+            opening_equity = earlier_equity + result
+            is_forecast = True
+    frame = None if Feature.APPLICATIONS in get_hidden_features(session) else load_frame_year(session, year)
+    return Standing(outlook, clock.today(), opening_equity, is_forecast, get_charter(session).equity_percent, frame)
+
+
+def _find_opening_equity(session: Session, year: int, sources: Sources) -> int | None:
+    """Return the equity that a year began with, by its own books or else by last year's."""
+    booked = sources.find_books(year, None)
+    if booked and (booked.assets or booked.equity):
+        return booked.equity - booked.result
+    return drop_missing_equity(books.map_key_figures_by_year(session, [year - 1])[year - 1]).equity
+
+
+@dataclass(frozen=True, slots=True)
+class FollowUp:
+    """All that Ekonomi and its annex show of a year."""
+
+    standing: Standing
+    pace: Pace
+    history: Chart | None
+    sources: Sources
+
+
+def read_follow_up(session: Session, year: int) -> FollowUp:
+    years = books.map_key_figures_by_year(session, range(year - OVERVIEW_YEARS + 1, year + 1))  # loads all the books
+    sources = Sources.read(session, year - 1, year)
+    standing = read_standing(session, year, sources)
+    forecast_years = []
+    if standing.is_opening_forecast:
+        result = sources.outlook(year - 1).expected_result
+        years[year - 1] = replace(years[year - 1], result=result, equity=standing.opening_equity, booked=False)
+        forecast_years.append(year - 1)
+    if standing.result is not None and not standing.outlook.closed:
+        years[year] = replace(years[year], result=standing.result, equity=standing.equity)
+        forecast_years.append(year)
+    pace = Pace(standing.outlook, _map_periods(session, [*standing.outlook.labels]))
+    return FollowUp(standing, pace, build_history_chart(years.values(), forecast_years), sources)
+
+
+def _map_periods(session: Session, activities: Sequence[Activity]) -> dict[Activity, tuple[date, date]]:
+    """Map each signed initiative and each described own project to its first and last day."""
+    grants = {activity.initiative_id: activity for activity in activities if activity.is_funded}
+    projects = {activity.project_id: activity for activity in activities if not activity.is_funded}
+    statement = _select_periods(initiative_ids=[*filter(None, grants)], project_ids=[*filter(None, projects)])
+    return {
+        projects[row.activity_id] if row.activity_id else grants[row.id]: (row.starts_on, row.ends_on)
+        for row in db.fetch_rows(session, statement)
+    }
+
+
+@db.prepared
+def _select_periods(*, initiative_ids: Sequence[int], project_ids: Sequence[int]) -> db.Statement:
+    is_listed = or_(Initiative.id.in_(initiative_ids), Initiative.activity_id.in_(project_ids))
+    columns = Initiative.id, Initiative.activity_id, Initiative.starts_on, Initiative.ends_on
+    return select(*columns).where(is_listed, Initiative.case_id.is_not(None))

@@ -16,6 +16,7 @@ from app.finance.budget.domain.analysis import list_grant_shortfalls
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
 from app.finance.ledger.domain import budget_entries
+from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart
 from app.finance.statements import domain
 from app.finance.statements.domain import (
     accounts,
@@ -36,7 +37,7 @@ from app.finance.statements.domain.initiatives import (
     build_annex,
     list_incomplete_reports,
 )
-from app.finance.statements.domain.operations import OVERVIEW_YEARS, Expected
+from app.finance.statements.domain.operations import Expected
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Stage
@@ -145,7 +146,8 @@ def build_money_statements(
     exhibits = _build_exhibits(year_books, budgeted, forecast, contingencies) if year_books else {}
     if year_books and is_annual and overview:
         years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
-        exhibits["overview"] = (operations.build_overview_table([*years.values()]),)
+        history = build_history_chart(years.values())
+        exhibits["overview"] = (operations.build_overview_table([*years.values()]), *filter(None, [history]))
     statements = domain.Statements(kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits})
     lines = books.load_lines(session)
     prose_fields = [*fields.build_book_fields(statements.tables)]

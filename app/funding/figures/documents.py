@@ -149,10 +149,13 @@ class _Outline:
         layout = _build_chart_block(part) if isinstance(part, Chart) else _build_table_block(table)
         caption = " ".join(table.caption.split()) or heading
         layout |= {"namn": caption, "utan_rubrik": caption == heading}
-        layout["anmarkning_foljer"] = bool(table.remark.strip())
+        remark = table.remark
+        if isinstance(part, Chart) and part.is_gauge and any("stapel" in row for row in layout["rader"]):
+            remark = f"{_describe_gauges(part)} {remark}".strip()
+        layout["anmarkning_foljer"] = bool(remark.strip())
         yield {"tabellrubrik": caption, "uppstallning": layout, **self._add_bookmark(caption)}
-        if table.remark:
-            yield {"anmarkning": table.remark}
+        if remark:
+            yield {"anmarkning": remark}
 
     def link_notes(self, blocks: Iterable[Block]) -> None:
         """Link each note number in a table to the heading "Not" with that number."""
@@ -207,7 +210,7 @@ def _build_chart_block(chart: Chart) -> Block:
     if not any(cell.value for cell in cells):
         return _build_table_block(table)
     shows_all = len(chart.series) == len(table.columns) - 1 and not table.has_notes
-    if not shows_all or any(not drawn or len(label) > MAX_LABEL_CHARS for label, drawn in rows):
+    if chart.is_gauge or not shows_all or any(not drawn or len(label) > MAX_LABEL_CHARS for label, drawn in rows):
         return _build_table_with_bars(chart)
     numbers = "; ".join(f"{label}: {', '.join(cell.text for cell in drawn)}" for label, drawn in rows)
     description = chart.description or table.caption
@@ -230,9 +233,16 @@ def _build_chart_block(chart: Chart) -> Block:
 
 
 def _build_table_with_bars(chart: Chart) -> Block:
-    """Return the table with a bar beside each number of the chart's first series."""
+    """Return the table with a bar beside each number of the chart's first series, or a gauge after the labels."""
     layout = _build_table_block(chart.table)
     if sum(chart.table.numeric) > _MAX_COLUMNS_WITH_BARS:
+        return layout
+    if chart.is_gauge:
+        layout["kolumner"].insert(1, {"rubrik": "", "tal": True, "staplar": True})
+        for row, gauge in zip(layout["rader"], chart.gauges, strict=True):
+            row["celler"].insert(1, "")
+            if gauge and any(gauge):
+                row["stapel"] = [0, gauge.filled, gauge.outline, gauge.mark or 0]
         return layout
     position = chart.series[0] + 2 + chart.table.has_notes
     layout["kolumner"].insert(position, {"rubrik": "", "tal": True, "staplar": True})
@@ -242,6 +252,12 @@ def _build_table_with_bars(chart: Chart) -> Block:
         if spans and spans[0][1]:
             row["stapel"] = list(spans[0])
     return layout
+
+
+def _describe_gauges(chart: Chart) -> str:
+    names = [*chart.names, *([] if chart.mark is None else [chart.table.columns[chart.mark + 1]])]
+    shapes = ("Mörk stapel", "Ofylld stapel", "Tunn linje")
+    return " ".join(f"{shape}: {name.lower()}." for shape, name in zip(shapes, names, strict=False))
 
 
 def _get_chart_value(cell: Cell) -> float | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -12,6 +12,7 @@ from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.goals import THINGS, VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
+from app.funding.figures.domain.secrecy import mask_names
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
@@ -41,6 +42,8 @@ _FIELDS = {
 }
 PARTICIPANTS = {field: COLUMNS[name] for field, name in _FIELDS.items()}
 _LONGEST_NAME = 80
+SITUATION_TYPE = "Uppföljning"
+_NAMING_FIELDS = ("insatser", "avvikelser", "deltagare", "noter")
 
 
 def build_filename(title: str, suffix: str = "docx") -> str:
@@ -180,14 +183,14 @@ def _sum_measures(situation: Situation, ledger: Ledger) -> list[int | None]:
     return [sum(amounts) if amounts else None for amounts in amounts_by_measure]
 
 
-def _iter_deviations(situation: Situation, ledger: Ledger) -> Iterator[str]:
+def _iter_deviations(situation: Situation, ledger: Ledger, secret_names: Collection[str]) -> Iterator[str]:
     """Yield Swedish notes on missed goals, overspending and reports made elsewhere."""
     if situation.outside:
         yield (f"Inte med i tabellerna, eftersom rapporterna kom tidigare: {join_words(situation.outside)}.")
     for initiative_year in situation.initiative_years:
         name = initiative_year.initiative.name
         for goal in initiative_year.goals:
-            if goal.verdict is GoalVerdict.MISSED:
+            if goal.verdict is GoalVerdict.MISSED and name not in secret_names:  # a goal would tell which it is
                 yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
         activity = build_initiative_activity(initiative_year.initiative)
         granted = ledger.total(MoneyMeasure.GRANTED, situation.year, activity)
@@ -198,9 +201,15 @@ def _iter_deviations(situation: Situation, ledger: Ledger) -> Iterator[str]:
 
 
 def build_situation_context(
-    situation: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
+    situation: Situation,
+    ledger: Ledger,
+    association: Letterhead,
+    *,
+    body: str,
+    today: date,
+    secret_names: Collection[str] = (),
 ) -> Context:
-    """Build the LAGET template data for a year's overview of all initiatives."""
+    """Build the LAGET template data for a year's overview of all initiatives, with ``secret_names`` masked."""
     results, initiative_years = situation.results, situation.initiative_years
     attended = sum(initiative_year.attended for initiative_year in initiative_years)
     notes = [
@@ -216,9 +225,9 @@ def build_situation_context(
     ]
     reported = sum(initiative_year.latest is not None for initiative_year in initiative_years)
     opening = f"Insatser som har rapporterat: {reported} av {len(initiative_years)}."
-    return {
+    context = {
         "forbund": build_letterhead(association),
-        "dokumenttyp": "Uppföljning",
+        "dokumenttyp": SITUATION_TYPE,
         "organ": body,
         "datum": today.isoformat(),
         "dnr": "",
@@ -234,7 +243,7 @@ def build_situation_context(
             for initiative_year in initiative_years
         ],
         "summa": _format_amounts(*_sum_measures(situation, ledger)),
-        "avvikelser": list(_iter_deviations(situation, ledger)),
+        "avvikelser": list(_iter_deviations(situation, ledger, secret_names)),
         "deltagare": [
             _build_participants_row(initiative_year.initiative.name, results.lines[initiative_year.initiative.id])
             for initiative_year in initiative_years
@@ -253,6 +262,15 @@ def build_situation_context(
             for heading, bars in results.charts.items()
         ],
     }
+    return context | {key: _mask_texts(context[key], secret_names) for key in _NAMING_FIELDS}
+
+
+def _mask_texts(value: Any, names: Collection[str]) -> Any:
+    if isinstance(value, list):
+        return [_mask_texts(element, names) for element in value]
+    if isinstance(value, dict):
+        return {key: _mask_texts(element, names) for key, element in value.items()}
+    return mask_names(value, names)
 
 
 def iter_situation_rows(situation: Situation, ledger: Ledger) -> Iterator[Row]:

@@ -6,9 +6,11 @@ from app.association.reminders.services import awaited
 from app.funding.initiatives.services import initiative_panels
 from app.funding.reports import domain, notifications, routes
 from app.funding.reports.routes import panels, results
+from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
+from app.meetings.agenda.services import annex_offers
 
 
 def init_app(app: Flask) -> None:
@@ -16,6 +18,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     awaited.subscribe(notifications.list_awaited)
+    annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)
     initiative_panels.subscribe(panels.build_results_panel)
     initiative_panels.subscribe(panels.build_reports_panel)

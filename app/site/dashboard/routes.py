@@ -15,6 +15,8 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.services.features import dismiss_first_steps
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
+from app.finance.ledger.queries import read_standing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, filter_shown
@@ -91,6 +93,7 @@ def index() -> ViewResponse:
         may_open_meetings=require_actor().may(PLAN_MEETINGS),
         uses_meetings=uses_meetings,
         cards=[] if everything else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
+        economy=_describe_economy(session, actor, day.year),
         words=STATE_WORDS,
         since=since,
         activities=activities,
@@ -99,6 +102,14 @@ def index() -> ViewResponse:
         seated=bool(actor.seats),
         term="" if actor.seats else organisation.describe_term_gap(session, actor.person_id, day),
     )
+
+
+def _describe_economy(session: Session, actor: Actor, year: int) -> str:
+    """Return Ekonomi's sentence for those who follow the money. The office, which keeps it, has tasks instead."""
+    if Feature.MONEY in organisation.get_hidden_features(session) or actor.may(HANDLE_BUDGET):
+        return ""
+    standing = read_standing(session, year) if actor.may(SEE_BUDGET) else None
+    return f"{standing.sentence} {standing.caveat}".strip() if standing and standing.outlook.rows else ""
 
 
 def _find_mail_fault() -> effects.MailFault | None:

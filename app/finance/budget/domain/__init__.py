@@ -11,6 +11,7 @@ YEARS_AHEAD = 3
 
 
 SENTENCES = {
+    "budget.no_amounts": "Det finns inga belopp för {year}, så det finns ingen budgetuppföljning att bifoga.",
     "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och försök igen.",
     "budget.recipient_gone": "{address} tillhör någon som har slutat eller har ett stängt konto. Ange en annan adress.",
     "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med det.",

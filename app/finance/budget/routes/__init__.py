@@ -12,7 +12,7 @@ from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, ended_projects
 from app.finance.budget.forms import ForecastForm, FormData, TieForm
 from app.finance.budget.services import following_up
-from app.finance.ledger.queries import Sources, read_outlook
+from app.finance.ledger.queries import Sources, read_follow_up, read_outlook
 from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity, label_activities
@@ -56,15 +56,19 @@ def index() -> ViewResponse:
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
-    """Show a year's budget, outcome and forecast in one table."""
-    session, year_context = db.session(), build_year_context("outlook.year", year)
-    sources = Sources.read(session, year - 1, year)
-    outlook, row_url_prefix = (sources.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-"))
+    """Show how a year is going, and then its budget, outcome and forecast row by row."""
+    year_context = build_year_context("outlook.year", year)
+    follow_up = read_follow_up(db.session(), year)
+    outlook = follow_up.standing.outlook
+    row_url_prefix = url_for("outlook.row", year=year, key="-").removesuffix("-")
     return render_template(
         "finance/budget/outlook.html",
         outlook=outlook,
-        money=outlook.table(lambda row, column: f"{row_url_prefix}{row}#{column}"),
-        hindsight=sources.hindsight(year),
+        standing=follow_up.standing,
+        pace=follow_up.pace,
+        history=follow_up.history,
+        tables=outlook.list_tables(lambda row, column: f"{row_url_prefix}{row}#{column}"),
+        hindsight=follow_up.sources.hindsight(year),
         unknown=outlook.paid_unknown,
         ended_warnings=ended_projects.list_warnings(outlook.plan, [year])
         if outlook.plan and not outlook.closed

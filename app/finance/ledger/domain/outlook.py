@@ -1,7 +1,7 @@
 """A year's whole ledger, and its table in Ekonomi. A cell is the sum of its entries."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
 from functools import cached_property
@@ -48,12 +48,26 @@ _MEASURES = {
     OutlookColumn.FORECAST: Measure.FORECAST,
 }
 COSTS, RESULT = "kostnader", "resultat"
-_REMARK = (
-    "Beviljat, utbetalt och bokfört är samma medel i olika skeden och läggs inte ihop. Kvar av "
-    "budgeten är budgeten minus det bokförda, eller minus det som är beviljat och inte återfört om "
-    "det är mer. För medlemsbidrag står det beslutade under Beviljat och det inbetalda under "
-    "Utbetalt. Där dras det inbetalda av, eller det bokförda om inbetalningarna inte registreras."
+_INCOME_HEADINGS = {
+    OutlookColumn.GRANTED: "Beslutat bidrag",
+    OutlookColumn.PAID: "Inbetalt",
+    OutlookColumn.LEFT: "Återstår att få in",
+}
+_INCOME_REMARK = (
+    "Det som återstår att få in är budgeten minus det inbetalda, eller minus det bokförda där inbetalningar inte "
+    "registreras."
 )
+_COST_REMARK = (
+    "Beviljat, utbetalt och bokfört är samma medel i olika skeden och läggs inte ihop. Den sista kolumnen är "
+    "budgeten minus det bokförda, eller minus det som är beviljat och inte återfört om det är mer."
+)
+
+
+_CellUrl = Callable[[str, OutlookColumn], str]
+
+
+def _no_url(_row: str, _column: OutlookColumn) -> str:
+    return ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,6 +79,11 @@ class Sum:
     parts: Sequence[tuple[LedgerRow, int]]
     weight: RowWeight = RowWeight.SUM
     columns: Sequence[OutlookColumn] = tuple(OutlookColumn)
+
+    @property
+    def is_income(self) -> bool:
+        is_all_income = all(row.line.section is StatementSection.INCOME for row, _ in self.parts)
+        return self.key != RESULT and is_all_income if self.parts else self.key == f"{Group.INCOME}-rubrik"
 
     @property
     def entry(self) -> LedgerRow | None:
@@ -88,12 +107,15 @@ class Outlook:
         return self.booked_to == date(self.year, 12, 31)
 
     @property
+    def budget_source(self) -> str:
+        return f"Budgeten är {self.plan.words}." if self.plan else "Året har ingen budget."
+
+    @property
     def sources(self) -> str:
         """A Swedish note on which budget version is used and how far the books go."""
-        budget = f"Budgeten är {self.plan.words}." if self.plan else "Året har ingen budget."
         if self.booked_to is None:
-            return f"{budget} Ingen bokföring är inläst."
-        return f"{budget} Bokfört till och med {self.booked_to}."
+            return f"{self.budget_source} Ingen bokföring är inläst."
+        return f"{self.budget_source} Bokfört till och med {self.booked_to}."
 
     @property
     def unbudgeted(self) -> list[Activity]:
@@ -128,14 +150,35 @@ class Outlook:
         return -sum(section.sign * self.total(section, stage) for section in RESULTS)
 
     @property
+    def expected_result(self) -> int | None:
+        """The whole year's result, or None if the forecast would be little more than what is booked so far."""
+        has_income = any(row.line.section is StatementSection.INCOME for row in self.rows)
+        return self.result() if self.closed or (self.plan and has_income) else None
+
+    @property
+    def budget_name(self) -> str:
+        return "budgetförslaget" if self.plan and not self.plan.adopted else "budgeten"
+
+    @property
+    def budget_heading(self) -> str:
+        return "Budgetförslag" if self.plan and not self.plan.adopted else "Budget"
+
+    @cached_property
     def headings(self) -> dict[OutlookColumn, str]:
-        """Return the columns that the table has this year."""
+        """The columns that the table has this year, as they are headed for costs."""
         headings = {column: measure.heading(self.year) for column, measure in _MEASURES.items()}
         if not any(row.entries_at(Stage.RETURNED) for row in self.rows):
             del headings[OutlookColumn.RETURNED]
-        if self.plan and not self.plan.adopted:
-            headings[OutlookColumn.BUDGET] = "Budgetförslag"
-        return headings | {OutlookColumn.LEFT: "Kvar av budgeten"}
+        return headings | {
+            OutlookColumn.BUDGET: self.budget_heading,
+            OutlookColumn.LEFT: "Varken beviljat eller bokfört",
+        }
+
+    def get_headings(self, *, is_income: bool) -> dict[OutlookColumn, str]:
+        if not is_income:
+            return self.headings
+        headings = self.headings | _INCOME_HEADINGS
+        return {column: text for column, text in headings.items() if column is not OutlookColumn.RETURNED}
 
     @cached_property
     def _remainders(self) -> dict[str, list[Entry]]:
@@ -191,7 +234,6 @@ class Outlook:
     def grounds(self) -> Table:
         """A table of every entry behind the factual columns, for checking the main table."""
         computed_columns = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
-        fact_columns = {column: text for column, text in self.headings.items() if column not in computed_columns}
         rows = tuple(
             Row(
                 row.item.key,
@@ -199,28 +241,48 @@ class Outlook:
                 (Cell(heading), Cell(entry.text), Cell(str(entry.day or "")), kronor_cell(entry.ore)),
             )
             for row in self.rows
-            for column, heading in fact_columns.items()
+            for column, heading in self.get_headings(is_income=row.line.section is StatementSection.INCOME).items()
+            if column not in computed_columns
             for entry in self._entries(row, column)
         )
         return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
 
-    def table(self, href: Callable[[str, OutlookColumn], str] = lambda _row, _column: "") -> Table:
-        """Build the year's table; ``href`` gives the URL of the entries behind a cell."""
-        headings = self.headings
-        rows = tuple(
-            Row(
-                table_row.key,
-                table_row.label,
-                ()
-                if table_row.weight is RowWeight.HEADING
-                else tuple(self._build_cell(table_row, column, href(table_row.key, column)) for column in headings),
-                table_row.weight,
-                terms=plan.SUM_TERMS.get(table_row.key, {}),
-            )
-            for table_row in self.sums
+    def _build_row(self, table_row: Sum, columns: Iterable[OutlookColumn], href: _CellUrl) -> Row:
+        cells = (self._build_cell(table_row, column, href(table_row.key, column)) for column in columns)
+        shown = () if table_row.weight is RowWeight.HEADING else tuple(cells)
+        return Row(table_row.key, table_row.label, shown, table_row.weight, terms=plan.SUM_TERMS.get(table_row.key, {}))
+
+    def list_tables(
+        self, href: _CellUrl = _no_url, only: Container[OutlookColumn] = tuple(OutlookColumn)
+    ) -> list[Table]:
+        """Build the table of incomes and that of costs; ``href`` gives the URL of the entries behind a cell."""
+        sums = self.sums
+        incomes = [row for row in sums if row.is_income and row.parts]
+        costs = [row for row in sums if not row.is_income]
+        tables = []
+        for key, caption, table_rows, remark in (
+            ("income", "Intäkter", incomes, _INCOME_REMARK),
+            ("economy", "Kostnader och resultat", costs, _COST_REMARK),
+        ):
+            all_headings = self.get_headings(is_income=table_rows is incomes)
+            headings = {column: text for column, text in all_headings.items() if column in only}
+            rows = tuple(self._build_row(table_row, headings, href) for table_row in table_rows)
+            columns = ("Post", *headings.values())
+            shown_remark = remark if OutlookColumn.LEFT in only else ""
+            tables.append(Table(key, f"{caption} {self.year}, kronor", columns, rows, shown_remark))
+        return [table for table in tables if table.rows]
+
+    def table(self) -> Table:
+        """Build the whole year as one table for Excel, where the heading of the incomes renames their columns."""
+        income_headings = tuple(Cell(_INCOME_HEADINGS.get(column, "")) for column in self.headings)
+        rows = []
+        for table_row in self.sums:
+            row = self._build_row(table_row, self.headings, _no_url)
+            rows.append(replace(row, cells=income_headings) if table_row.is_income and not table_row.parts else row)
+        columns = ("Post", *self.headings.values())
+        return Table(
+            "economy", f"Ekonomi {self.year}, kronor", columns, tuple(rows), f"{_COST_REMARK} {_INCOME_REMARK}"
         )
-        columns = ("Post", *headings.values())
-        return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, _REMARK)
 
 
 def _iter_remainder_terms(row: LedgerRow, *, has_receipts: bool) -> Iterator[tuple[str, int]]:

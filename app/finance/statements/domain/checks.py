@@ -12,6 +12,7 @@ from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor, whole_kronor
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
 from app.finance.budget.domain.sharing import MemberShare
+from app.finance.ledger.domain.standing import compute_equity_limit
 from app.finance.ledger.domain.year_end import Reconciliation
 from app.finance.statements.domain import FailedCheck, Frozen, earlier_form, operations
 from app.funding.figures.domain import snapshots
@@ -575,7 +576,7 @@ def check_equity_limit(tables: Iterable[Table], limit: int) -> Iterator[FailedCh
     equity, fees = cells.at("balance_sheet.equity"), cells.at("operating.fees")
     if not (equity and fees and equity.value and fees.value and fees.value > 0):
         return
-    if (excess := equity.value - fees.value * limit // 100) > _HALF_A_KRONA:
+    if (excess := equity.value - compute_equity_limit(fees.value, limit)) > _HALF_A_KRONA:
         text = (
             f"”{equity.label}” ({equity.where}) är {format_whole_kronor(equity.value)}, eller "
             f"{compute_percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "

@@ -14,7 +14,7 @@ _BALANCE_ROWS = (
     *("equity_brought", "result", "provisions", "long_debt", "liabilities"),
 )
 _BALANCE_SUMS = ("assets", "equity")
-_NEWER_TABLE_PREFIXES = ("note_", "balance_requirement", "projects", "directions", AWAITED_GOALS_PREFIX)
+_NEWER_TABLE_PREFIXES = ("note_", "balance_requirement", "projects", "directions", "history", AWAITED_GOALS_PREFIX)
 
 
 def _restate_balance_sheet(table: Table) -> Table:

@@ -29,7 +29,6 @@ from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Ac
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
-OVERVIEW_YEARS = 5
 DEVIATION = "Avvikelse"
 _LINK_KEYS = {
     "initiatives": "insatser",
@@ -216,7 +215,7 @@ def _map_ore_by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) 
 
 
 def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
-    """Build the chart and table of each initiative's cost against its budget."""
+    """Build the chart and table of each initiative's cost against its budget, the largest first."""
     spent = {booked.ends_on: _sum_by_initiative(booked.entries) for booked in (books.now, books.before) if booked}
     expected = [_sum_by_initiative(source.entries) if source else None for source in (budget, forecast)]
     items = _build_initiative_items([*spent.values(), *filter(None, expected)])
@@ -234,9 +233,11 @@ def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected 
     columns, remark = _build_comparison_columns(booked_columns, budget_column, forecast_column, books, 1)
     if unsplit_headings := [column.heading for column in booked_columns if column.ore.keys() == {"total"}]:
         remark += f" Bokföringen för {join_words(unsplit_headings).lower()} är inte uppdelad på insatser."
-    costs_table = build_amounts_table("costs", HEADINGS["costs"], [*items.values(), _TOTAL], columns, remark.strip())
+    by_size = sorted(items.values(), key=lambda item: [-column.ore.get(item.key, 0) for column in columns])
+    costs_table = build_amounts_table("costs", HEADINGS["costs"], [*by_size, _TOTAL], columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
-    return Chart(costs_table, series, f"Staplar för vad varje insats har kostat {format_period_heading(books.now)}.")
+    description = f"Staplar för vad varje insats har kostat {format_period_heading(books.now)}."
+    return Chart(costs_table, series, description, is_gauge=budget is not None)
 
 
 def build_project_results_table(books: Books) -> Table | None:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from app.funding.figures.domain.display import HIDDEN, format_count
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
+_LONGEST_GAUGE = 150  # per cent of its outline; a longer bar is cut, or it would dwarf the others
 
 
 class Unit(StrEnum):
@@ -127,6 +128,14 @@ def _are_numbers(cells: Sequence[Cell]) -> bool:
     )
 
 
+class Gauge(NamedTuple):
+    """A bar within an outline, and a line across it, in per cent of the width."""
+
+    filled: int
+    outline: int
+    mark: int | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class Chart:
     """Bars for the plain rows of a table."""
@@ -134,6 +143,8 @@ class Chart:
     table: Table
     series: tuple[int, ...]  # which of a row's cells are drawn
     description: str  # what it shows, for whoever does not see it
+    is_gauge: bool = False  # the second of two series is an outline that the first fills
+    mark: int | None = None  # of a gauge: the cell whose per cent of the outline is marked
 
     @property
     def names(self) -> list[str]:
@@ -147,21 +158,51 @@ class Chart:
         return [self.table.get_padded_cells(row)[index] for index in self.series]
 
     @property
+    def _scale(self) -> tuple[int, int]:
+        """The lowest value that is drawn, and the distance from it to the highest."""
+        cells = [cell for row in self.table.rows for cell in self.get_series_cells(row)]
+        full_scale = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
+        values = [0, full_scale, *(cell.value or 0 for cell in cells)]
+        return min(values), (max(values) - min(values)) or 1
+
+    @property
     def spans(self) -> list[list[tuple[int, int]]]:
         """Return row by row where each bar begins and how long it is, in per cent of the width.
 
         Shares are drawn against the whole, and what is below zero goes to the left.
         """
         rows = [self.get_series_cells(row) for row in self.table.rows]
-        cells = [cell for row in rows for cell in row]
-        full_scale = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
-        values = [0, full_scale, *(cell.value or 0 for cell in cells)]
-        minimum, width = min(values), (max(values) - min(values)) or 1
+        minimum, width = self._scale
 
         def span(value: int) -> tuple[int, int]:
             return 100 * (min(value, 0) - minimum) // width, -(-100 * abs(value) // width)
 
         return [[span(cell.value or 0) for cell in row] for row in rows]
+
+    @property
+    def zero(self) -> int:
+        """Where zero is, in per cent of the width."""
+        minimum, width = self._scale
+        return -100 * minimum // width
+
+    @property
+    def gauges(self) -> list[Gauge | None]:
+        """Return each row's gauge, on one scale of amounts. With a ``mark``, all outlines are equally long instead."""
+        amounts = [[max(cell.value or 0, 0) for cell in self.get_series_cells(row)] for row in self.table.rows]
+        if self.mark is None:
+            longest = max((amount for row in amounts for amount in row), default=0) or 1
+            return [Gauge(*(-(-100 * amount // longest) for amount in row)) if row else None for row in amounts]
+        shares = [100 * row[0] / row[1] if row and row[1] else None for row in amounts]
+        scale = 100 / min(max(100, *(share or 0 for share in shares)), _LONGEST_GAUGE)
+        marks = (self.table.get_padded_cells(row)[self.mark].value for row in self.table.rows)
+        return [
+            None
+            if share is None
+            else Gauge(
+                min(round(share * scale), 100), round(100 * scale), None if mark is None else round(mark * scale)
+            )
+            for share, mark in zip(shares, marks, strict=True)
+        ]
 
 
 @dataclass(frozen=True, slots=True)

@@ -72,7 +72,7 @@ def _mask_part(part: Part, mask: Callable[[str], str]) -> Part:
         case Table():
             return _mask_table(part, mask)
         case Chart():
-            return Chart(_mask_table(part.table, mask), part.series, mask(part.description))
+            return replace(part, table=_mask_table(part.table, mask), description=mask(part.description))
         case Picture():
             return replace(part, alt_text=mask(part.alt_text), caption=mask(part.caption))
         case Caption():

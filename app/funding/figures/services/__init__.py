@@ -98,7 +98,7 @@ def render_word(session: Session, document: WholeDocument, mark: marks.Mark | No
 
     Unless it is a draft, its contents get page numbers where ``paging`` can measure them.
     """
-    data = _build_data(session, document)
+    data = build_word_data(session, document)
     if mark and not mark.is_draft:
         data = with_entry_values(data, _PAGE, _measure_pages(session, data))
     return _render(session, data, mark).content
@@ -117,9 +117,9 @@ def store_as_word(
 
     The page numbers are stored with its data. So are those of ``when_final``, which ``store_final_word`` uses.
     """
-    data = _build_data(session, document)
+    data = build_word_data(session, document)
     pages = _measure_pages(session, data)
-    final_pages = _measure_pages(session, _build_data(session, when_final)) if pages and when_final else []
+    final_pages = _measure_pages(session, build_word_data(session, when_final)) if pages and when_final else []
     data = with_entry_values(with_entry_values(data, _PAGE, pages), _FINAL_PAGE, final_pages)
     if final_pages:
         data[_LAYOUT] = _render(session, data, marks.EXAMPLE).sha256
@@ -137,7 +137,7 @@ def store_final_word(
 
     That happens within a signature's transaction, so it gets the page numbers that were measured for it at the lock.
     """
-    data = _build_data(session, document)
+    data = build_word_data(session, document)
     pages = _measure_pages(session, data) or _recall_final_pages(session, frozen)
     data = with_entry_values(data, _PAGE, pages)
     mark = files.mark_copy("Fastställd,", frozen)
@@ -161,7 +161,8 @@ def _measure_pages(session: Session, data: Block) -> list[str]:
     return measure(_render(session, probe, marks.EXAMPLE).content)  # every mark takes the same room
 
 
-def _build_data(session: Session, document: WholeDocument) -> Block:
+def build_word_data(session: Session, document: WholeDocument) -> Block:
+    """Return a document as the data of the template ``rapport``."""
     return build_report_context(document, organisation.get_association(session), "Styrelsen")
 
 

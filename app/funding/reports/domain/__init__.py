@@ -214,6 +214,7 @@ def get_write_blocker(period: Period, all_periods: Sequence[Period], today: date
 
 
 SENTENCES = {
+    "report.no_initiatives": "Ingen insats lämnar rapporter för {year}, så det finns ingen uppföljning att bifoga.",
     "report.closed": "Rapporten går inte att ändra nu. Öppna den igen för att se aktuella uppgifter.",
     "report.in_order": "Rapporterna bygger på varandra. Den förra behöver bli klar först.",
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",

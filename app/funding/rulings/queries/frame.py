@@ -60,6 +60,11 @@ def load_frame_years(
     return compute_frame_years(facts, first=first_year, years=years)
 
 
+def load_frame_year(session: Session, year: int) -> FrameYear:
+    """Return one year's frame, with the room that the funding pages show (rule FRAME)."""
+    return compute_frame_years(load_frame_facts(session, [year]), first=year)[0]
+
+
 @dataclass(frozen=True, slots=True)
 class DecidedRow:
     """One decision's öre from one year's frame; negative when it gives money back."""

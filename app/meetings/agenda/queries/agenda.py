@@ -307,6 +307,14 @@ def find_annex_of_document(session: Session, *, item_id: int, file_version_id: i
     )
 
 
+def list_generated_annexes(session: Session, item_ids: Iterable[int]) -> Sequence[Annex]:
+    """Return those annexes of some items that Klubba has made from data, with their files."""
+    file = contains_eager(Annex.file_version).joinedload(FileVersion.document)
+    statement = select(Annex).join(Annex.file_version).options(file).order_by(Annex.number)
+    annexes = session.scalars(statement.where(Annex.agenda_item_id.in_(item_ids), ~FileVersion.edited_by_hand))
+    return [annex for annex in annexes if annex.file_version.data]
+
+
 def list_waiting_matters(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMatter]:
     """Return the matters waiting for a body's meeting on a day, in priority order.
 

@@ -25,8 +25,9 @@ from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX,
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.withdrawn import filter_readable
 from app.meetings.agenda.routes import annex_pages, parts, references, sheet
+from app.meetings.agenda.routes.offers import press_offer
 from app.meetings.agenda.services import agenda as agenda_services
-from app.meetings.agenda.services import annexes, offers, waiting, withdrawing
+from app.meetings.agenda.services import annexes, waiting, withdrawing
 from app.meetings.minutes.queries.frozen import is_signer_for_annex
 
 _AGENDA = "/<day:day>/dagordning"
@@ -194,7 +195,7 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
         form.run_service(agenda_services.move_item, actor=require_actor(), meeting=meeting, item_id=item.id, step=step)
         _announce_position(meeting, item.id)
     if key := request.form.get("offer"):
-        form.run_service(offers.accept_offer, actor=require_actor(), meeting=meeting, key=key)
+        press_offer(form, meeting, key)
     if "withdraw" in request.form and form.run_for_result(
         _withdraw_ticked, readers.list_exposures_of(db.session(), item)
     ):

@@ -4,13 +4,22 @@ from datetime import date
 
 from flask import flash, request
 
-from app.kernel.http.authz import requires
+from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.offers import describe_outcome
+from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.routes import get_authorized_meeting, pages
 from app.meetings.agenda.routes.sheet import redirect_to_row
 from app.meetings.agenda.services import offers
+
+
+def press_offer(form: Form, meeting: Meeting, key: str) -> None:
+    """Accept an offer and say what came of it. Errors are left on the form."""
+    if outcome := form.run_for_result(offers.accept_offer, actor=require_actor(), meeting=meeting, key=key):
+        flash(describe_outcome(outcome, is_summoned=meeting.state is MeetingState.SUMMONED), "success")
 
 
 @pages.post("/<day:day>/dagordning/bifoga")
@@ -18,7 +27,7 @@ from app.meetings.agenda.services import offers
 def accept_offer(day: date) -> ViewResponse:
     """Attach an offered document to its item."""
     meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
-    if form.run_on_submit(offers.accept_offer, meeting=meeting, key=request.form.get("offer", "")):
-        flash("Bilagan är tillagd.", "success")
+    if form.validate_on_submit():
+        press_offer(form, meeting, request.form.get("offer", ""))
     form.flash_errors()
     return redirect_to_row(day, request.form.get("offer", "").partition(":")[0])

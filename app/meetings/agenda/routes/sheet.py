@@ -23,6 +23,7 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, services
 from app.meetings.agenda.domain import PanelLack, journey
 from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minutes
+from app.meetings.agenda.domain.offers import OfferButton
 from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
@@ -81,8 +82,8 @@ def render_sheet(
     under = is_under_other_questions()
     charter = organisation_queries.get_charter(session)
     added_ids = request.args.getlist("nya", type=int)
-    offers: dict[int, list[domain.AnnexOffer]] = {}
-    for offer in services.list_offers(session, meeting, items):
+    offers: dict[int, list[OfferButton]] = {}
+    for offer in services.list_offers(session, meeting, items, open_id):
         offers.setdefault(offer.item_id, []).append(offer)
     html = render_template(
         "meetings/agenda/sheet.html",

@@ -30,7 +30,7 @@ SIE = """#FLAGGA 0
 #KONTO 5010 Lokalhyra
 #KONTO 3980 "Driftbidrag från staten"
 #DIM 6 Projekt
-#OBJEKT 6 1 "Vägen vidare"
+#OBJEKT 6 1 "{project}"
 #UB 0 1930 48000
 #RES 0 3980 -100000
 #RES 0 4010 45000
@@ -40,9 +40,9 @@ SIE = """#FLAGGA 0
 """
 
 
-def import_books(desk, ends_on):
+def import_books(desk, ends_on, project="Vägen vidare"):
     session, actor_kwarg = desk.session, {"actor": desk.actor}
-    brought = bookkeeping.parse_upload("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
+    brought = bookkeeping.parse_upload("bok.se", SIE.format(year=ends_on.year, project=project).encode("cp437"))
     new_book = bookkeeping.add_book(session, upload=brought, **actor_kwarg)
     period = bookkeeping.Period(ends_on, AccountChart.BAS, new_book.dimension)
     bookkeeping.confirm_period(session, book=new_book, version=new_book.version_id, period=period, **actor_kwarg)
@@ -70,7 +70,8 @@ def initiative(desk, clock, sign_in):
 
 
 def read_row_cells(page, label):
-    row = next(table_row for table_row in page.tree.iter("tr") if "".join(table_row[0].itertext()).strip() == label)
+    rows = page.tree.xpath("//tr[not(td[@class='chart-bars'])]")
+    row = next(table_row for table_row in rows if "".join(table_row[0].itertext()).strip() == label)
     return [" ".join("".join(cell.itertext()).split()) for cell in row[1:]]
 
 

@@ -1,0 +1,258 @@
+"""Each initiative's booked cost against its budget and its time, and the deviations that matter. Pure."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+from typing import NamedTuple
+
+from app.finance.books.domain.book_tables import kronor_cell
+from app.finance.books.domain.lines import StatementSection
+from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
+from app.finance.ledger.domain import LedgerRow
+from app.finance.ledger.domain.outlook import Outlook
+from app.funding.figures.domain.display import compute_percent, format_count
+from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
+from app.funding.ledger.domain import Stage
+from app.funding.ledger.domain.activities import Activity
+from app.kernel.core.money import NBSP
+from app.kernel.text.swedish import format_day, join_words
+
+Period = tuple[date, date]
+
+_PERCENT_OF_ROW = 10
+_PER_MILLE_OF_COSTS = 5
+_THOUSAND_KRONOR = 100_000
+
+
+class Elapsed(NamedTuple):
+    """How many of a period's days in a year the books cover."""
+
+    days: int
+    of: int
+
+
+def count_elapsed(period: Period, booked_to: date) -> Elapsed:
+    """Count within the year of ``booked_to``. A period before that year is over, and one after it has not begun."""
+    first = max(period[0], date(booked_to.year, 1, 1))
+    last = min(period[1], date(booked_to.year, 12, 31))
+    if last < first:
+        return Elapsed(int(period[1] < booked_to), 1)
+    length = (last - first).days + 1
+    return Elapsed(min(max((booked_to - first).days + 1, 0), length), length)
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativePace:
+    """An initiative's year so far; None is unknown."""
+
+    row: LedgerRow
+    booked: int | None
+    elapsed: Elapsed | None
+
+    @property
+    def is_held_to_grant(self) -> bool:
+        """Whether it was granted from unallocated funds, and so has no budget of its own."""
+        return self.row.budget is None and self.row.committed is not None
+
+    @property
+    def allowed(self) -> int | None:
+        return self.row.committed if self.is_held_to_grant else self.row.budget
+
+    @property
+    def booked_percent(self) -> int | None:
+        return compute_percent(self.booked, self.allowed) if self.booked is not None and self.allowed else None
+
+    @property
+    def elapsed_percent(self) -> int | None:
+        return compute_percent(*self.elapsed) if self.elapsed else None
+
+
+class Deviation(NamedTuple):
+    """A difference that matters; ``ore`` is its size, and ``key`` that of its row."""
+
+    key: str
+    ore: int
+    text: str
+    is_worse: bool
+
+
+def _format_percent(percent: int | None) -> str:
+    return "–" if percent is None else f"{format_count(percent)}{NBSP}%"
+
+
+@dataclass(frozen=True)
+class Pace:
+    """A year's initiatives and deviations. ``periods`` has the first and last day of those that have any."""
+
+    outlook: Outlook
+    periods: Mapping[Activity, Period]
+
+    @cached_property
+    def initiatives(self) -> list[InitiativePace]:
+        """The initiatives that have any amount, the largest first."""
+        rows = self.outlook.rows
+        # What is booked on no initiative may be the cost of those that the books do not name.
+        is_all_named = self.outlook.booked_to and not any(row.is_unallocated and row.sum(Stage.BOOKED) for row in rows)
+        initiatives = []
+        for row in rows:
+            booked = row.sum(Stage.BOOKED)
+            if row.item.activity and (row.budget or row.committed or booked):
+                known_booked = 0 if booked is None and is_all_named else booked
+                initiatives.append(InitiativePace(row, known_booked, self._count_elapsed(row.item.activity)))
+        return sorted(initiatives, key=lambda initiative: -(initiative.allowed or initiative.booked or 0))
+
+    def _count_elapsed(self, activity: Activity) -> Elapsed | None:
+        booked_to, year = self.outlook.booked_to, self.outlook.year
+        if booked_to is None or (activity.is_funded and activity not in self.periods):
+            return None
+        return count_elapsed(self.periods.get(activity, (date(year, 1, 1), date(year, 12, 31))), booked_to)
+
+    @property
+    def exhibit(self) -> Chart | str:
+        """A bar for each initiative, or the reason why there are none."""
+        year, booked_to = self.outlook.year, self.outlook.booked_to
+        if booked_to is None:
+            return f"Ingen bokföring för {year} är inläst, så det går inte att visa vad insatserna har kostat."
+        if not self.initiatives:
+            return f"Ingen enskild insats har budget, beviljade medel eller bokförda kostnader {year}."
+        if all(initiative.booked is None for initiative in self.initiatives):
+            return "Bokföringen är inte uppdelad på insatser, så det går inte att visa vad var och en har kostat."
+        is_mixed = any(initiative.is_held_to_grant for initiative in self.initiatives)
+        budget = self.outlook.budget_heading + (" eller beviljat" if is_mixed else "")
+        table = Table(
+            "pace",
+            f"Insatsernas kostnader till och med den {format_day(booked_to)}, kronor",
+            ("Insats", budget, "Bokfört", "Andel bokfört", "Tid som har gått"),
+            tuple(map(self._build_row, self.initiatives)),
+            " ".join(self._iter_remarks()),
+        )
+        description = "En stapel för varje insats: det bokförda mot budgeten, och hur stor del av tiden som har gått."
+        return Chart(table, (1, 0), description, is_gauge=True, mark=3)
+
+    def _build_row(self, initiative: InitiativePace) -> Row:
+        key = initiative.row.item.key
+        share, elapsed = initiative.booked_percent, initiative.elapsed_percent
+        is_flagged = share is not None and any(d.key == key and d.is_worse for d in self.deviations)
+        cells = (
+            kronor_cell(initiative.allowed),
+            kronor_cell(initiative.booked),
+            Cell(_format_percent(share), share, Unit.PER_CENT, mark="warning" if is_flagged else ""),
+            Cell(_format_percent(elapsed), elapsed, Unit.PER_CENT),
+        )
+        return Row(key, initiative.row.label, cells)
+
+    def _iter_remarks(self) -> Iterator[str]:
+        yield "Tiden räknas till den dagen, inom insatsens period under året."
+        remarks: dict[str, Callable[[InitiativePace], object]] = {
+            "Jämförs med det beviljade, eftersom egen rad i budgeten saknas": lambda one: one.is_held_to_grant,
+            "Tiden räknas på hela året, eftersom period saknas": lambda one: (
+                one.elapsed and one.row.item.activity not in self.periods
+            ),
+            "Budget saknas": lambda one: one.allowed is None,
+            "Kostnaden är okänd, eftersom en del är bokfört utan insats": lambda one: one.booked is None,
+            "Tiden är okänd tills överenskommelsen är undertecknad": lambda one: one.elapsed is None,
+        }
+        for remark, applies in remarks.items():
+            if names := join_words(initiative.row.label for initiative in filter(applies, self.initiatives)):
+                yield f"{remark}: {names}."
+
+    @cached_property
+    def least_deviation(self) -> int:
+        """The öre below which no deviation matters: a share of the budgeted costs, in whole thousands."""
+        costs = self.outlook.plan.total(StatementSection.COST) if self.outlook.plan else 0
+        return max(costs * _PER_MILLE_OF_COSTS // 1000 // _THOUSAND_KRONOR, 1) * _THOUSAND_KRONOR
+
+    def _matters(self, difference: int, budget: int) -> bool:
+        return abs(difference) >= self.least_deviation and abs(difference) * 100 >= abs(budget) * _PERCENT_OF_ROW
+
+    @property
+    def reassurance(self) -> str:
+        """What stands in place of an empty list of deviations."""
+        return "Inga större avvikelser." if self.outlook.plan else ""
+
+    @property
+    def rule(self) -> str:
+        """The rule by which a deviation is named, or the reason why none can be."""
+        if self.outlook.plan is None:
+            return "Året saknar budget att jämföra med."
+        return (
+            f"Här nämns varje avvikelse på minst {_PERCENT_OF_ROW}{NBSP}% av postens budget och minst "
+            f"{format_whole_kronor(self.least_deviation)}, och varje insats som har överskridit sin budget."
+        )
+
+    @cached_property
+    def deviations(self) -> list[Deviation]:
+        """The deviations that matter, at most one for each row: those for the worse first, and then by size."""
+        if self.outlook.plan is None:
+            return []
+        others = (row for row in self.outlook.rows if not (row.item.activity or row.is_unallocated))
+        found = [
+            *map(self._judge_initiative, self.initiatives),
+            self._judge_unallocated(),
+            *map(self._judge_line, others),
+        ]
+        return sorted(filter(None, found), key=lambda deviation: (not deviation.is_worse, -deviation.ore))
+
+    def _judge_initiative(self, initiative: InitiativePace) -> Deviation | None:
+        row, booked, allowed = initiative.row, initiative.booked, initiative.allowed or 0
+        against = "det beviljade" if initiative.is_held_to_grant else self.outlook.budget_name
+        forecast = row.sum(Stage.FORECAST)
+        if initiative.allowed is None:
+            return self._judge_forecast(row.item.key, row.label, forecast, None)
+        if booked is not None and whole_kronor(booked - allowed) > 0:
+            text = f"{row.label} har överskridit {against} med {format_whole_kronor(booked - allowed)}"
+            if forecast is not None and forecast > booked:
+                text += f", och väntas göra det med {format_whole_kronor(forecast - allowed)}"
+            return Deviation(row.item.key, max(booked, forecast or 0) - allowed, f"{text}.", is_worse=True)
+        by_forecast = self._judge_forecast(row.item.key, row.label, forecast, allowed, against=against)
+        if by_forecast or booked is None or initiative.elapsed is None or not allowed:
+            return by_forecast
+        ahead = booked - allowed * initiative.elapsed.days // initiative.elapsed.of
+        if not self._matters(ahead, allowed):
+            return None
+        text = (
+            f"För {row.label} är {'redan' if ahead > 0 else 'bara'} {_format_percent(initiative.booked_percent)} av "
+            f"{against} bokfört, när {_format_percent(initiative.elapsed_percent)} av tiden har gått."
+        )
+        return Deviation(row.item.key, abs(ahead), text, is_worse=ahead > 0)
+
+    def _judge_unallocated(self) -> Deviation | None:
+        """Compare the budget's unallocated funds with all that is granted or booked from them."""
+        rows = [row for row in self.outlook.rows if row.is_unallocated]
+        budget = sum(row.budget or 0 for row in rows)
+        label = "Insatser utan egen rad i budgeten"
+        for initiative in self.initiatives:
+            if initiative.row.sum(Stage.FORECAST) is None:  # a whole year's books that name no initiative
+                budget += initiative.row.budget or 0
+                label = "Insatserna"
+            elif initiative.row.budget is None and (budget or initiative.is_held_to_grant):
+                rows.append(initiative.row)
+        forecast = _sum_forecasts(rows)
+        if budget and not forecast and self._matters(budget, budget):
+            verb = "användes inte" if self.outlook.closed else "är inte fördelade, och räknas inte in i prognosen"
+            text = f"{format_whole_kronor(budget)} som är avsatta till insatser {verb}."
+            return Deviation("unallocated", budget, text, is_worse=False)
+        return self._judge_forecast("unallocated", label, forecast, budget or None)
+
+    def _judge_line(self, row: LedgerRow) -> Deviation | None:
+        is_cost = row.line.section.sign > 0
+        return self._judge_forecast(row.item.key, row.label, row.sum(Stage.FORECAST), row.budget, is_cost=is_cost)
+
+    def _judge_forecast(
+        self, key: str, label: str, forecast: int | None, budget: int | None, *, is_cost: bool = True, against: str = ""
+    ) -> Deviation | None:
+        if forecast is None or not self._matters(difference := forecast - (budget or 0), budget or 0):
+            return None
+        expected, happened = ("väntas kosta", "kostade") if is_cost else ("väntas ge", "gav")
+        verb = happened if self.outlook.closed else expected
+        if budget is None:
+            text = f"{label} {verb} {format_whole_kronor(forecast)}, men saknar budget."
+        else:
+            amount = f"{format_whole_kronor(abs(difference))} {'mer' if difference > 0 else 'mindre'}"
+            text = f"{label} {verb} {amount} än {against or self.outlook.budget_name}."
+        return Deviation(key, abs(difference), text, is_worse=(difference > 0) == is_cost)
+
+
+def _sum_forecasts(rows: Sequence[LedgerRow]) -> int:
+    return sum(row.sum(Stage.FORECAST) or 0 for row in rows)

@@ -1,0 +1,61 @@
+"""Offers the year's Insatsuppföljning as a dated annex."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.documents.kinds.reports import LAGET
+from app.funding.initiatives.queries import list_secret_names
+from app.funding.ledger.queries import read_year
+from app.funding.reports import documents, queries
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.features import Feature
+from app.meetings.agenda.domain.offers import DocumentData, ReportOffer, list_report_offers
+from app.meetings.agenda.queries import ItemRow
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_HEADING = re.compile(
+    r"insatsuppfölj|\b(?:uppföljning|läget|lägesrapport\w*|rapport\w*)\b.*\b(?:insatser|projekten)", re.IGNORECASE
+)
+
+
+def offer_situation(session: Session, _meeting: Meeting, items: Sequence[ItemRow]) -> list[ReportOffer]:
+    if Feature.APPLICATIONS in organisation.get_hidden_features(session):
+        return []
+    return list_report_offers(
+        items,
+        _HEADING,
+        name="insatsuppfoljning",
+        title=LAGET.title,
+        kind=LAGET,
+        document_type=documents.SITUATION_TYPE,
+        build=partial(_build_data, session),
+    )
+
+
+def _build_data(session: Session, year: int | None) -> DocumentData:
+    """Build the overview without small groups (rule SMALL) and secret names (rule O3), since an annex travels."""
+    today = clock.today()
+    year = year or queries.load_reporting_years(session, today)[1]
+    schedules = queries.list_schedules_since(session, year - 1)
+    least = organisation.get_charter(session).smallest_group
+    situation = queries.load_situation(session, schedules, year=year, today=today, least=least)
+    if not situation.initiative_years:
+        raise DomainError("report.no_initiatives", year=year)
+    return documents.build_situation_context(
+        situation,
+        read_year(session, year),
+        organisation.get_association(session),
+        body=organisation.get_board(session).name,
+        today=today,
+        secret_names=list_secret_names(session),
+    )

@@ -1,0 +1,140 @@
+"""The year's sentence, bars and deviations, against amounts that are computed by hand."""
+
+from datetime import date
+
+import pytest
+
+from app.finance.books.domain.lines import INDIVIDUAL, STATE
+from app.finance.books.domain.outcome import KeyFigures
+from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.finance.ledger.domain.history import build_history_chart
+from app.finance.ledger.domain.pace import Pace, count_elapsed
+from app.finance.ledger.domain.standing import Standing
+from app.funding.ledger.domain import Stage
+from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
+from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
+from tests.unit.finance.ledger.test_outlook import AUTUMN, LINES, STEPS, YEAR_END, build_entries, outlook
+
+TEAM = BudgetItem.of(build_project_activity("Teamet", 3))
+NEW = BudgetItem.of(build_funded_activity("Nystart", application_id=9))
+FEES, POOL, RENT = BudgetItem(STATE), BudgetItem(INDIVIDUAL), BudgetItem("rent")
+PERIODS = {STEPS.activity: (date(2026, 7, 1), date(2027, 6, 30))}
+
+
+def plain(text):
+    return text.replace("\xa0", " ")
+
+
+def build_year(rows, booked_to=AUTUMN):
+    entries = [entry for item, kronor in rows.items() for entry in build_entries(item, **kronor)]
+    amounts = {}
+    for item, kronor in rows.items():
+        if Stage.BUDGET in kronor:
+            amounts[item] = (100 * kronor["budget"], 0, 0)
+    plan = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, amounts, LINES) if amounts else None
+    return outlook(entries, booked_to, plan)
+
+
+def build_standing(year, opening=None, frame=None, decided=0, today=date(2026, 9, 15)):
+    facts = FrameFacts(frames={} if frame is None else {2026: 100 * frame}, decided={2026: 100 * decided})
+    opening_ore = None if opening is None else 100 * opening
+    return Standing(year, today, opening_ore, False, 20, compute_frame_years(facts, first=2026)[0])
+
+
+BAD_YEAR = {
+    FEES: {"budget": 1_000_000, "booked": 666_667},
+    TEAM: {"budget": 600_000, "booked": 750_000},
+    STEPS: {"budget": 200_000, "granted": 200_000, "booked": 120_000},
+    NEW: {"granted": 130_000},
+    POOL: {"budget": 100_000},
+    RENT: {"budget": 100_000, "booked": 60_000, "office_estimate": 109_999},
+}
+
+
+def test_a_bad_year():
+    # 1 000 000 − 750 000 − 200 000 − 130 000 − 109 999 = −189 999, where the budget has 0.
+    standing = build_standing(build_year(BAD_YEAR), opening=150_000, frame=300_000, decided=330_000)
+
+    assert plain(standing.sentence) == (
+        "År 2026 väntas ge ett underskott på 189 999 kr, vilket är 189 999 kr sämre än budgeten; "
+        "det egna kapitalet blir då negativt, och ramen för insatser är överskriden med 30 000 kr."
+    )
+    assert [(figure.ore // 100, figure.mark) for figure in standing.figures] == [
+        (-189_999, "warning"),
+        (-39_999, "late"),
+        (-30_000, "late"),
+    ]
+
+
+def test_its_bars_and_deviations():
+    pace = Pace(build_year(BAD_YEAR), PERIODS)
+
+    # Teamet has 243 of 365 days, and Stegen 62 of 184. The rent is 1 kr short of a tenth over its budget.
+    assert [(row.label, *(plain(cell.text) for cell in row.cells)) for row in pace.exhibit.table.rows] == [
+        ("Teamet", "600 000", "750 000", "125 %", "67 %"),
+        ("Stegen", "200 000", "120 000", "60 %", "34 %"),
+        ("Nystart", "130 000", "0", "0 %", "–"),
+    ]
+    assert pace.exhibit.gauges == [(100, 80, 54), (48, 80, 27), (0, 80, None)]
+    assert [plain(deviation.text) for deviation in pace.deviations] == [
+        "Teamet har överskridit budgeten med 150 000 kr.",
+        "För Stegen är redan 60 % av budgeten bokfört, när 34 % av tiden har gått.",
+        "Insatser utan egen rad i budgeten väntas kosta 30 000 kr mer än budgeten.",
+    ]
+    assert "minst 10 % av postens budget och minst 5 000 kr" in plain(pace.rule)
+
+
+@pytest.mark.parametrize(
+    ("opening", "equity"), [(100_000, "låg inom gränsen"), (100_001, "låg 1 kr över gränsen"), (None, "är okänt")]
+)
+def test_a_good_year_that_is_over(opening, equity):
+    rows = {FEES: {"budget": 1_000_000, "booked": 1_000_000}, TEAM: {"budget": 950_000}, POOL: {"booked": 900_000}}
+    year = build_year(rows, YEAR_END)
+
+    assert plain(build_standing(year, opening, frame=40_000, today=date(2027, 3, 1)).sentence) == (
+        "År 2026 gav ett överskott på 100 000 kr, vilket är 50 000 kr bättre än budgeten; "
+        f"det egna kapitalet {equity}, och 40 000 kr av ramen fördelades inte."
+    )
+    pace = Pace(year, {})
+    assert pace.exhibit.startswith("Bokföringen är inte uppdelad på insatser")
+    assert pace.deviations == []  # together they are 5 % under, and Teamet is not said to have cost nothing
+
+
+def test_what_is_unknown_is_never_zero():
+    year = build_year({FEES: {"booked": 600_000}, STEPS: {"granted": 200_000, "booked": 50_000}})
+    standing = build_standing(year, opening=150_000)
+
+    assert standing.sentence == "Resultatet för 2026 kan inte beräknas, eftersom året saknar budget."
+    assert [figure.amount for figure in standing.figures] == ["Okänt"] * 3
+    assert standing.equity_limit is None
+    assert Pace(year, PERIODS).deviations == []
+    assert Pace(build_year({TEAM: {"budget": 1}}, None), {}).exhibit.startswith("Ingen bokföring för 2026")
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "elapsed"),
+    [
+        (date(2025, 3, 1), date(2026, 6, 30), (181, 181)),
+        (date(2026, 8, 31), date(2026, 9, 9), (1, 10)),
+        (date(2026, 10, 1), date(2027, 9, 30), (0, 92)),
+        (date(2025, 1, 1), date(2025, 12, 31), (1, 1)),
+        (date(2027, 1, 1), date(2027, 12, 31), (0, 1)),
+    ],
+)
+def test_time_is_counted_within_the_period_and_the_year(first, last, elapsed):
+    assert count_elapsed((first, last), AUTUMN) == elapsed
+
+
+def test_the_five_years_begin_with_the_first_that_is_known():
+    no_balances = KeyFigures(2024, result=-100, equity=0, assets=0, booked=True)
+    years = [KeyFigures(2026, result=300, equity=900), KeyFigures(2025), no_balances, KeyFigures(2023)]
+
+    table = build_history_chart(years, [2026]).table
+
+    assert [(row.label, *(cell.text for cell in row.cells)) for row in table.rows] == [
+        ("2024", "−1", "–"),
+        ("2025", "–", "–"),
+        ("2026, prognos", "3", "9"),
+    ]
+    assert table.remark == "Uppgifter saknas för 2024 och 2025."
+    assert build_history_chart(years[:2]) is None
