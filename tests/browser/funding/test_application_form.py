@@ -142,6 +142,9 @@ def test_the_budget_is_counted_while_it_is_written(writing: Any, app: Any, axe: 
     expect(page.locator("[data-sum=costs]")).to_have_text("14\u00a0243\u00a0874,50\u00a0kr")
     assert get_stored_answers(app, 1, "budget")["costs"][6]["amounts"] == {"Genomförande": 4_000}
 
+    page.set_viewport_size({"width": 390, "height": 750})  # iOS zooms in on a field with smaller text
+    expect(page.locator(".budget-table .input").last).to_have_css("font-size", "16px")
+
 
 def test_cells_from_a_spreadsheet_are_spread_over_the_rows(writing: Any, app: Any) -> None:
     page = writing("Fatima", f"{FULL}/del/budget")
