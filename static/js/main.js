@@ -4,7 +4,7 @@
 import { startModules } from "./core/loader.js";
 import { reloadAfterPageCache } from "./core/page-cache.js";
 import { startPopoverFallback } from "./core/popover.js";
-import { deleteStaleCaches } from "./offline/cache-cleanup.js";
+import { watchSavedPapers } from "./offline/cache-cleanup.js";
 
 reloadAfterPageCache();
 startPopoverFallback();
@@ -23,7 +23,7 @@ for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [ar
 
 // The class tells tests that all modules have started.
 startModules(document).finally(() => document.documentElement.classList.add("js-ready"));
-deleteStaleCaches().catch(() => {}); // a browser that blocks storage has nothing to clean up
+watchSavedPapers();
 
 // Notes written offline are sent as soon as any page is opened online.
 const sendUnsentDrafts = async () => {

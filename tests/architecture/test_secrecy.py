@@ -70,7 +70,8 @@ ASK_NOTHING = {
     "about the association or the program, and about no case": """
         association.organisation.routes:set_up association.organisation.routes:set_up_check
         association.organisation.routes:set_up_step documents.sealing.routes:check kernel.http.health_page:health
-        meetings.reader.routes:way_in meetings.reader.routes:worker records.personal_data.routes:notice
+        meetings.reader.routes.offline:way_in meetings.reader.routes.offline:worker
+        records.personal_data.routes:notice
         site.accessibility.routes:show site.handbook.routes:chapter site.handbook.routes:index
         site.handbook.routes:picture
     """,

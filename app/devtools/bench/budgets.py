@@ -1,6 +1,6 @@
 """What each page may cost, in milliseconds of CPU on the machine of ``reference``."""
 
-WORKSPACE, PAPERS, AGENDA, MINUTES = 12, 10, 28, 42
+WORKSPACE, PAPERS, AGENDA, MINUTES = 12, 20, 28, 42
 SEARCH, FILE_SEARCH, FINDING_EVERYWHERE = 60, 100, 2000
 IMPORT = 10_000
 LISTS = {

@@ -20,11 +20,17 @@ from sqlalchemy import Engine, event
 from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, figures, outcomes, reference, years
 from app.devtools.demo.people import load_association
+from app.documents.files.services import render_and_store
+from app.documents.files.services.templates import load_sample
+from app.documents.kinds import ANSOKAN, BEREDNINGSUNDERLAG, GRUPPRAPPORT, RAPPORT
 from app.kernel.core import clock
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
+from app.meetings.agenda.queries.agenda import load_agenda
+from app.meetings.agenda.services.annexes import attach_stored_files
 from app.meetings.minutes.services.session import begin_minutes
 from app.site.search import services as search
+from app.site.search.services.reading import read_next_file
 
 Call = Callable[[], object]
 Installation = tuple[Flask, FlaskClient]
@@ -45,7 +51,7 @@ MINUTES = (
     f"/sammantraden/{bench.LARGE_MEETING}/protokoll/skriv?oppen=10",
 )
 PAPERS = (
-    "papers of a meeting on one page: 25 items, 60 annexes",
+    "papers of a meeting on one page: 25 items, 60 uploaded annexes and 8 documents",
     f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar",
 )
 LISTS = (
@@ -80,10 +86,8 @@ class Page:
 def measure_meeting(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting."""
     large = _build_installation(folder / "workspace")
-    for (label, path), budget in ((WORKSPACE, budgets.WORKSPACE), (PAPERS, budgets.PAPERS)):
-        [page] = measure_page(label, path, large)
-        note = f"{page.note}; budget {budgets.STATEMENTS} statements"
-        yield BenchRow(label, page.floor_ms, page.own_ms, budget, note, page.statements <= budgets.STATEMENTS)
+    yield _measure_meeting_page(WORKSPACE, budgets.WORKSPACE, large)
+    yield measure_papers(large)
     yield from measure_writing(folder)
 
 
@@ -91,6 +95,28 @@ def measure_lists(aged: Sequence[Installation]) -> Iterator[BenchRow]:
     """Measure each list in associations of one year and of twenty."""
     for label, path in (*LISTS, *SEARCHES):
         yield _build_growth_row(YEARS, *measure_page(label, path, *aged))
+
+
+def _measure_meeting_page(place: tuple[str, str], budget: int, installation: Installation) -> BenchRow:
+    [page] = measure_page(*place, installation)
+    note = f"{page.note}; budget {budgets.STATEMENTS} statements"
+    return BenchRow(page.label, page.floor_ms, page.own_ms, budget, note, page.statements <= budgets.STATEMENTS)
+
+
+def measure_papers(installation: Installation) -> BenchRow:
+    """Add three applications with their briefs, a group's report and a report; read the uploads' text; measure."""
+    app, _ = installation
+    with bench.seeding_session(app) as writing:
+        meeting = get_meeting_on(writing, bench.LARGE_MEETING)
+        kinds = (*(ANSOKAN, BEREDNINGSUNDERLAG) * 3, GRUPPRAPPORT, RAPPORT)
+        for kind, item in zip(kinds, load_agenda(writing, meeting.id), strict=False):
+            file = render_and_store(writing, kind, load_sample(kind), actor=None, filename=f"{kind.name}.docx")
+            papers = [(kind.title, file.id, "")]
+            attach_stored_files(writing, actor=None, meeting=meeting, item_id=item.id, papers=papers)
+    with app.app_context():
+        while read_next_file():
+            pass
+    return _measure_meeting_page(PAPERS, budgets.PAPERS, installation)
 
 
 def measure_writing(folder: Path) -> Iterator[BenchRow]:

@@ -122,7 +122,8 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
     """
     program = _require_program(suffix)
     deadline = time.monotonic() + timeout
-    target = f"pdf:writer_pdf_Export:{options}" if options else "pdf"
+    component = next((name for name, suffixes in _COMPONENT_SUFFIXES.items() if suffix.lower() in suffixes), "writer")
+    target = f"pdf:{component}_pdf_Export:{options}" if options else "pdf"
     if suffix.lower() == ".doc":  # only the text of a .docx can be compared
         content = to_current_format(content, suffix=suffix, timeout=timeout)
     elif suffix.lower() in _COMPONENT_SUFFIXES["calc"]:

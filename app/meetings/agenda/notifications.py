@@ -24,6 +24,9 @@ from app.meetings.agenda.queries.told import get_present_occasion
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
+TO_THE_PAPERS = "/las-handlingar/kallelse"
+"""Follows the address of a meeting's page, and leads to its papers."""
+
 
 @dataclass(frozen=True, slots=True)
 class Mailing:
@@ -40,6 +43,10 @@ class Mailing:
     own_link: bool = False  # the link is this reader's own, and needs no login
     own_lines: OwnLines | None = None
     approval: Approval | None = None  # of what is secret in it
+
+    @property
+    def papers_link(self) -> str:
+        return self.link if self.own_link else self.link + TO_THE_PAPERS
 
 
 def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = "") -> tuple[str, str]:

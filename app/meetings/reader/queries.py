@@ -1,21 +1,22 @@
 """Queries on a person's own reading and notes; each is limited to that person."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import or_, select
+from sqlalchemy import Text, cast, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.models import Person
-from app.association.register.models import Record, RecordFile
-from app.documents.files.models import FileVersion, PdfCopy
+from app.association.accounts.models import LoginSession, Person, User
+from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
+from app.meetings.reader.domain.texts import FileText
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 
@@ -113,26 +114,58 @@ def _select_read_mark(*, meeting_id: int, person_id: int) -> Statement:
     )
 
 
+class AnnexFile(NamedTuple):
+    """The file behind an annex. ``data`` is the JSON that Klubba made it from, if it did."""
+
+    id: int
+    kind: str
+    data: str | None
+    edited_by_hand: bool
+    source_sha256: str | None
+    pdf_sha256: str | None
+    failure: str | None
+
+    @property
+    def copy(self) -> CopyRow | None:
+        """The outcome of its conversion to PDF."""
+        return CopyRow(self.source_sha256, self.pdf_sha256, self.failure) if self.source_sha256 else None
+
+
 @prepared
-def _select_pdf_copies(*, meeting_id: int) -> Statement:
-    annexes = select(Annex.file_version_id).where(Annex.meeting_id == meeting_id)
-    sent_files = (
-        select(RecordFile.file_version_id)
-        .join(Record, Record.id == RecordFile.record_id)
-        .join(Meeting, Meeting.case_id == Record.case_id)
-        .where(Meeting.id == meeting_id)
-    )
+def _select_annex_files(*, file_ids: Sequence[int]) -> Statement:
     return (
-        select(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure)
-        .join(FileVersion, FileVersion.sha256 == PdfCopy.source_sha256)
-        .where(or_(FileVersion.id.in_(annexes), FileVersion.id.in_(sent_files)))
+        select(FileVersion.id, Document.kind, cast(FileVersion.data, Text).label("data"), FileVersion.edited_by_hand)
+        .add_columns(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure)
+        .join(Document, Document.id == FileVersion.document_id)
+        .outerjoin(PdfCopy, PdfCopy.source_sha256 == FileVersion.sha256)
+        .where(FileVersion.id.in_(file_ids))
     )
 
 
-def map_pdf_copies(session: Session, meeting_id: int) -> dict[str, CopyRow]:
-    """Return the outcome of the conversion of each of the meeting's files, by its SHA-256."""
-    rows = db.fetch_all(session, CopyRow, _select_pdf_copies(meeting_id=meeting_id))
-    return {row.source_sha256: row for row in rows}
+def map_annex_files(session: Session, file_ids: Sequence[int]) -> dict[int, AnnexFile]:
+    return {file.id: file for file in db.fetch_all(session, AnnexFile, _select_annex_files(file_ids=file_ids))}
+
+
+file_texts: Hook[[Session, Sequence[int]], Mapping[int, FileText]] = Hook()
+"""Answers with what the search has read of these file versions, in one statement."""
+
+
+def map_file_texts(session: Session, file_ids: Sequence[int]) -> dict[int, FileText]:
+    return {file_id: text for answer in file_texts(session, file_ids) for file_id, text in answer.items()}
+
+
+def find_person_of_login(session: Session, *, login_id: int, user_id: int) -> int | None:
+    """Return whose session it is, also if it has lapsed; None if it or the account has been closed."""
+    return session.scalar(
+        select(User.person_id)
+        .join(LoginSession, LoginSession.user_id == User.id)
+        .where(LoginSession.id == login_id, User.id == user_id)
+        .where(LoginSession.revoked_at.is_(None), User.closed_at.is_(None))
+    )
+
+
+def find_meeting(session: Session, meeting_id: int) -> Meeting | None:
+    return session.get(Meeting, meeting_id)
 
 
 def find_note(session: Session, **filters: object) -> PrivateNote | None:

@@ -2,8 +2,8 @@
 
 from flask import Flask
 
-from app.meetings.reader import routes
+from app.meetings.reader.routes import offline
 
 
 def init_app(app: Flask) -> None:
-    app.register_blueprint(routes.pages)
+    app.register_blueprint(offline.pages)  # the blueprint of routes, with the views of both

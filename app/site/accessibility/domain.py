@@ -55,7 +55,9 @@ KLUBBAS_OWN = Statement(
     conformance=Conformance.PARTIAL,
     faults=(
         "Bilagor och skannade sidor kan sakna text som en skärmläsare kan läsa, eftersom de visas som de kom in.\n"
-        "En bilaga som öppnas på sidan visas som bilder utan text. Texten finns i PDF-filen och originalet.\n"
+        "Bland sammanträdets handlingar saknar en uppladdad bilagas text uppmärkta rubriker och tabeller.\n"
+        "En bilaga som öppnas på en egen sida visas som bilder utan text. Texten finns i PDF-filen och originalet.\n"
+        "Uppladdade PDF-filer, äldre PDF-kopior och PDF-kopior av bilder och kalkylblad kan sakna uppmärkning.\n"
         "Sammanträdets samlade handlingar i en PDF saknar uppmärkning, eftersom den försvinner när filerna fogas ihop."
     ),
     burdens="",

@@ -93,8 +93,18 @@ function startPrinting(reading) {
   }
 }
 
+/**
+ * On a phone a picture of a page is too small to read, so the annex's text comes first.
+ * @param {HTMLElement} reading
+ */
+function foldSmallPages(reading) {
+  if (matchMedia("(min-width: 48em)").matches) return;
+  for (const pages of queryAll(reading, "[data-has-text]")) pages.removeAttribute("open");
+}
+
 /** @param {HTMLElement} reading */
 export function start(reading) {
+  foldSmallPages(reading);
   startTextSizes(reading);
   trackCurrentItem(reading);
   startPrinting(reading);

@@ -1,20 +1,23 @@
 /**
  * Service worker that leads to the cached papers when a page cannot be reached, whether the start page,
- * the link in a summons or any other (ADR 19). It caches nothing itworker.
+ * the link in a summons or any other (ADR 19). It caches nothing itself.
  */
 const worker = /** @type {ServiceWorkerGlobalScope & typeof globalThis} */ (self);
 // Captures the papers page's path, its meeting's path, and the meeting's last day.
 const CACHE_NAME = /^klubba-las:((.*)\/[^/]+):\d+(?::([\d-]+))?$/;
 const DAY = /\d{4}-\d{2}-\d{2}/;
 
-/** Returns the cached meetings that are not over, the earliest first. */
+/** Returns the cached meetings, the earliest first, after deleting those that are over. */
 async function listCachedMeetings() {
   const today = new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" });
-  return (await caches.keys())
+  const meetings = (await caches.keys())
     .map((name) => CACHE_NAME.exec(name))
     .filter(Boolean)
-    .map(([, papers, meeting, last]) => ({ papers, meeting, last, day: DAY.exec(meeting)?.[0] ?? "" }))
-    .filter(({ last, day }) => (last ?? day) >= today)
+    .map(([name, papers, meeting, last]) => ({ name, papers, meeting, last, day: DAY.exec(meeting)?.[0] ?? "" }));
+  const over = meetings.filter(({ last, day }) => (last ?? day) < today);
+  await Promise.all(over.map(({ name }) => caches.delete(name)));
+  return meetings
+    .filter((meeting) => !over.includes(meeting))
     .sort((first, second) => first.day.localeCompare(second.day));
 }
 

@@ -32,14 +32,16 @@ async function requestPersistence() {
 /**
  * @param {{done: number, all: number, failed: number}} state
  * @param {boolean} isRetained whether the cache will last until the meeting is over
+ * @param {string} savedAt
  */
-function describeProgress({ done, all, failed }, isRetained) {
+function describeProgress({ done, all, failed }, isRetained, savedAt) {
   if (done < all) return `Sparar handlingarna på den här enheten: ${done} av ${all}`;
   if (failed > 0)
     return `${all - failed} av ${all} handlingar kan läsas utan nät. Resten fick inte plats eller kom inte fram.`;
-  if (isRetained) return "Allt på sidan kan läsas utan nät på den här enheten tills sammanträdet är över.";
+  const ready = "Allt på sidan kan läsas utan nät på den här enheten";
+  if (isRetained) return `${ready} tills sammanträdet är över. Kopian sparades ${savedAt}.`;
   return (
-    "Allt på sidan kan läsas utan nät på den här enheten. Öppna sidan igen dagen före sammanträdet, " +
+    `${ready}. Kopian sparades ${savedAt}. Öppna sidan igen dagen före sammanträdet, ` +
     "för webbläsaren kan ta bort det som inte har använts på en vecka."
   );
 }
@@ -67,7 +69,7 @@ export async function start(status) {
   let state = null;
   let isRetained = !("farOff" in status.dataset);
   const updateStatus = () => {
-    const progressText = state ? describeProgress(state, isRetained) : "";
+    const progressText = state ? describeProgress(state, isRetained, status.dataset.savedAt) : "";
     const text = navigator.onLine ? progressText : OFFLINE_MESSAGE;
     if (status.textContent !== text) status.textContent = text;
   };

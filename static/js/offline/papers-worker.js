@@ -1,16 +1,18 @@
 /**
  * Service worker that caches one meeting's papers and serves them offline (ADR 19). It sees only that
  * meeting's papers page and the requests from it. The cache name contains the reader's id and the
- * meeting's last day. The cache is deleted when someone else reads, when the reader loses access or logs
- * out (cache-cleanup.js), and when the last day has ended.
+ * meeting's last day. The cache is deleted here when someone else reads, when the server refuses the page and
+ * when the last day has ended; cache-cleanup.js has the other reasons. A login that has lapsed is none.
  */
 const worker = /** @type {ServiceWorkerGlobalScope & typeof globalThis} */ (self);
 const SCOPE = new URL(worker.registration.scope).pathname;
 const LAST_DAY = new URLSearchParams(worker.location.search).get("till") ?? /\d{4}-\d{2}-\d{2}/.exec(SCOPE)?.[0] ?? "";
 const CACHE_PREFIX = `klubba-las:${SCOPE}:`;
+const FROM_SUMMONS = `${SCOPE}/kallelse`; // the link in the e-mail
+const SAVED_NOTICE = "<div data-saved-copy";
 const TIMEOUT_MS = 6000; // a slower network counts as offline
 const REFRESH_DELAY_MS = 300; // from a save until the page is cached again
-const DENIED_STATUSES = new Set([401, 403, 404, 410]);
+const DENIED_STATUSES = new Set([403, 404, 410]);
 
 worker.addEventListener("install", () => worker.skipWaiting());
 worker.addEventListener("activate", (event) => event.waitUntil(worker.clients.claim()));
@@ -34,33 +36,59 @@ async function openCache() {
 /** @param {string} url @returns {Promise<Response | undefined>} */
 const findCached = async (url) => (await openCache())?.match(url);
 
+/** Deletes the annexes that the page no longer has. @param {Cache} cache @param {string} html */
+async function deleteOtherPapers(cache, html) {
+  for (const { url } of await cache.keys()) {
+    const { pathname, search } = new URL(url);
+    if (pathname.startsWith(`${SCOPE}/bilaga/`) && !html.includes(`"${pathname}${search}"`)) await cache.delete(url);
+  }
+}
+
 /**
- * Caches the page for its reader, and returns whether that was allowed.
+ * Caches the page for its reader, and returns whether that was allowed. A redirect, as to the login, changes nothing.
  * @param {Response} response
  */
 async function cachePage(response) {
-  const reader = response.headers.get("X-Reader");
-  if (response.ok && reader && !isMeetingOver()) {
+  const reader = response.ok && !response.redirected && response.headers.get("X-Reader");
+  if (reader && response.headers.has("X-Saved-Copy") && !isMeetingOver()) {
     const name = `${CACHE_PREFIX}${reader}:${LAST_DAY}`;
+    const html = await response.text();
     await deleteCaches(name);
-    await (await caches.open(name)).put(SCOPE, response);
+    const cache = await caches.open(name);
+    await deleteOtherPapers(cache, html);
+    const copy = html.replace(`${SAVED_NOTICE} hidden>`, `${SAVED_NOTICE}>`);
+    const headers = new Headers(response.headers);
+    for (const header of ["Content-Length", "Content-Encoding"]) headers.delete(header);
+    await cache.put(SCOPE, new Response(copy, { headers }));
     return true;
   }
-  if (response.redirected || response.type === "opaqueredirect" || DENIED_STATUSES.has(response.status))
-    await deleteCaches();
+  if (reader || DENIED_STATUSES.has(response.status)) await deleteCaches();
   return false;
+}
+
+/**
+ * Returns the server's response, or null if there is a copy to read while the server is away, slow or failing.
+ * @param {Request} request
+ */
+async function fetchUnlessAway(request) {
+  if (!(await findCached(SCOPE))) return fetch(request);
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
+  const response = await fetch(request, { signal: controller.signal }).catch(() => null);
+  clearTimeout(timer);
+  return response && response.status < 500 ? response : null;
 }
 
 /** Network first, then the cache. @param {Request} request */
 async function servePage(request) {
-  try {
-    const response = await fetch(request, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    await cachePage(response.clone());
-    return response.status < 500 ? response : ((await findCached(SCOPE)) ?? response);
-  } catch {
-    return (await findCached(SCOPE)) ?? Response.error();
-  }
+  const response = await fetchUnlessAway(request);
+  if (!response) return (await findCached(SCOPE)) ?? Response.error();
+  await cachePage(response.clone()).catch(() => {}); // a full disk must not keep anybody from reading
+  return response;
 }
+
+/** @param {Request} request */
+const followSummons = async (request) => (await fetchUnlessAway(request)) ?? Response.redirect(SCOPE);
 
 /** Cache first, since a paper's URL identifies its content. @param {Request} request */
 const servePaper = async (request) => (await findCached(request.url)) ?? fetch(request);
@@ -108,6 +136,7 @@ worker.addEventListener("fetch", (event) => {
   if (method === "POST" && isInScope) event.respondWith(forwardPost(event));
   else if (method !== "GET") return;
   else if (pathname === SCOPE) event.respondWith(servePage(event.request));
+  else if (pathname === FROM_SUMMONS) event.respondWith(followSummons(event.request));
   else if (pathname.startsWith(`${SCOPE}/bilaga/`)) event.respondWith(servePaper(event.request));
   else if (pathname.startsWith("/static/")) event.respondWith(serveAsset(event.request));
 });

@@ -191,8 +191,6 @@ def reply_by_email_link(member: Visitor, email_body: str) -> None:
 def read_papers_by_email_link(member: Visitor, email_body: str, email: str) -> None:
     """Read the papers by the other link, log in on the way, and write a note of one's own."""
     open_via_login(member, extract_link_path("Läs handlingarna", email_body), email)
-    if urlsplit(member.page.url).path == hard_play.MEETING:
-        member.link("Läs handlingarna", "Handlingar")
     expect(member.page.get_by_role("region", name=hard_play.APPLICATION)).to_be_visible()
     member.page.get_by_text("Anteckna, ärende 7", exact=True).click()
     note = member.page.get_by_label("Min anteckning till ärende 7", exact=True)

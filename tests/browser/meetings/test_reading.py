@@ -15,6 +15,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Seat
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.meetings.agenda import queries
+from app.meetings.agenda.models import Annex, WithdrawnAnnex
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, annexes, summoning
@@ -265,12 +266,38 @@ def test_offline_cache_is_not_shared_between_users(reader: Any, enter: Any, app:
     assert first != second
 
 
-def test_losing_access_clears_the_offline_cache(reader: Any) -> None:
+@pytest.mark.parametrize("withdrawn", ["annex", "seat"])
+def test_what_is_withdrawn_goes_although_the_login_has_lapsed(reader: Any, app: Any, withdrawn: str) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.context.clear_cookies()
-    page.goto(PAGE)
+    with page.expect_response("**/sparad-kopia"):
+        page.goto(PAGE)
     expect(page.get_by_role("heading", level=1)).to_contain_text("Logga in")
+    assert len(list_paper_caches(page)) == 1
+
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        if withdrawn == "seat":
+            session.execute(update(Seat).values(valid_to=date(2017, 2, 14)))
+        else:
+            annex = session.scalars(select(Annex)).first()
+            session.add(WithdrawnAnnex(meeting_id=annex.meeting_id, file_version_id=annex.file_version_id))
+        session.commit()
+    page.goto("/anslagstavla")
+
+    expect(page.get_by_text("gäller inte längre och har tagits bort")).to_be_visible()
+    assert list_paper_caches(page) == []
+
+
+def test_logout_without_network_clears_the_offline_cache(reader: Any) -> None:
+    page = reader()
+    expect(page.locator("[data-worker]")).to_have_text(READY)
+    page.context.set_offline(True)
+    acts.open_user_menu(page)
+    page.get_by_role("button", name="Logga ut").click()
+    page.wait_for_url("chrome-error://**")
+    page.context.set_offline(False)
+    page.goto("/anslagstavla")
     wait_until_true(page, "async () => (await caches.keys()).length === 0")
 
 
@@ -330,6 +357,7 @@ def test_note_is_written_by_keyboard_alone(reader: Any, app: Any) -> None:
     page.keyboard.press("Tab")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
     assert list_stored_notes(app) == ["Skrivet med tangenterna"]
+    expect(page.locator("[data-save-state]")).to_have_css("opacity", "0")  # it lies over the text
 
 
 def test_what_has_changed_is_marked_until_it_is_read(reader: Any, app: Any, axe: Any) -> None:

@@ -4,6 +4,7 @@ These run in the worker, and open transactions of their own.
 """
 
 import hashlib
+import json
 from contextlib import suppress
 
 from sqlalchemy import delete
@@ -20,6 +21,15 @@ from app.kernel.database.storage import get_storage
 
 SERVER_FAULTS = (libreoffice.ConverterUnavailableError, libreoffice.ConversionKilledError)
 """The errors that say nothing of the file."""
+
+# Tags give a screen reader the headings, lists and tables. With any option given, the profile's own are not read.
+_EXPORT_OPTIONS = json.dumps(
+    {
+        "UseTaggedPDF": {"type": "boolean", "value": "true"},
+        "ReduceImageResolution": {"type": "boolean", "value": "true"},
+        "MaxImageResolution": {"type": "long", "value": "300"},
+    }
+)
 
 
 def ensure_pdf_copy(content: bytes, media_type: str) -> bytes:
@@ -75,7 +85,7 @@ def to_readable(content: bytes, media_type: str) -> tuple[bytes, str]:
 def _convert(content: bytes, media_type: str) -> bytes:
     if media_type in domain.CONVERTED_PICTURES:
         return picture_to_pdf(content)
-    return libreoffice.to_pdf(content, suffix=domain.get_suffix(media_type))
+    return libreoffice.to_pdf(content, suffix=domain.get_suffix(media_type), options=_EXPORT_OPTIONS)
 
 
 def _discard_copy(source_sha256: str, pdf_sha256: str) -> None:

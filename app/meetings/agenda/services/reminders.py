@@ -143,6 +143,6 @@ def _build_reminder(
 
 
 def _map_links(session: Session, meeting: Meeting, people: list[Convenee]) -> dict[str, str]:
-    common_link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
+    common_link = absolute_url(MEETING_PATH.format(day=meeting.day.slug) + notifications.TO_THE_PAPERS)
     personal_links = by_link.map_personal_links(session, meeting)
     return {person.email.lower(): personal_links.get(person.person_id, common_link) for person in people}

@@ -1,6 +1,9 @@
 """Files in the index: which are to be read, and how far the worker has come."""
 
+from collections.abc import Sequence
 from datetime import date
+from itertools import groupby
+from operator import attrgetter
 from typing import NamedTuple
 
 from sqlalchemy import CompoundSelect, Select, and_, func, select, union
@@ -9,10 +12,12 @@ from sqlalchemy.orm import Session
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
+from app.kernel.database import db
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.models import Annex
+from app.meetings.reader.domain.texts import MAX_PASSAGES, FileText, Passage
 from app.site.search.domain import FileState
-from app.site.search.models import SearchFile
+from app.site.search.models import SearchFile, SearchPassage
 
 MAX_LISTED = 200
 
@@ -117,3 +122,33 @@ def list_incomplete(session: Session) -> list[UnreadFile]:
         UnreadFile(mask_personal_numbers(row.filename), row.number or "", row.problem, len(row.scans_left))
         for row in rows
     ]
+
+
+@db.prepared
+def _select_file_texts(*, file_ids: Sequence[int]) -> db.Statement:
+    position = func.row_number().over(partition_by=SearchPassage.file_id, order_by=SearchPassage.id)
+    passages = (
+        select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text)
+        .add_columns(position.label("position"))
+        .where(SearchPassage.file_id.in_(file_ids))
+        .subquery()
+    )
+    # One more than is shown tells that the text goes on.
+    is_shown = and_(passages.c.file_id == SearchFile.id, passages.c.position <= MAX_PASSAGES + 1)
+    return (
+        select(SearchFile.id, SearchFile.state, SearchFile.problem)
+        .add_columns(passages.c.page, passages.c.text)
+        .outerjoin(passages, is_shown)
+        .where(SearchFile.id.in_(file_ids))
+        .order_by(SearchFile.id, passages.c.position)
+    )
+
+
+def map_file_texts(session: Session, file_ids: Sequence[int]) -> dict[int, FileText]:
+    """Return the text of the files that the worker has taken up. The caller has checked who may read them."""
+    texts = {}
+    for file_id, group in groupby(db.fetch_rows(session, _select_file_texts(file_ids=file_ids)), attrgetter("id")):
+        rows = list(group)
+        passages = [Passage(row.page, row.text, None) for row in rows if row.text]
+        texts[file_id] = FileText(passages, rows[0].state is FileState.DONE, rows[0].problem)
+    return texts

@@ -83,7 +83,7 @@ def test_link_hides_secret_unscreened_and_unsent_papers(db_session, world, direc
 
     link = get_papers_link(outbox, world.chair)
     assert link != get_papers_link(outbox, world.vice_chair)
-    assert get_papers_link(outbox, world.director) == "/inloggad"
+    assert get_papers_link(outbox, world.director) == "/inloggad/las-handlingar/kallelse"
     assert all(link not in email.calendar.replace("\r\n ", "") for email in outbox())
     page = client.get(link)
     assert page.headers["X-Robots-Tag"] == "noindex, nofollow"

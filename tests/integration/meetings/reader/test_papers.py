@@ -8,7 +8,8 @@ import pytest
 
 from app.documents.files import services as files
 from app.documents.files.models import PdfCopy
-from app.documents.kinds import KALLELSE
+from app.documents.files.services.templates import load_sample
+from app.documents.kinds import BEREDNINGSUNDERLAG, KALLELSE
 from app.kernel.core.actor import Role
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda import queries as agenda_queries
@@ -20,8 +21,8 @@ from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
-STATEMENT_BUDGET = 9
-STATEMENT_BUDGET_WITH_CHANGES = 11  # whether the newest summons has been opened is asked too
+STATEMENT_BUDGET = 10
+STATEMENT_BUDGET_WITH_CHANGES = 12  # whether the newest summons has been opened is asked too
 PNG = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
 
 
@@ -138,7 +139,7 @@ class TestContents:
         annex.agenda_item_id = None
         send()
 
-        assert "Övriga handlingar Läs bilaga" in member.get(PAGE).words
+        assert "Övriga handlingar Bilaga 9" in member.get(PAGE).words
 
     def test_an_empty_agenda_says_so(self, as_user, db_session, world, clock):
         from datetime import date
@@ -280,6 +281,7 @@ class TestWithoutNetwork:
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
         page = as_user(world.chair).get(PAGE)
         assert "data-worker" not in page.text
+        assert "X-Saved-Copy" not in page.headers
         assert "Sammanträdet är inställt" in page.words
 
     def test_logging_out_has_the_browser_forget_what_it_keeps(self, member):
@@ -299,6 +301,7 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(as_user, db_sess
         return executed
 
     few = record_statements()
+    kind = BEREDNINGSUNDERLAG
     items = list(agenda.load_agenda(db_session, meeting.id))
     for number in range(25 - len(items)):
         item = add_item(
@@ -318,6 +321,9 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(as_user, db_sess
                 filename=f"bilaga {number} {n}.pdf",
                 content=make.PDF,
             )
+        brief = files.render_and_store(db_session, kind, load_sample(kind), actor=None, filename="Underlag.docx")
+        papers = [("Underlag", brief.id, "")]
+        annexes.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
     make.send_summons(db_session, world, meeting)
     assert len(record_statements()) <= STATEMENT_BUDGET_WITH_CHANGES
     member.post(PAGE)

@@ -5,35 +5,33 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterable, Mapping
 from datetime import date
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
-from flask import Blueprint, Response, make_response, render_template, request, url_for
+from flask import Blueprint, g, make_response, render_template, request, url_for
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import READ_REGISTER
-from app.config import ROOT
 from app.documents.files import services as files
-from app.documents.files.domain import CSV, JPEG, PDF, PNG, TXT
-from app.documents.files.queries import CopyRow
-from app.documents.pdf import page_images
+from app.documents.files.domain import CSV, TXT
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.database.wordings import Owner, list_wordings
 from app.kernel.http import web
-from app.kernel.http.authz import PUBLIC, authorize, current_actor, require_actor, requires
+from app.kernel.http.authz import authorize, current_actor, require_actor, requires
 from app.kernel.http.forms import Form, LongTextField, VersionField
 from app.kernel.http.web import ViewResponse
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
+from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
 from app.meetings.reader.queries import NoteRow
+from app.meetings.reader.routes import annexes
+from app.meetings.reader.services import saved_copies
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -50,38 +48,11 @@ class NoteForm(Form):
     version = VersionField()
 
 
-@pages.get("/<day:day>/las-handlingar/arbetare.js")
-@requires(PUBLIC)
-def worker(day: date) -> ViewResponse:
-    """Serve the service worker that stores this meeting's papers on the device (ADR 19).
-
-    It is the same for everybody and holds no personal data; its scope is only this page.
-    """
-    agenda_queries.get_meeting_on(db.session(), day)
-    return _serve_worker_script("papers-worker.js", scope=url_for("reading.papers", day=day))
-
-
-@pages.get("/utan-nat.js")
-@requires(PUBLIC)
-def way_in() -> ViewResponse:
-    """Serve the service worker that leads from any page to stored papers when offline."""
-    return _serve_worker_script("fallback-worker.js", scope=f"{request.script_root}/")
-
-
-def _serve_worker_script(name: str, *, scope: str) -> Response:
-    script = (ROOT / "static" / "js" / "offline" / name).read_bytes()
-    response = Response(script, content_type="text/javascript; charset=utf-8")
-    response.headers["Service-Worker-Allowed"] = scope
-    return response
-
-
 log = logging.getLogger(__name__)
 _PAPERS = "/<day:day>/las-handlingar"
 _SIZE_COOKIE = "klubba-text"
 _YEAR_SECONDS = 365 * 24 * 3600
-_IMAGES = frozenset({PNG, JPEG})
-# the browser shows these itself, without running anything
-_INLINE_TYPES = frozenset({PDF, TXT, CSV}) | _IMAGES
+RECEIPT_HEADER = "X-Saved-Copy"
 
 
 def _get_readable_meeting(day: date) -> Meeting:
@@ -122,7 +93,7 @@ def papers(day: date) -> ViewResponse:
     if mark is None or changed:
         _record_summons_opened(meeting)
     notes = _reattach_orphan_notes(queries.list_notes(session, **owner_filter), items)
-    copies = queries.map_pdf_copies(session, meeting.id)
+    may_be_saved = saved_copies.may_be_saved(meeting)
     page_url = url_for("reading.papers", day=meeting.day)
     page = render_template(
         "meetings/reader/papers.html",
@@ -135,25 +106,38 @@ def papers(day: date) -> ViewResponse:
         register=actor.may(READ_REGISTER),
         notes={note.item_id: note for note in notes},
         wordings={note.item_id: list_wordings(session, Owner(NoteForm.text_owner, note.id)) for note in notes},
-        annexes={item.id: _build_annex_rows(meeting, item.annexes, page_url, copies) for item in items},
-        inline_types=_INLINE_TYPES,
-        images=_IMAGES,
+        annexes=annexes.map_listed_papers(meeting, meeting_papers.annexes, page_url),
+        inline_types=annexes.INLINE_TYPES,
+        images=annexes.IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_build_annex_rows(
-            meeting, (annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies
-        ),
         size=_get_text_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
-        offline=domain.may_keep_offline(meeting.hours.last_day, clock.today())
-        and meeting.state is not MeetingState.CANCELLED,
+        offline=may_be_saved,
+        shown_at=clock.now(),
         far_off=domain.may_be_cleared(meeting.held_on, clock.today()),
     )
     response = make_response(page)
     response.headers["X-Reader"] = str(actor.user_id)
+    if may_be_saved:
+        response.headers[RECEIPT_HEADER] = saved_copies.build_receipt(
+            meeting, meeting_papers, user_id=actor.user_id, login_id=g.login.id
+        )
     return response
+
+
+@pages.get(f"{_PAPERS}/kallelse")
+@requires(FOLLOW_SUMMONS)
+def from_summons(day: date) -> ViewResponse:
+    """Lead from the summons's e-mail to the papers. The meeting's page explains it to one who may not read them."""
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
+    actor = require_actor()
+    if not (actor.may(READ_MEETINGS, meeting) and actor.may(READ_AGENDA, meeting)):
+        return web.redirect_to("meetings.workspace", day=day)
+    _record_summons_opened(meeting)
+    return web.redirect_to("reading.papers", day=day)
 
 
 def _map_change_labels(
@@ -164,43 +148,6 @@ def _map_change_labels(
         return changed
     marks = agenda_services.compute_changes_since_summons(db.session(), meeting, meeting_papers.items).marks
     return {str(item_id): mark for item_id, mark in marks.items()} | dict(changed)
-
-
-class ListedPaper(NamedTuple):
-    """An annex under its item; ``copied`` when it can be had as PDF too."""
-
-    annex: agenda_queries.AnnexRow
-    words: str
-    path: str
-    version: str
-    kind: str
-    copied: bool
-    pages: page_images.PageSizes
-    obstacle: str  # why it cannot be read here
-
-
-def _build_annex_rows(
-    meeting: Meeting, annexes: Iterable[agenda_queries.AnnexRow], page_url: str, copies: Mapping[str, CopyRow]
-) -> list[ListedPaper]:
-    """Build a display row for each annex, with its page sizes if it can be rendered."""
-    rows = []
-    for annex in annexes:
-        copy = copies.get(annex.sha256)
-        pdf_sha256 = annex_pages.get_pdf_sha256(annex, copy)
-        is_shown = pdf_sha256 is not None or annex.media_type in _INLINE_TYPES
-        rows.append(
-            ListedPaper(
-                annex,
-                f"{annex.number}, {annex.title}",
-                f"{page_url}/bilaga/{annex.number}",
-                f"?v={annex.sha256[:12]}",
-                annex.filename.rpartition(".")[2].upper(),
-                pdf_sha256 not in {None, annex.sha256},
-                annex_pages.get_page_sizes(pdf_sha256),
-                "" if is_shown else annex_pages.explain_missing_pages(meeting, annex, copy),
-            )
-        )
-    return rows
 
 
 def _reattach_orphan_notes(notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]) -> list[NoteRow]:
@@ -304,7 +251,7 @@ def paper(day: date, number: int) -> ViewResponse:
     if media_type in {TXT, CSV}:  # a table of values is read as text
         media_type = f"{TXT}; charset={_detect_encoding(content)}"
     response = web.download(content, filename=annex.filename, media_type=media_type)
-    return web.show_inline(response) if annex.media_type in _INLINE_TYPES else response
+    return web.show_inline(response) if annex.media_type in annexes.INLINE_TYPES else response
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")

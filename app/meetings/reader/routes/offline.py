@@ -1,0 +1,47 @@
+"""What a device needs to keep a meeting's papers: the service workers, and the check of its copy (ADR 19)."""
+
+from datetime import date
+
+from flask import Response, request, url_for
+
+from app.config import ROOT
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, anonymous_view, requires
+from app.kernel.http.web import ViewResponse
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.reader.routes import RECEIPT_HEADER, pages
+from app.meetings.reader.services import saved_copies
+
+
+@pages.get("/<day:day>/las-handlingar/arbetare.js")
+@requires(PUBLIC)
+def worker(day: date) -> ViewResponse:
+    """Serve the service worker that stores this meeting's papers on the device.
+
+    It is the same for everybody and holds no personal data; its scope is only this page.
+    """
+    agenda_queries.get_meeting_on(db.session(), day)
+    return _serve_worker_script("papers-worker.js", scope=url_for("reading.papers", day=day))
+
+
+@pages.get("/utan-nat.js")
+@requires(PUBLIC)
+def way_in() -> ViewResponse:
+    """Serve the service worker that leads from any page to stored papers when offline."""
+    return _serve_worker_script("fallback-worker.js", scope=f"{request.script_root}/")
+
+
+def _serve_worker_script(name: str, *, scope: str) -> Response:
+    script = (ROOT / "static" / "js" / "offline" / name).read_bytes()
+    response = Response(script, content_type="text/javascript; charset=utf-8")
+    response.headers["Service-Worker-Allowed"] = scope
+    return response
+
+
+@pages.get("/sparad-kopia")
+@requires(PUBLIC)
+@anonymous_view
+def saved_copy() -> ViewResponse:
+    """Say whether a device may keep the copy that it has a receipt for. A stranger is always told no."""
+    may_stay = saved_copies.may_stay(db.session(), request.headers.get(RECEIPT_HEADER, ""))
+    return Response("ja" if may_stay else "nej", content_type="text/plain; charset=utf-8")

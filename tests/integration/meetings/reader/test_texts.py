@@ -1,0 +1,209 @@
+"""Klubba's own documents are text among the papers, and an uploaded annex has its text beside its pages."""
+
+from __future__ import annotations
+
+from io import BytesIO
+from itertools import pairwise
+
+import pikepdf
+import pytest
+
+from app.documents.files import services as files
+from app.documents.files.domain import DOCX
+from app.documents.files.services import copies
+from app.documents.files.services.templates import load_sample
+from app.documents.kinds import BEREDNINGSUNDERLAG, KINDS
+from app.meetings.agenda.services import agenda, annexes
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.services import files as erasing
+from app.records.erasure.services import record_act
+from tests.factories import meetings as make
+from tests.factories import office_files
+from tests.integration.documents.kinds.test_reading_pages import PAGES
+from tests.integration.site.search.test_files import run_worker
+from tests.support.page_lint import text_of
+from tests.unit.meetings.packets.test_joining import build_pdf
+
+DAY = "/sammantraden/2017-02-24"
+PAGE = f"{DAY}/las-handlingar"
+WORD = "växthusodling"
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    return make.create_meeting(db_session, world)
+
+
+@pytest.fixture
+def place(db_session, director, meeting):
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Lokaler")
+    return {"actor": director, "meeting": meeting, "item_id": item.id}
+
+
+@pytest.fixture
+def attach(db_session, place):
+    """``attach(kind, **data)`` makes a document from the kind's sample, and attaches it."""
+
+    def store_and_attach(kind, after=None, **changes):
+        data = load_sample(kind) | changes
+        file = files.render_and_store(db_session, kind, data, actor=None, filename="Underlag.docx", after=after)
+        annexes.attach_stored_files(db_session, papers=[(kind.title, file.id, "")], **place)
+        return file
+
+    return store_and_attach
+
+
+def list_papers(page):
+    return [element for element in page.tree.iter("li") if element.get("class") == "reading-paper"]
+
+
+@pytest.mark.slow
+def test_every_kind_with_a_page_is_text_under_its_annex(db_session, world, meeting, member, attach):
+    """The page's lint refuses an id that occurs twice."""
+    names = [*(kind.name for kind in PAGES), "insatsrapport", "rapport", "protokoll"]
+    for name in names:
+        attach(KINDS[name])
+    make.send_summons(db_session, world, meeting)
+
+    papers = list_papers(member.get(PAGE))
+
+    assert len(papers) == len(names)
+    for paper in papers:
+        levels = [int(element.tag[1]) for element in paper.iter() if element.tag in {f"h{n}" for n in range(1, 7)}]
+        assert (levels[0], min(levels[1:], default=4)) == (3, 4), text_of(paper)[:80]
+        assert all(level <= before + 1 for before, level in pairwise(levels))
+        assert "inte inläst" not in text_of(paper)
+        links = [link.get("href") for link in paper.find("details").iter("a")]
+        assert [href for href in links if href.startswith("/")] == []
+
+
+def test_a_member_reads_the_version_that_was_sent(db_session, world, meeting, member, office, attach):
+    sent = attach(BEREDNINGSUNDERLAG, om=f"Om {WORD} <b>i norr</b>.")
+    make.send_summons(db_session, world, meeting)
+    attach(BEREDNINGSUNDERLAG, after=sent, om="Om biodling.")
+
+    words = member.get(PAGE).words
+
+    assert (f"Om {WORD} <b>i norr</b>." in words, "biodling" in words) == (True, False)
+    assert "biodling" in office.get(PAGE).words
+
+
+def test_a_report_has_its_tables_and_the_numbers_of_its_charts(db_session, world, meeting, member, attach):
+    columns = [{"rubrik": "", "tal": False}, {"rubrik": "2017", "tal": True}, {"rubrik": "", "tal": True, "staplar": 1}]
+    table = {"namn": "Kostnader", "kolumner": columns, "rader": [{"celler": ["Hyra", "120", ""], "stapel": [0, 40]}]}
+    series = [{"rubrik": "Resultat", "varden": [300, -100], "texter": ["300 tkr", "−100 tkr"]}]
+    chart = {"beskrivning": "", "procent": False, "nyckel": False, "etiketter": ["2015", "2016"], "serier": series}
+    blocks = [
+        {"rubrik1": "Ekonomi", "bokmarke": 901},
+        {"ingress": "Året gick bra."},
+        {"tabellrubrik": "Kostnader", "uppstallning": table},
+        {"tabellrubrik": "Resultat per år", "uppstallning": {"namn": "Resultat per år", "diagram": chart}},
+    ]
+    attach(KINDS["rapport"], kapitel=blocks, bilagor=[], underskrifter=[])
+    make.send_summons(db_session, world, meeting)
+
+    (paper,) = list_papers(member.get(PAGE))
+
+    rows = [[text_of(cell) for cell in row] for body in paper.iter("tbody") for row in body]
+    assert rows == [["Hyra", "120", ""], ["2015", "300 tkr", ""], ["2016", "−100 tkr", ""]]
+    bars = [(bar.get("x"), bar.get("width")) for bar in paper.iterfind(".//{*}rect")]
+    assert bars == [("0", "40"), ("25", "75"), ("0", "25")]
+    assert "Ekonomi Året gick bra." in text_of(paper)
+
+
+def test_data_that_cannot_be_shown_leaves_the_file(db_session, world, meeting, member, place):
+    names = {"kind": "rapport", "title": "Budget", "filename": "Budget.docx", "media_type": DOCX}
+    content = files.read_disk_template(BEREDNINGSUNDERLAG)
+    file = files.store(db_session, actor=None, content=content, data={"kapitel": 7}, **names)
+    annexes.attach_stored_files(db_session, papers=[("Budget", file.id, "")], **place)
+    make.send_summons(db_session, world, meeting)
+
+    assert "Hämta bilaga 1" in text_of(list_papers(member.get(PAGE))[0])
+
+
+def withdraw(_session, office, _place, file):
+    assert office.post(f"{DAY}/utskickade-bilagor/{file.id}").status_code == 303
+
+
+def erase(session, _office, _place, file):
+    erasing.erase_file_everywhere(session, record_act(session, None, "fil", Ground(GroundKind.PLAN, "1")), file)
+
+
+def remove_as_secret(session, _office, place, _file):
+    """The board reads a secret annex only while it is on the agenda."""
+    annex = annexes.agenda.get_annex(session, meeting_id=place["meeting"].id, number=1)
+    annex.secrecy = "26 kap. 1 § OSL"
+    session.flush()
+    annexes.remove_annex(session, actor=place["actor"], meeting=place["meeting"], number=1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("close", [withdraw, erase, remove_as_secret])
+@pytest.mark.parametrize("is_own", [True, False], ids=["own", "uploaded"])
+def test_the_text_and_the_saved_copy_go_with_the_file(
+    db_session, world, meeting, member, office, client, place, attach, close, is_own
+):
+    if is_own:
+        file = attach(BEREDNINGSUNDERLAG, om=WORD)
+    else:
+        file = annexes.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place).file_version
+    content = files.read_content(file)
+    make.send_summons(db_session, world, meeting)
+    run_worker(db_session)
+    receipt = {"X-Saved-Copy": member.get(PAGE).headers["X-Saved-Copy"]}
+
+    def list_what_is_open():
+        return [
+            member.get(f"{PAGE}/bilaga/1").data == content,
+            WORD in member.get(PAGE).words,
+            client.get("/sammantraden/sparad-kopia", headers=receipt).text == "ja",
+        ]
+
+    assert list_what_is_open() == [True, True, True]
+    close(db_session, office, place, file)
+    assert list_what_is_open() == [False, False, False]
+
+
+def test_a_blanked_passage_is_not_shown_from_the_cache(db_session, world, meeting, member, attach):
+    file = attach(BEREDNINGSUNDERLAG, om=WORD)
+    make.send_summons(db_session, world, meeting)
+    assert WORD in member.get(PAGE).words
+
+    act = record_act(db_session, None, "text", Ground(GroundKind.PLAN, "1"))
+    erasing.redact_document(db_session, act, file, file.data | {"om": "(gallrat)"})
+
+    words = member.get(PAGE).words
+    assert (WORD in words, "(gallrat)" in words) == (False, True)
+
+
+def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, member, place):
+    annexes.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place)
+    annexes.add_annex(db_session, filename="Trasig.pdf", content=b"%PDF-1.7 trasig\n%%EOF\n", **place)
+    make.send_summons(db_session, world, meeting)
+    assert member.get(PAGE).words.count("Bilagans text är inte inläst ännu.") == 2
+
+    run_worker(db_session)
+
+    whole, broken = map(text_of, list_papers(member.get(PAGE)))
+    assert ("Texten kan vara maskinläst" in whole, WORD in whole) == (True, True)
+    assert "ingen text som kan visas här. Filen är skadad" in broken
+
+
+@pytest.mark.tesseract
+def test_the_text_of_a_scan_is_said_to_be_read_by_a_machine(db_session, world, meeting, member, place):
+    annexes.add_annex(db_session, filename="Brev.pdf", content=office_files.scan("Vi hyr växthuset."), **place)
+    make.send_summons(db_session, world, meeting)
+    run_worker(db_session)
+
+    words = member.get(PAGE).words
+
+    assert ("Texten kan vara maskinläst från skannade sidor" in words, "växthuset" in words) == (True, True)
+
+
+@pytest.mark.libreoffice
+def test_a_reading_copy_is_tagged(db_session, world):
+    content = files.render_document(db_session, BEREDNINGSUNDERLAG, load_sample(BEREDNINGSUNDERLAG)).content
+    db_session.commit()
+
+    with pikepdf.open(BytesIO(copies.ensure_pdf_copy(content, DOCX))) as pdf:
+        assert "/StructTreeRoot" in pdf.Root
