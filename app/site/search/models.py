@@ -98,6 +98,7 @@ class SearchPassage(Base):
     page: Mapped[str] = mapped_column(info=holds.derived("Sida i en fil"))
     words: Mapped[str] = mapped_column(info=holds.derived("Ord i en fil"))  # its search keys, each between spaces
     text: Mapped[str] = mapped_column(info=holds.derived("Text i en fil"))
+    is_scanned: Mapped[bool | None]  # recognised in a picture of the page; None if it was read before this was noted
 
 
 class SearchFileWord(Base):

@@ -128,7 +128,7 @@ def list_incomplete(session: Session) -> list[UnreadFile]:
 def _select_file_texts(*, file_ids: Sequence[int]) -> db.Statement:
     position = func.row_number().over(partition_by=SearchPassage.file_id, order_by=SearchPassage.id)
     passages = (
-        select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text)
+        select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text, SearchPassage.is_scanned)
         .add_columns(position.label("position"))
         .where(SearchPassage.file_id.in_(file_ids))
         .subquery()
@@ -137,7 +137,7 @@ def _select_file_texts(*, file_ids: Sequence[int]) -> db.Statement:
     is_shown = and_(passages.c.file_id == SearchFile.id, passages.c.position <= MAX_PASSAGES + 1)
     return (
         select(SearchFile.id, SearchFile.state, SearchFile.problem)
-        .add_columns(passages.c.page, passages.c.text)
+        .add_columns(passages.c.page, passages.c.text, passages.c.is_scanned)
         .outerjoin(passages, is_shown)
         .where(SearchFile.id.in_(file_ids))
         .order_by(SearchFile.id, passages.c.position)
@@ -149,6 +149,6 @@ def map_file_texts(session: Session, file_ids: Sequence[int]) -> dict[int, FileT
     texts = {}
     for file_id, group in groupby(db.fetch_rows(session, _select_file_texts(file_ids=file_ids)), attrgetter("id")):
         rows = list(group)
-        passages = [Passage(row.page, row.text, None) for row in rows if row.text]
+        passages = [Passage(row.page, row.text, row.is_scanned) for row in rows if row.text]
         texts[file_id] = FileText(passages, rows[0].state is FileState.DONE, rows[0].problem)
     return texts

@@ -49,7 +49,7 @@ def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> Indexe
     return indexed
 
 
-def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
+def add_text(session: Session, file_id: int, indexed: IndexedText, *, is_scanned: bool = False) -> None:
     """Add passages and words to a file's search entry, creating it if needed."""
     if not indexed.words:
         return
@@ -67,7 +67,7 @@ def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
     if words:
         session.execute(insert(db.get_table(SearchFileWord)), words)
         terms.note_changes(session, entry_ids=[entry.id])
-    if passages := [{"file_id": file_id, **passage} for passage in indexed.passages]:
+    if passages := [{"file_id": file_id, "is_scanned": is_scanned, **passage} for passage in indexed.passages]:
         session.execute(insert(db.get_table(SearchPassage)), passages)
 
 

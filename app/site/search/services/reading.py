@@ -90,7 +90,7 @@ def read_next_scan() -> bool:
         problem = f"Sidan {number} gick inte att läsa."
     indexed = prepare_text([(f"sidan {number}", text)])
     with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
-        add_text(session, row.id, indexed)
+        add_text(session, row.id, indexed, is_scanned=True)
         row.problem = f"{row.problem} {problem}".strip()
         row.scans_left, row.due_at = later, clock.now()
         row.state = FileState.SCANNING if later else FileState.DONE

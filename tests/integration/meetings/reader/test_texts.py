@@ -185,7 +185,7 @@ def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, me
     run_worker(db_session)
 
     whole, broken = map(text_of, list_papers(member.get(PAGE)))
-    assert ("Texten kan vara maskinläst" in whole, WORD in whole) == (True, True)
+    assert ("Texten är hämtad ur filen." in whole, WORD in whole) == (True, True)
     assert "ingen text som kan visas här. Filen är skadad" in broken
 
 
@@ -197,7 +197,7 @@ def test_the_text_of_a_scan_is_said_to_be_read_by_a_machine(db_session, world, m
 
     words = member.get(PAGE).words
 
-    assert ("Texten kan vara maskinläst från skannade sidor" in words, "växthuset" in words) == (True, True)
+    assert ("Texten är maskinläst från skannade sidor" in words, "växthuset" in words) == (True, True)
 
 
 @pytest.mark.libreoffice
