@@ -196,7 +196,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
     def list_offers():
         items = agenda.load_agenda(db_session, board_meeting.id, [])
         offers = agenda_services.list_offers(db_session, board_meeting, items)
-        return [(offer.item_id, offer.file_version_id, offer.secrecy) for offer in offers]
+        return [(*map(int, offer.key.split(":")), offer.secrecy) for offer in offers]
 
     assert list_offers() == []
     report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
