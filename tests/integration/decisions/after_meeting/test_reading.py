@@ -26,9 +26,9 @@ def test_reading_another_document_keeps_ticks_and_own_lines_and_sends_nothing(db
 
     assert (page.status_code, len(form["row"]), count(db_session, DecisionLetter)) == (200, 3, 0)
     assert (fill_press(page)["row"], fill_press(page)[lines].strip()) == (form["row"], "Välkomna.")
-    numbers = page.tree.xpath("//article//dd/span[@class='nowrap']/text()")
+    numbers = page.tree.xpath("//article//*[@class='document-columns']//span[@class='nowrap']/text()")
     assert granted.organisation_number in numbers
-    (giro,) = page.tree.xpath("//*[@id='utbetalning']/p/span[@class='nowrap']")
+    (giro,) = page.tree.xpath("//*[@id='utbetalning']/p/span/span[@class='nowrap']")
     assert giro.getparent().text_content().endswith(f"giro {giro.text}.")
     assert fill_press(read(office, page, "Läs beslutsmeddelandet", form | {"row": []}))["row"] == []
     assert office.get(f"{PAGE}?visa=agreement-{granted.id}").tree.xpath("//article//*[@id='utbetalning']")

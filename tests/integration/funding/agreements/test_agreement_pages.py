@@ -148,9 +148,11 @@ def test_an_agreement_without_open_points_is_offered_unsaved(office, db_session,
     draft = _read_word(office.get(f"{url}/word"))
     office.post(f"{url}/steg", data=page.form(f"{url}/steg"))
     assert drafts.find_readiness(db_session, application) == drafts.Readiness(AgreementState.OFFERED)
-    assert _read_word(office.get(f"{url}/word")) == draft
+    offered = _read_word(office.get(f"{url}/word"))
+    assert [line for line in draft if line not in offered] == [(draft[-1][0], "Ett utkast undertecknas inte.")]
+    assert [first for first, last in offered if (first, last) not in draft][::2] == ["Part", application.organisation]
     assert [style for style, text in draft if text.startswith("Deltagare redovisas")] == ["List Bullet"]
-    assert [text for _, text in draft if text.startswith(world.director.person.name)] != []
+    assert [text for _, text in offered if text.startswith(world.director.person.name)] != []
 
 
 def test_an_open_point_is_answered_in_place_and_sent_with_one_press(office, db_session, world, application):
