@@ -45,6 +45,7 @@ class _Gap:
     blocks: list[Block]  # of its locked words, and of the word on each side
     previous: PaperWord | None
     following: PaperWord | None
+    context: range  # the locked words around it that the paper has too
 
     @property
     def neighbours(self) -> list[PaperWord]:
@@ -105,7 +106,7 @@ def _list_gaps(locked: LockedText, pages: Sequence[Page]) -> list[_Gap]:
     paper = [word for page in pages for word in page.words]
     matcher = SequenceMatcher(None, [word.key for word in locked.words], [word.key for word in paper], autojunk=False)
     gaps = []
-    start = paper_start = 0
+    start = paper_start = run_start = 0
     for end, paper_end, size in matcher.get_matching_blocks():
         if size in {1, 2} and end - start > _MAX_SHOWN:  # a chance hit in a page that is missing
             continue
@@ -113,9 +114,20 @@ def _list_gaps(locked: LockedText, pages: Sequence[Page]) -> list[_Gap]:
             blocks = [word.block for word in locked.words[max(0, start - 1) : end + 1]]
             previous = paper[paper_start - 1] if paper_start else None
             following = paper[paper_end] if size else None
+            context = range(max(run_start, start - _CONTEXT), end + min(size, _CONTEXT))
             gaps.append(
-                _Gap(start, end, locked.words[start:end], paper[paper_start:paper_end], blocks, previous, following)
+                _Gap(
+                    start,
+                    end,
+                    locked.words[start:end],
+                    paper[paper_start:paper_end],
+                    blocks,
+                    previous,
+                    following,
+                    context,
+                )
             )
+        run_start = end
         start = end + size
         paper_start = paper_end + size
     _cancel_within_rows(gaps)
@@ -241,8 +253,8 @@ def _describe(gap: _Gap, block: Block, locked: LockedText) -> Difference:
     def is_beside(word: LockedWord) -> bool:
         return word.block is block or (block.row is not None and word.block.row == block.row)
 
-    before = list(filter(is_beside, locked.words[max(0, gap.start - _CONTEXT) : gap.start]))
-    after = list(filter(is_beside, locked.words[gap.end : gap.end + _CONTEXT]))
+    before = list(filter(is_beside, locked.words[gap.context.start : gap.start]))
+    after = list(filter(is_beside, locked.words[gap.end : gap.context.stop]))
     return Difference(block.place, _join(gap.locked), _join(gap.paper), _join(before), _join(after))
 
 
