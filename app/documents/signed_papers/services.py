@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from dataclasses import dataclass, replace
+from typing import IO, TYPE_CHECKING, Protocol
 
 from sqlalchemy.orm import Session
 
@@ -25,8 +26,14 @@ from app.kernel.database import audit_log
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
+_CONFIRMATION = "accepts_differences"  # its value names the two files, so it holds for no other
 _READING_SECONDS = 40  # a person waits, and a proxy often gives up after 60
 _CONVERSION_SECONDS = 12
+
+
+class Upload(Protocol):
+    filename: str | None
+    stream: IO[bytes]
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +48,33 @@ class CheckedScan:
     @property
     def key(self) -> str:
         return hashlib.sha256(f"{self.locked_sha256} {self.scan_sha256}".encode()).hexdigest()
+
+
+def compare_upload(
+    session: Session,
+    upload: Upload | None,
+    posted: Mapping[str, str],
+    *,
+    locked: FileVersion,
+    stored: FileVersion | None = None,
+) -> CheckedScan | None:
+    """Compare an upload, or else ``stored``, with a locked file; None if there is neither.
+
+    Call it before anything is written: the session's transaction ends, so that others can write meanwhile.
+    """
+    if upload:
+        filename = upload.filename or ""
+        content = upload.stream.read()
+        upload.stream.seek(0)
+    elif stored:
+        filename = stored.filename
+        content = files.read_content(stored)
+    else:
+        return None
+    docx = files.read_content(locked)
+    session.rollback()
+    check = check_scan(docx, filename, content)
+    return replace(check, is_confirmed=posted.get(_CONFIRMATION) == check.key)
 
 
 def check_scan(docx: bytes, filename: str, content: bytes) -> CheckedScan:

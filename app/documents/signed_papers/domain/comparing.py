@@ -63,6 +63,7 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
     differences = list(dict.fromkeys(_find_wrong_marks(paper, code)))
     paragraphs: set[int] = set()
     unread = set(range(len(locked.words)))
+    has_additions = False
     for copy in copies:
         doubted: set[int] = set()
         for gap in _list_gaps(locked, copy):
@@ -72,6 +73,8 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
                 paragraphs.update(filter(None, [block.paragraph]))
             elif not _is_same(gap):
                 doubted.update(range(gap.start, gap.end))
+            elif not gap.locked and any(_is_sure(word) and _has_weight(word.key, gap) for word in gap.paper):
+                has_additions = True  # among scribbles
         unread &= doubted
     placed = {page for copy in copies for page in copy}
     foreign = [page for page in pages if page not in placed and len(page.words) >= _MIN_FOREIGN_WORDS]
@@ -81,7 +84,11 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
         return Comparison(Outcome.DIFFERS, tuple(dict.fromkeys(differences)), tuple(sorted(paragraphs)))
     if not copies:
         return Comparison(Outcome.NOT_COMPARED)
-    is_whole = len(pages) == len(paper) and not foreign and _is_negligible([locked.words[i] for i in unread], locked)
+    is_whole = (
+        len(pages) == len(paper)
+        and not (foreign or has_additions)
+        and _is_negligible([locked.words[i] for i in unread], locked)
+    )
     return Comparison(Outcome.SAME if is_whole else Outcome.PARTLY)
 
 
@@ -213,6 +220,8 @@ def _differs(gap: _Gap) -> bool:
 
 
 def _is_surely_read_otherwise(gap: _Gap) -> bool:
+    if {word.key for word in gap.paper if _is_sure(word)} & _NEGATIONS - {word.key for word in gap.locked}:
+        return True
     if not gap.locked:
         return any(_is_sure(word) and _has_weight(word.key, gap) for word in gap.paper) and _is_mostly_sure(gap.paper)
     if _is_same(gap):

@@ -16,7 +16,7 @@ from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, Payme
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.documents.signed_papers.routes import compare_upload
+from app.documents.signed_papers.services import compare_upload
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
@@ -435,7 +435,17 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     offered = _get_agreement_or_404(application)
     form = SigningForm(version=offered.version_id)
     is_valid = form.validate_on_submit()
-    check = compare_upload(form.file, db.require(offered.file_version), offered.signed_file) if is_valid else None
+    check = (
+        compare_upload(
+            db.session(),
+            form.file.data,
+            request.form,
+            locked=db.require(offered.file_version),
+            stored=offered.signed_file,
+        )
+        if is_valid
+        else None
+    )
     if is_valid and form.run_service(
         _sign_and_notify_owner, actor=require_actor(), application_id=application.id, check=check, **form.service_kwargs
     ):

@@ -387,7 +387,7 @@ def build_extract_signatures(
             spans_label = (
                 "" if signed_numbers == chosen else format_runs_label(pattern, group_into_runs(signed_numbers), year)
             )
-            verb = "Undertecknat" if row["roll"].startswith("sekreterare") else "Justerat"  # frozen as words only
+            verb = "Undertecknat" if row["roll"].lower().startswith("sekreterare") else "Justerat"
             rows.append({**row, "paragrafer": spans_label, "justerat": f"{verb} {day.isoformat()}"})
             footer.append(initials)
     return {"underskrifter": rows, "signatarer": footer}

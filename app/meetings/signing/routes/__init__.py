@@ -15,7 +15,7 @@ from app.documents.files.services import find_code
 from app.documents.pdf import libreoffice
 from app.documents.sealing import queries as sealing
 from app.documents.signed_papers.queries import describe_scans
-from app.documents.signed_papers.routes import compare_upload
+from app.documents.signed_papers.services import compare_upload
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.errors import DomainError, NotFound
@@ -327,7 +327,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
         form.choose_everybody(version)
     check = None
     if form.validate_on_submit():
-        check = compare_upload(form.file, version.file_version)
+        check = compare_upload(db.session(), form.file.data, request.form, locked=version.file_version)
         with form.catch_domain_errors(), db.transaction() as session:
             _require_check_before_final(form, version, number)
             attestations = services.register_paper(
@@ -403,7 +403,11 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
     """Upload a replacement for a scanned signature page; the earlier scan is kept."""
     version = get_version_for_office(day, number)
     scan_files, form = services.list_scans(db.session(), version, person_id), ReplaceForm()
-    check = compare_upload(form.file, version.file_version) if form.validate_on_submit() else None
+    check = (
+        compare_upload(db.session(), form.file.data, request.form, locked=version.file_version)
+        if form.validate_on_submit()
+        else None
+    )
     if check and form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id, check=check):
         return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(

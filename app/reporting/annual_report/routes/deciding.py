@@ -5,7 +5,7 @@ from flask import render_template, request, url_for
 from app.association.accounts import queries as accounts
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.screening import queries as screening
-from app.documents.signed_papers.routes import compare_upload
+from app.documents.signed_papers.services import compare_upload
 from app.finance.budget import queries as budget
 from app.funding.figures.services.paging import measures_pages
 from app.kernel.core.errors import NotFound
@@ -142,7 +142,11 @@ def on_paper(year: int, name: str) -> ViewResponse:
     document = _get_document_in_state(year, name, DocumentState.ADOPTED)
     form = forms.PaperForm(version=document.frozen_id)
     form.person_ids.choices = _build_signer_choices(document)
-    check = compare_upload(form.file, db.require(document.frozen)) if form.validate_on_submit() else None
+    check = (
+        compare_upload(db.session(), form.file.data, request.form, locked=db.require(document.frozen))
+        if form.validate_on_submit()
+        else None
+    )
     if check and form.run_on_submit(signing.sign_on_paper, document_id=document.id, check=check):
         return _redirect_after_signing(document, "Underskrifterna är registrerade.")
     return form.render("reporting/annual_report/on_paper.html", document=document, check=check)

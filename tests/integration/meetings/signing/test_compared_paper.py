@@ -9,7 +9,7 @@ from sqlalchemy import select
 from app.documents.files import services as files
 from app.documents.pdf import to_pdf
 from app.documents.pdf.word_text import read_paragraphs
-from app.documents.signed_papers import routes as signed_papers
+from app.documents.signed_papers import services as signed_papers
 from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.models import PaperCheck
 from app.documents.signed_papers.services import check_scan
