@@ -51,16 +51,11 @@ class CheckedScan:
 
 
 def compare_upload(
-    session: Session,
-    upload: Upload | None,
-    posted: Mapping[str, str],
-    *,
-    locked: FileVersion,
-    stored: FileVersion | None = None,
+    upload: Upload | None, posted: Mapping[str, str], *, locked: FileVersion, stored: FileVersion | None = None
 ) -> CheckedScan | None:
     """Compare an upload, or else ``stored``, with a locked file; None if there is neither.
 
-    Call it before anything is written: the session's transaction ends, so that others can write meanwhile.
+    A view calls it through ``form.run_unlocked``.
     """
     if upload:
         filename = upload.filename or ""
@@ -72,7 +67,6 @@ def compare_upload(
     else:
         return None
     docx = files.read_content(locked)
-    session.rollback()
     check = check_scan(docx, filename, content)
     return replace(check, is_confirmed=posted.get(_CONFIRMATION) == check.key)
 

@@ -270,6 +270,14 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             service(session, *args, **kwargs)
         return not self.summary_errors
 
+    def run_unlocked(self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+        """Do slow work that needs no database, while others can write. What was loaded is read anew after it."""
+        with db.transaction() as session:
+            pass  # on SQLite, a POST that has only read holds the write lock too
+        returned = work(*args, **kwargs)
+        session.expire_all()
+        return returned
+
     def run_on_submit(self, service: Callable[..., Any], /, **overrides: Any) -> bool:
         """If submitted and valid, ``run_service`` with the current actor and the field values."""
         return self.validate_on_submit() and self.run_service(

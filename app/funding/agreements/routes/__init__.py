@@ -436,8 +436,8 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     form = SigningForm(version=offered.version_id)
     is_valid = form.validate_on_submit()
     check = (
-        compare_upload(
-            db.session(),
+        form.run_unlocked(
+            compare_upload,
             form.file.data,
             request.form,
             locked=db.require(offered.file_version),

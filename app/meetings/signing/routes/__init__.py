@@ -327,7 +327,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
         form.choose_everybody(version)
     check = None
     if form.validate_on_submit():
-        check = compare_upload(db.session(), form.file.data, request.form, locked=version.file_version)
+        check = form.run_unlocked(compare_upload, form.file.data, request.form, locked=version.file_version)
         with form.catch_domain_errors(), db.transaction() as session:
             _require_check_before_final(form, version, number)
             attestations = services.register_paper(
@@ -404,7 +404,7 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
     version = get_version_for_office(day, number)
     scan_files, form = services.list_scans(db.session(), version, person_id), ReplaceForm()
     check = (
-        compare_upload(db.session(), form.file.data, request.form, locked=version.file_version)
+        form.run_unlocked(compare_upload, form.file.data, request.form, locked=version.file_version)
         if form.validate_on_submit()
         else None
     )

@@ -143,7 +143,7 @@ def on_paper(year: int, name: str) -> ViewResponse:
     form = forms.PaperForm(version=document.frozen_id)
     form.person_ids.choices = _build_signer_choices(document)
     check = (
-        compare_upload(db.session(), form.file.data, request.form, locked=db.require(document.frozen))
+        form.run_unlocked(compare_upload, form.file.data, request.form, locked=db.require(document.frozen))
         if form.validate_on_submit()
         else None
     )
