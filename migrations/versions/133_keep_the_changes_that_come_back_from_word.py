@@ -1,4 +1,3 @@
-# ruff: noqa: INP001
 """keep the changes that come back from Word.
 
 Revision: 133, after 132

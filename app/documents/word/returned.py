@@ -13,30 +13,12 @@ from app.documents.word.stamps import Origin, read_origin
 from app.kernel.text import unread, word_reader
 from app.kernel.text.cleaning import clean_inline, clean_line, clean_text
 from app.kernel.text.office_archive import open_archive, parse_part
+from app.kernel.text.word_lines import Line, Remark
 from app.kernel.text.word_styles import W
 
 _MARK = re.compile("\ue0fd([^\ue0fe]*)\ue0fe")  # private characters around a comment's id
 _OPPOSITES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins", "delText": "t"}
 _DAMAGE = (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError)
-
-
-@dataclass(frozen=True, slots=True)
-class Remark:
-    """A comment in Word's margin."""
-
-    author: str
-    text: str
-
-
-@dataclass(frozen=True, slots=True)
-class Line:
-    """A paragraph up to a line break, or a table's row with tabs between its cells."""
-
-    text: str
-    style: str = ""
-    is_heading: bool = False
-    label: str = ""  # what automatic numbering puts in front
-    remarks: tuple[Remark, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,7 +37,9 @@ def find_contact(session: Session, application_id: int) -> Context:
     """
     people = queries.get_answers(session, application_id).get("contacts", {}).get("people") or ()
     contacts = (person for person in people if person.get("role") == "contact" and person.get("name"))
-    named = next((person for person in contacts if not person.get("email") or may_email(session, person["email"])), {})
+    named: Context = next(
+        (person for person in contacts if not person.get("email") or may_email(session, person["email"])), {}
+    )
     writers = queries.recall_remaining_collaborators(session, application_id)
     if any(row.person.email.lower() == (named.get("email") or "").lower() for row in writers):
         return named

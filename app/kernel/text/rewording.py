@@ -177,9 +177,9 @@ def _renumber(pairs: Sequence[tuple[_Line | None, _Line | None]]) -> Iterator[_L
             last_old[level] = number
         if new and new.is_item and "nummer" in new.shape:
             level = new.shape.get("niva", 0)
-            number = next_new.get(level, new.shape["nummer"])
-            next_new[level] = number + 1
-            yield replace(new, shape=new.shape | {"nummer": number})
+            next_new.setdefault(level, new.shape["nummer"])
+            yield replace(new, shape=new.shape | {"nummer": next_new[level]})
+            next_new[level] += 1
         elif new:
             yield new
 

@@ -94,6 +94,16 @@ def filled(application_id: int) -> ViewResponse:
     return download_word_file(filled_form.render_filled_form(db.session(), _get_new_draft_or_404(application_id)))
 
 
+def _read_upload(form: FilledInForm, application_id: int, *, is_preview: bool) -> filled_form.FormReading | None:
+    read = (
+        filled_form.read_filled_form if is_preview else partial(filled_form.import_filled_form, actor=require_actor())
+    )
+    upload = form.file.data
+    return form.run_for_result(
+        read, application_id=application_id, filename=upload.filename or "", content=upload.read()
+    )
+
+
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def bring_in(application_id: int) -> ViewResponse:
@@ -101,12 +111,7 @@ def bring_in(application_id: int) -> ViewResponse:
     application, form = _get_new_draft_or_404(application_id), FilledInForm()
     is_preview = bool(form.preview.data)
     form.preview.data = "y"
-    reading = form.validate_on_submit() and form.run_for_result(
-        filled_form.read_filled_form if is_preview else partial(filled_form.import_filled_form, actor=require_actor()),
-        application_id=application_id,
-        filename=form.file.data.filename or "",
-        content=form.file.data.read(),
-    )
+    reading = _read_upload(form, application_id, is_preview=is_preview) if form.validate_on_submit() else None
     if not reading:
         return form.render("funding/calls/bring_in.html", application=application, left=[], is_saved=False)
     if not reading.left and not is_preview:

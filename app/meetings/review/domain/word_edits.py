@@ -7,8 +7,8 @@ from difflib import SequenceMatcher
 from enum import StrEnum
 from itertools import groupby
 
-from app.documents.word.returned import Line
 from app.kernel.text.rewording import ITEM, Pair, fold_line, measure_likeness, pair_lines
+from app.kernel.text.word_lines import Line
 from app.meetings.review.domain import word_layout
 from app.meetings.review.domain.word_layout import COVER, Keys, Layout, Section
 
@@ -299,7 +299,7 @@ class _SectionComparer:
 def _restore_signs(folded: str, original: str) -> str:
     """Return a folded passage with the dashes and spaces that it has in the original."""
     pattern = "".join(r"\s+" if sign.isspace() else r"\W" if sign == "-" else re.escape(sign) for sign in folded)
-    return [folded, *re.findall(pattern, original)][-1]
+    return [folded, *(match[0] for match in re.finditer(pattern, original))][-1]
 
 
 def _get_old(pairs: Sequence[Pair], position: int) -> int | None:

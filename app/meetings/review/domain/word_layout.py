@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from itertools import pairwise, takewhile
 from typing import NamedTuple
 
-from app.documents.word.returned import Line
 from app.kernel.text.rewording import fold_line
+from app.kernel.text.word_lines import Line
 
 COVER = 0  # in place of a §'s id
 _PAGE_NUMBER = re.compile(r"\t\d+$")

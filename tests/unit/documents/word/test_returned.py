@@ -6,8 +6,9 @@ import docx
 from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls
 
-from app.documents.word.returned import Remark, read_returned
+from app.documents.word.returned import read_returned
 from app.documents.word.stamps import Stamper, add_stamp
+from app.kernel.text.word_lines import Remark
 
 
 def test_tracked_changes_are_read_both_ways_and_a_comment_outlives_its_deleted_words():
