@@ -264,7 +264,8 @@ def _describe(gap: _Gap, block: Block, locked: LockedText) -> Difference:
 
     before = list(filter(is_beside, locked.words[gap.context.start : gap.start]))
     after = list(filter(is_beside, locked.words[gap.end : gap.context.stop]))
-    return Difference(block.place, _join(gap.locked), _join(gap.paper), _join(before), _join(after))
+    paper = gap.paper if gap.locked else list(filter(_is_sure, gap.paper))
+    return Difference(block.place, _join(gap.locked), _join(paper), _join(before), _join(after))
 
 
 def _join(words: Sequence[LockedWord | PaperWord]) -> str:

@@ -90,8 +90,7 @@ def test_an_extract_holds_the_certification_the_signatures_and_the_notice(db_ses
         "Justeringen har tillkännagetts hos varje kommun och region, senast den 21 november 2016."
     )
     assert [row["justerat"] for row in data["underskrifter"]] == [
-        "Undertecknat 2016-11-21",
-        *["Justerat 2016-11-21"] * 2,
+        f"{verb} 2016-11-21" for verb in ("Justerat", "Undertecknat", "Justerat")
     ]
     assert data["bestyrkande"]["ort_datum"] == "Älvby den 23 november 2016"
     assert data["bestyrkande"]["namn"] == "Maj Lindell"
