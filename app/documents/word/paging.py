@@ -91,13 +91,15 @@ def _divide(state: RenderState) -> tuple[str, list[_Paragraph], str] | None:
 def _group(before: str, paragraphs: Sequence[_Paragraph], look: TemplateStyles, room: float) -> list[tuple[str, str]]:
     """Return each section's § number, or "" if it has several, and its XML."""
     is_long = [len(paragraphs) == 1 or not _fits(paragraph.xml, look, room) for paragraph in paragraphs]
-    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0] or (is_long[0] and len(paragraphs) > 1):
+    # Without a front page of its own, as in an extract, a long first § begins right below the attendance.
+    shares_section = is_long[0] and (len(paragraphs) == 1 or _PAGE_BREAK not in before)
+    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0] or (is_long[0] and not shares_section):
         before = _drop_page_break(before)
-    if len(paragraphs) == 1:
-        return [(paragraphs[0].number, before + paragraphs[0].xml)]
     sections: list[tuple[str, list[str]]] = [("", [before])]
     for paragraph, has_own_section in zip(paragraphs, is_long, strict=True):
-        if has_own_section:
+        if shares_section and paragraph is paragraphs[0]:
+            sections = [(paragraph.number, [before, paragraph.xml])]
+        elif has_own_section:
             sections.append((paragraph.number, [paragraph.xml]))
         elif sections[-1][0]:
             sections.append(("", [_keep_together(paragraph.xml)]))

@@ -161,7 +161,7 @@ class ValuePath:
         return cls(path, "", tuple(parts))
 
 
-_SHORT_TEXT = 40  # characters; it is left as it is, so that Word finds the dates of headers and labelled values
+_SHORT_TEXT = 24  # characters; it is left as it is, so that Word finds the dates of headers and labelled values
 _DASH_BEFORE_DIGIT = re.compile(r"[-–]\d")
 _UNBROKEN = re.compile(
     r"(?<![\w/=.-])(?:\d{4}-\d\d-\d\d|\d{3,4}-\d{4}|(?<=giro )\d[\d ]{0,9}-\d|§§ [\d/:]+–\d+)(?![\w-])"

@@ -58,7 +58,7 @@ def count_to(last: int) -> list[int]:
 
 
 def list_paragraph_numbers(*minutes: bytes) -> list[int]:
-    lines = (line for word_file in minutes for line in reading.list_paragraphs(word_file))
+    lines = (line for word_file in minutes for line in reading.list_headings(word_file))
     return [int(heading[1]) for line in lines if (heading := re.match(r"§ (\d+) ", line))]
 
 

@@ -17,6 +17,11 @@ def list_paragraphs(word_file: bytes) -> list[str]:
     return [" ".join(paragraph.text.split()) for paragraph in docx.Document(io.BytesIO(word_file)).paragraphs]
 
 
+def list_headings(word_file: bytes) -> list[str]:
+    paragraphs = docx.Document(io.BytesIO(word_file)).paragraphs
+    return [" ".join(each.text.split()) for each in paragraphs if each.style and each.style.name == "Heading 2"]
+
+
 def find_table(word_file: bytes, *labels: str, column: str = "") -> dict[str, list[str]]:
     """Return the first table with these row labels and this column, as each row's other cells by its first."""
     for table in docx.Document(io.BytesIO(word_file)).tables:

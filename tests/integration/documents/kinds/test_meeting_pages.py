@@ -112,14 +112,24 @@ def test_a_short_extract_is_one_page_with_one_place_to_certify():
 
 
 @printed
+def test_a_long_extract_begins_on_its_first_page():
+    pages = read_pages(fill(PROTOKOLLSUTDRAG, paragrafer=[build_paragraph(47, 8), build_paragraph(48, 1)]))
+
+    assert [list_numbers("text", page) for page in pages] == [{"47"}, {"47"}, {"48"}]
+    assert "47" in list_numbers("§ ?", pages[1])
+
+
+@printed
 def test_dates_giro_numbers_and_spans_are_whole_and_can_be_searched():
     values = ("2017-03-31", "5050-1055", "§§ 106–113", "12 34 56-7")
     text = " ".join(f"{'x' * (n % 7 + 1)} {', '.join(values[:3])} plusgiro {values[3]}" for n in range(30))
     item = sample(KALLELSE)["arenden"][0] | {"bakgrund": [{"stycke": text}]}
+    item["bilagor"] = [{"text": "Bilaga 1, Protokoll 2016-11-18"}]
 
     pages = "".join(read_pages(fill(KALLELSE, arenden=[item])))
 
     assert [pages.count(value) for value in values] == [30] * 4
+    assert "2016-11-18" in pages
 
 
 @printed
