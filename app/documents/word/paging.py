@@ -10,7 +10,6 @@ This applies to a template that has the style ``RUNNING_HEAD``.
 import re
 from collections.abc import Mapping, Sequence
 from itertools import count
-from math import ceil
 from typing import NamedTuple
 
 from docx.opc.constants import CONTENT_TYPE as CT
@@ -24,6 +23,7 @@ RUNNING_HEAD = "Paragraf i sidhuvud"
 _SURE_SHARE = 0.75  # of the height between the margins; a letterhead and the signers' boxes take some
 _LINE_HEIGHT, _PARAGRAPH_GAP = 14, 160  # twips: for each half point of the font, and between paragraphs
 _CHARACTER_WIDTH = 0.9  # digits
+_UNFILLED_LINE = 0.7  # of a paragraph's last line; headings and lists leave most of theirs
 _CONTENT_TYPES = "[Content_Types].xml"
 
 _SECTION = re.compile(r"<w:sectPr\b.*?</w:sectPr>", re.DOTALL)
@@ -32,7 +32,6 @@ _LATER_HEADER = re.compile(r'(<w:headerReference (?![^>]*w:type="first")[^>]*r:i
 _HEIGHTS = re.compile(r'<w:pgSz [^>]*w:h="(\d+)"|<w:pgMar [^>]*w:top="(\d+)"[^>]*w:bottom="(\d+)"')
 _TEXT = re.compile(r"<w:t(?: [^>]*)?>([^<]*)")
 _KEEPS = re.compile(r"<w:keep(?:Next|Lines)\b[^>]*/>")
-_PARAGRAPH_START = re.compile(r"<w:p>(?:<w:pPr>(<w:pStyle [^>]*>)?|(?!<w:pPr))")
 _PAGE_BREAK = "<w:pageBreakBefore/>"
 _EMPTY_PARAGRAPH = '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>'
 
@@ -120,9 +119,9 @@ def _fits(xml: str, look: TemplateStyles, room: float) -> bool:
         return False
     size = look.size("body text")
     per_line = look.width / (text_width.get_digit_width(look.font, size) * _CHARACTER_WIDTH)
-    blocks = xml.split("</w:p>")[:-1]
-    lines = sum(ceil(sum(map(len, _TEXT.findall(block))) / per_line) for block in blocks) + xml.count("<w:br/>")
-    return lines * size * _LINE_HEIGHT + len(blocks) * _PARAGRAPH_GAP <= room
+    blocks = xml.count("</w:p>")
+    lines = sum(map(len, _TEXT.findall(xml))) / per_line + _UNFILLED_LINE * blocks + xml.count("<w:br/>")
+    return lines * size * _LINE_HEIGHT + blocks * _PARAGRAPH_GAP <= room
 
 
 def _keep_together(xml: str) -> str:
@@ -134,9 +133,15 @@ def _keep_together(xml: str) -> str:
 
 
 def _add_properties(xml: str, properties: str) -> str:
-    return _PARAGRAPH_START.sub(
-        lambda match: f"<w:p><w:pPr>{properties}</w:pPr>" if match[0] == "<w:p>" else match[0] + properties, xml
-    )
+    first, *paragraphs = xml.split("<w:p>")
+    for index, paragraph in enumerate(paragraphs):
+        if paragraph.startswith("<w:pPr><w:pStyle "):
+            paragraphs[index] = paragraph.replace("/>", f"/>{properties}", 1)
+        elif paragraph.startswith("<w:pPr>"):
+            paragraphs[index] = paragraph.replace(">", f">{properties}", 1)
+        elif not paragraph.startswith("<w:pPr/>"):
+            paragraphs[index] = f"<w:pPr>{properties}</w:pPr>{paragraph}"
+    return "<w:p>".join([first, *paragraphs])
 
 
 def _drop_page_break(xml: str) -> str:

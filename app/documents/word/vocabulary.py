@@ -178,7 +178,7 @@ def escape(text: str) -> str:
     Dates, giro numbers and spans of §§ in a sentence get hyphens and spaces that do not break.
     """
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
-    if len(text) > _SHORT_TEXT and _DASH_BEFORE_DIGIT.search(xml):
+    if len(text) > _SHORT_TEXT and ("-" in xml or "§§" in xml) and _DASH_BEFORE_DIGIT.search(xml):
         xml = _UNBROKEN.sub(_bind, xml)
     if "\n" in xml or "\t" in xml:
         xml = xml.replace("\n", f"</w:t><w:br/>{TEXT_TAG}").replace("\t", f"</w:t><w:tab/>{TEXT_TAG}")

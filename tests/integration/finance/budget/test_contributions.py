@@ -35,6 +35,7 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     home, entry = f"/bidrag/2018/medlemmar/{last}", contribution_year.contributions[-1].entries[0]
     letter = docx.Document(io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data))
     cells = [cell.text for table in letter.tables for row in table.rows for cell in row.cells]
+    cells += [paragraph.text.partition("\t")[2] for paragraph in letter.paragraphs]
     assert {"Norrsele kommun", "Bankgiro 670-6600", "8\xa0000\xa0000\xa0kr"} <= set(cells)
 
     desk.fill(home, ore="60 000")
