@@ -11,12 +11,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from io import BytesIO
+from xml.sax.saxutils import escape
 
 from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from lxml import etree
 
-from app.documents.word import ooxml, vocabulary
+from app.documents.word import ooxml
 from app.documents.word.ooxml import Element, Parts, find, find_text, qname
 from app.documents.word.vocabulary import Value
 from app.kernel.core import clock
@@ -96,7 +97,7 @@ def read_code(docx: bytes) -> str | None:
 
 def fill_placeholder(xml: bytes, mark: Mark) -> bytes:
     look = _DRAFT_LOOK if mark.is_draft else _PLAIN_LOOK
-    run = f"<w:r><w:rPr>{look}{_WHITE}</w:rPr><w:t>{vocabulary.escape(mark.text)}</w:t></w:r>"
+    run = f"<w:r><w:rPr>{look}{_WHITE}</w:rPr><w:t>{escape(mark.text)}</w:t></w:r>"
     return xml.replace(_PLACEHOLDER.encode(), run.encode())
 
 
