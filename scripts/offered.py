@@ -30,7 +30,12 @@ from app.environment import WatchedEnvironment
 RELEASES = ROOT / "tests" / "releases"
 _TARGET = re.compile(r"^([a-z-]+):.*?## (.*)$", re.MULTILINE)
 _VARIABLE = re.compile(r'environ\.(?:get|setdefault)\("(\w+)"')
-_EXAMPLES = {"day": "2017-02-24", "path": "css/base.css", "string": "abcdefabcdef"}
+_EXAMPLES = {
+    "day": "2017-02-24",
+    "path": "css/base.css",
+    "string": "abcdefabcdef",
+    "uuid": "12345678-1234-4234-8234-123456789abc",
+}
 _IMPLICIT_METHODS = {"HEAD", "OPTIONS"}
 
 

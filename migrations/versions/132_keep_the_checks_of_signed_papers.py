@@ -1,4 +1,3 @@
-# ruff: noqa: E501, INP001
 """keep the checks of signed papers.
 
 Revision: 132, after 131

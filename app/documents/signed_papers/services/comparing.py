@@ -12,8 +12,8 @@ from difflib import SequenceMatcher
 
 from app.documents.pdf.paper_text import PaperPage
 from app.documents.signed_papers.domain import Comparison, Difference, Outcome
-from app.documents.signed_papers.domain.locked_text import Block, LockedText, LockedWord
-from app.documents.signed_papers.domain.pages import Page, PaperWord, list_pages, sort_into_copies
+from app.documents.signed_papers.services.locked_text import Block, LockedText, LockedWord
+from app.documents.signed_papers.services.pages import Page, PaperWord, list_pages, sort_into_copies
 from app.documents.word.marks import CODE_ALPHABET, CODE_LABEL
 
 _SURE = 88  # Tesseract's confidence in a word

@@ -9,7 +9,7 @@ from statistics import fmean, median
 
 from app.documents.pdf.ocr import Line
 from app.documents.pdf.paper_text import PaperPage
-from app.documents.signed_papers.domain.locked_text import LockedText, split_words
+from app.documents.signed_papers.services.locked_text import LockedText, split_words
 
 _MAX_MARGIN_LINES = 14
 _LEGIBLE = 75  # confidence

@@ -15,9 +15,9 @@ from app.documents.files.domain import CONVERTED_PICTURES, SCAN_TYPES
 from app.documents.pdf.paper_text import PaperPage, read_pages
 from app.documents.pdf.pictures import picture_to_pdf
 from app.documents.signed_papers.domain import Comparison, Outcome
-from app.documents.signed_papers.domain.comparing import compare
-from app.documents.signed_papers.domain.locked_text import read_locked_text
 from app.documents.signed_papers.models import PaperCheck
+from app.documents.signed_papers.services.comparing import compare
+from app.documents.signed_papers.services.locked_text import read_locked_text
 from app.documents.word import marks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
