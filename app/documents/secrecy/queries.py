@@ -8,6 +8,8 @@ from sqlalchemy.orm import Session, aliased
 
 from app.documents.files.domain import ERASED_SHA256, MESSAGE_KIND
 from app.documents.files.models import Document, FileVersion
+from app.documents.kinds import RAPPORT
+from app.documents.kinds.reports import LAGET
 from app.documents.screening import queries as screening
 from app.documents.sealing.models import PdfExport
 from app.documents.secrecy.models import KeptMark
@@ -54,6 +56,16 @@ def _list_mentioning(session: Session, checksums: Collection[str]) -> set[str]:
         if any(map(pattern.search, _iter_strings([row.data, row.source_data, message]))):
             mentioning.add(row.sha256)
     return mentioning
+
+
+def list_reports_naming(session: Session, names: Collection[str]) -> set[int]:
+    """Return the ids of Klubba's own reports, such as a budget or a follow-up, that mention any of the names."""
+    if not names:
+        return set()
+    pattern = compile_names(names)
+    statement = select(FileVersion.id, FileVersion.data).join(FileVersion.document)
+    rows = session.execute(statement.where(Document.kind.in_((RAPPORT.name, LAGET.name))))
+    return {row.id for row in rows if any(map(pattern.search, _iter_strings(row.data)))}
 
 
 def _read_message(sha256: str) -> str:

@@ -12,7 +12,7 @@ from app.association.organisation.queries import get_charter, get_hidden_feature
 from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import BookLine
-from app.finance.books.domain.outcome import BookOutcome, find_purpose
+from app.finance.books.domain.outcome import BookOutcome, KeyFigures, find_purpose
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
@@ -285,16 +285,37 @@ def read_follow_up(session: Session, year: int) -> FollowUp:
     years = books.map_key_figures_by_year(session, range(year - OVERVIEW_YEARS + 1, year + 1))  # loads all the books
     sources = Sources.read(session, year - 1, year)
     standing = read_standing(session, year, sources)
-    forecast_years = []
-    if standing.is_opening_forecast:
+    forecast_years: list[int] = []
+    if standing.is_past and not standing.outlook.closed and years[year].result is not None:
+        standing = replace(standing, entered=years[year], is_opening_forecast=False)
+    if year > standing.today.year and standing.opening_equity is None:
+        forecast_years = _fill_with_forecasts(session, years, range(standing.today.year - 1, year))
+        opening_equity = years[year - 1].equity
+        standing = replace(standing, opening_equity=opening_equity, is_opening_forecast=opening_equity is not None)
+    elif standing.is_opening_forecast:
         result = sources.outlook(year - 1).expected_result
         years[year - 1] = replace(years[year - 1], result=result, equity=standing.opening_equity, booked=False)
         forecast_years.append(year - 1)
-    if standing.result is not None and not standing.outlook.closed:
+    if standing.result is not None and not standing.is_final:
         years[year] = replace(years[year], result=standing.result, equity=standing.equity)
         forecast_years.append(year)
     pace = Pace(standing.outlook, _map_periods(session, [*standing.outlook.labels]))
     return FollowUp(standing, pace, build_history_chart(years.values(), forecast_years), sources)
+
+
+def _fill_with_forecasts(session: Session, figures: dict[int, KeyFigures], years: range) -> list[int]:
+    """Give each of the years that has no result its forecast, carrying the equity on; return those that got one."""
+    filled: list[int] = []
+    for year in years:
+        if year not in figures or figures[year].result is not None:
+            continue
+        standing = read_standing(session, year)
+        if standing.opening_equity is None and year - 1 in filled:
+            standing = replace(standing, opening_equity=figures[year - 1].equity)
+        if standing.result is not None:
+            figures[year] = replace(figures[year], result=standing.result, equity=standing.equity)
+            filled.append(year)
+    return filled
 
 
 def _map_periods(session: Session, activities: Sequence[Activity]) -> dict[Activity, tuple[date, date]]:

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.register.services import case_panels
+from app.association.register.services.readers import files_naming
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secrecy.queries import secret_names
 from app.funding.agreements.services import agreement_signed
@@ -20,6 +21,7 @@ def init_app(app: Flask) -> None:
     agreement_signed.subscribe(services.on_agreement_signed)
     case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
+    files_naming.subscribe(queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)
     secret_names.subscribe(queries.list_secret_names)
     menu.add_item(

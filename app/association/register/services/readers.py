@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
 
+from app.association.register.models import Case
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy
@@ -57,6 +58,9 @@ class WithdrawalChoice:
 exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 """Answers with where any of the rows can be read outside the office, or has been e-mailed."""
 
+files_naming: Hook[[Session, Collection[int]], Collection[int]] = Hook()
+"""Answers with the ids of the files that no link leads to, but which name what a mark on these cases would hide."""
+
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """List who can read the rows, with what can be withdrawn first."""
@@ -68,7 +72,10 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
 
 def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
     """List who can read a case, a record, an item, an annex or a file, or what is made from it."""
-    return list_exposures(session, secrecy.trace(session, row))
+    rows = secrecy.trace(session, row)
+    if case_ids := rows.get(Case.__tablename__):
+        rows.setdefault(secrecy.FILES, set()).update(*files_naming(session, case_ids))
+    return list_exposures(session, rows)
 
 
 def withdraw(session: Session, actor: Actor | None, row: db.Base, choice: WithdrawalChoice) -> None:

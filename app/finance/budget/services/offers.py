@@ -37,7 +37,6 @@ def offer_follow_up(session: Session, _meeting: Meeting, items: Sequence[ItemRow
         kind=RAPPORT,
         document_type=documents.FOLLOW_UP,
         build=partial(_build_data, session),
-        describe_news=partial(_describe_news, session),
     )
 
 
@@ -50,8 +49,3 @@ def _choose_year(session: Session) -> int:
 
 def _build_data(session: Session, year: int | None) -> DocumentData:
     return build_word_data(session, documents.build_follow_up_document(session, year or _choose_year(session)))
-
-
-def _describe_news(session: Session, year: int | None, attached: DocumentData) -> str:
-    booked_to = find_last_booked_day(session, year or _choose_year(session))
-    return "" if attached.get("underrubrik") == documents.describe_books(booked_to) else "bokföringen har ändrats"

@@ -156,6 +156,12 @@ class Outlook:
         return self.result() if self.closed or (self.plan and has_income) else None
 
     @property
+    def ungranted(self) -> int:
+        """The öre of the budget's unallocated funds that the forecast leaves out, since nobody has them yet."""
+        rows = [row for row in self.rows if row.is_unallocated or (row.item.activity and row.budget is None)]
+        return max(sum((row.budget or 0) - (row.sum(Stage.FORECAST) or 0) for row in rows), 0)
+
+    @property
     def budget_name(self) -> str:
         return "budgetförslaget" if self.plan and not self.plan.adopted else "budgeten"
 

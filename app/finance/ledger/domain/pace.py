@@ -42,6 +42,12 @@ def count_elapsed(period: Period, booked_to: date) -> Elapsed:
     return Elapsed(min(max((booked_to - first).days + 1, 0), length), length)
 
 
+def count_year_elapsed(outlook: Outlook) -> Elapsed | None:
+    """Count the days of the year that its books cover; None without books."""
+    whole_year = date(outlook.year, 1, 1), date(outlook.year, 12, 31)
+    return count_elapsed(whole_year, outlook.booked_to) if outlook.booked_to else None
+
+
 @dataclass(frozen=True, slots=True)
 class InitiativePace:
     """An initiative's year so far; None is unknown."""
@@ -77,6 +83,12 @@ class Deviation(NamedTuple):
     is_worse: bool
 
 
+def compute_least_deviation(outlook: Outlook) -> int:
+    """Return the öre below which no deviation matters: a share of the budgeted costs, in whole thousands."""
+    costs = outlook.plan.total(StatementSection.COST) if outlook.plan else 0
+    return max(costs * _PER_MILLE_OF_COSTS // 1000 // _THOUSAND_KRONOR, 1) * _THOUSAND_KRONOR
+
+
 def _format_percent(percent: int | None) -> str:
     return "–" if percent is None else f"{format_count(percent)}{NBSP}%"
 
@@ -103,10 +115,9 @@ class Pace:
         return sorted(initiatives, key=lambda initiative: -(initiative.allowed or initiative.booked or 0))
 
     def _count_elapsed(self, activity: Activity) -> Elapsed | None:
-        booked_to, year = self.outlook.booked_to, self.outlook.year
-        if booked_to is None or (activity.is_funded and activity not in self.periods):
-            return None
-        return count_elapsed(self.periods.get(activity, (date(year, 1, 1), date(year, 12, 31))), booked_to)
+        if self.outlook.booked_to and activity in self.periods:
+            return count_elapsed(self.periods[activity], self.outlook.booked_to)
+        return None if activity.is_funded else count_year_elapsed(self.outlook)
 
     @property
     def exhibit(self) -> Chart | str:
@@ -159,9 +170,7 @@ class Pace:
 
     @cached_property
     def least_deviation(self) -> int:
-        """The öre below which no deviation matters: a share of the budgeted costs, in whole thousands."""
-        costs = self.outlook.plan.total(StatementSection.COST) if self.outlook.plan else 0
-        return max(costs * _PER_MILLE_OF_COSTS // 1000 // _THOUSAND_KRONOR, 1) * _THOUSAND_KRONOR
+        return compute_least_deviation(self.outlook)
 
     def _matters(self, difference: int, budget: int) -> bool:
         return abs(difference) >= self.least_deviation and abs(difference) * 100 >= abs(budget) * _PERCENT_OF_ROW
@@ -178,7 +187,8 @@ class Pace:
             return "Året saknar budget att jämföra med."
         return (
             f"Här nämns varje avvikelse på minst {_PERCENT_OF_ROW}{NBSP}% av postens budget och minst "
-            f"{format_whole_kronor(self.least_deviation)}, och varje insats som har överskridit sin budget."
+            f"{format_whole_kronor(self.least_deviation)}, och varje insats som har överskridit sin budget. "
+            "Intäkter som släpar efter och kostnader som ligger före jämförs med den tid som har gått."
         )
 
     @cached_property
@@ -208,36 +218,57 @@ class Pace:
         by_forecast = self._judge_forecast(row.item.key, row.label, forecast, allowed, against=against)
         if by_forecast or booked is None or initiative.elapsed is None or not allowed:
             return by_forecast
-        ahead = booked - allowed * initiative.elapsed.days // initiative.elapsed.of
+        return self._judge_time(row.item.key, row.label, booked, allowed, initiative.elapsed, against=against)
+
+    def _judge_time(
+        self, key: str, label: str, booked: int, allowed: int, elapsed: Elapsed, *, against: str, is_cost: bool = True
+    ) -> Deviation | None:
+        ahead = booked - allowed * elapsed.days // elapsed.of
         if not self._matters(ahead, allowed):
             return None
-        text = (
-            f"För {row.label} är {'redan' if ahead > 0 else 'bara'} {_format_percent(initiative.booked_percent)} av "
-            f"{against} bokfört, när {_format_percent(initiative.elapsed_percent)} av tiden har gått."
-        )
-        return Deviation(row.item.key, abs(ahead), text, is_worse=ahead > 0)
+        share, time = _format_percent(compute_percent(booked, allowed)), _format_percent(compute_percent(*elapsed))
+        verb = "är redan" if ahead > 0 else "är bara"
+        text = f"För {label} {verb} {share} av {against} bokfört, när {time} av tiden har gått."
+        return Deviation(key, abs(ahead), text, is_worse=(ahead > 0) == is_cost)
+
+    def _judge_rows(
+        self, key: str, label: str, rows: Sequence[LedgerRow], budget: int | None, *, is_cost: bool = True
+    ) -> Deviation | None:
+        """Judge by the forecast, or by the year's time if only that is for the worse. Few lines are booked evenly."""
+        outlook = self.outlook
+        by_forecast = self._judge_forecast(key, label, _sum_stage(rows, Stage.FORECAST), budget, is_cost=is_cost)
+        elapsed = None if outlook.closed else count_year_elapsed(outlook)
+        if (by_forecast and by_forecast.is_worse) or elapsed is None or budget is None or budget <= 0:
+            return by_forecast
+        booked, against = _sum_stage(rows, Stage.BOOKED), outlook.budget_name
+        by_time = self._judge_time(key, label, booked, budget, elapsed, against=against, is_cost=is_cost)
+        return by_time if by_time and by_time.is_worse else by_forecast
 
     def _judge_unallocated(self) -> Deviation | None:
-        """Compare the budget's unallocated funds with all that is granted or booked from them."""
+        """Compare the unallocated funds, and the initiatives that the books cannot tell from them, as one row."""
         rows = [row for row in self.outlook.rows if row.is_unallocated]
-        budget = sum(row.budget or 0 for row in rows)
-        label = "Insatser utan egen rad i budgeten"
-        for initiative in self.initiatives:
-            if initiative.row.sum(Stage.FORECAST) is None:  # a whole year's books that name no initiative
-                budget += initiative.row.budget or 0
-                label = "Insatserna"
-            elif initiative.row.budget is None and (budget or initiative.is_held_to_grant):
-                rows.append(initiative.row)
-        forecast = _sum_forecasts(rows)
-        if budget and not forecast and self._matters(budget, budget):
-            verb = "användes inte" if self.outlook.closed else "är inte fördelade, och räknas inte in i prognosen"
-            text = f"{format_whole_kronor(budget)} som är avsatta till insatser {verb}."
-            return Deviation("unallocated", budget, text, is_worse=False)
-        return self._judge_forecast("unallocated", label, forecast, budget or None)
+        has_funds = any(row.budget for row in rows)
+        unknown = [
+            one.row
+            for one in self.initiatives
+            if self.outlook.booked_to and (one.booked is None or one.row.sum(Stage.FORECAST) is None)
+        ]
+        rows += [
+            one.row
+            for one in self.initiatives
+            if one.row in unknown or (one.row.budget is None and (has_funds or one.is_held_to_grant))
+        ]
+        if not unknown:
+            label = "Insatser utan egen rad i budgeten"
+        else:
+            label = "Insatserna" if len(unknown) == len(self.initiatives) else "Insatser utan egen bokföring"
+        deviation = self._judge_rows("unallocated", label, rows, sum(row.budget or 0 for row in rows) or None)
+        if deviation and not deviation.is_worse and self.outlook.ungranted and not self.outlook.closed:
+            return deviation._replace(text=f"{deviation.text.removesuffix('.')}, om inget mer beviljas.")
+        return deviation
 
     def _judge_line(self, row: LedgerRow) -> Deviation | None:
-        is_cost = row.line.section.sign > 0
-        return self._judge_forecast(row.item.key, row.label, row.sum(Stage.FORECAST), row.budget, is_cost=is_cost)
+        return self._judge_rows(row.item.key, row.label, [row], row.budget, is_cost=row.line.section.sign > 0)
 
     def _judge_forecast(
         self, key: str, label: str, forecast: int | None, budget: int | None, *, is_cost: bool = True, against: str = ""
@@ -254,5 +285,5 @@ class Pace:
         return Deviation(key, abs(difference), text, is_worse=(difference > 0) == is_cost)
 
 
-def _sum_forecasts(rows: Sequence[LedgerRow]) -> int:
-    return sum(row.sum(Stage.FORECAST) or 0 for row in rows)
+def _sum_stage(rows: Sequence[LedgerRow], stage: Stage) -> int:
+    return sum(row.sum(stage) or 0 for row in rows)

@@ -4,15 +4,29 @@ from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
 
-from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
+from app.finance.books.domain.outcome import KeyFigures, format_whole_kronor, whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain.outlook import Outlook
+from app.finance.ledger.domain.pace import compute_least_deviation, count_year_elapsed
 from app.funding.ledger.domain import Stage
 from app.funding.rulings.domain.frame import FrameYear
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import capfirst, format_day
 
 UNKNOWN = "Okänt"
+_FAR = 10  # times the least deviation, so a twentieth of the budgeted costs
+_IN_DOUBT = "osäkert: bokföringen är sämre", "warning"
+
+
+def _name_result(ore: int) -> str:
+    kronor = whole_kronor(ore)
+    if not kronor:
+        return "ett nollresultat"
+    return f"ett {'överskott' if kronor > 0 else 'underskott'} på {format_whole_kronor(abs(ore))}"
+
+
+def _is_negative(ore: int | None) -> bool:
+    return ore is not None and whole_kronor(ore) < 0
 
 
 def compute_equity_limit(contributions: int, percent: int) -> int:
@@ -46,14 +60,19 @@ class Standing:
     is_opening_forecast: bool  # last year is not fully booked
     equity_percent: int
     frame: FrameYear | None  # None for an association that takes no applications
+    entered: KeyFigures | None = None  # the result and equity of a past year whose books are not all here
 
     @property
     def is_past(self) -> bool:
         return self.outlook.year < self.today.year
 
+    @property
+    def is_final(self) -> bool:
+        return self.outlook.closed or self.entered is not None
+
     @cached_property
     def result(self) -> int | None:
-        return self.outlook.expected_result
+        return self.entered.result if self.entered else self.outlook.expected_result
 
     @cached_property
     def budgeted_result(self) -> int | None:
@@ -62,22 +81,79 @@ class Standing:
     @cached_property
     def equity(self) -> int | None:
         """The equity when the year ends."""
+        if self.entered and self.entered.equity is not None:
+            return self.entered.equity
         return None if self.opening_equity is None or self.result is None else self.opening_equity + self.result
 
     @cached_property
     def equity_limit(self) -> int | None:
         # Without a forecast, the contributions that are booked so far would give too low a limit.
-        stage = Stage.GRANTED if self.result is None else Stage.FORECAST
+        stage = Stage.GRANTED if self.outlook.expected_result is None else Stage.FORECAST
         contributions = sum(row.sum(stage) or 0 for row in self.outlook.rows if is_contribution(row.line.key))
         return compute_equity_limit(contributions, self.equity_percent) if contributions > 0 else None
 
+    @cached_property
+    def booked_result(self) -> int | None:
+        """The result so far, of a year that is partly booked."""
+        return self.outlook.result(Stage.BOOKED) if self.outlook.booked_to and not self.is_final else None
+
+    @property
+    def _booked_equity(self) -> int | None:
+        if self.opening_equity is None or self.booked_result is None:
+            return None
+        return self.opening_equity + self.booked_result
+
+    def _compute_lead(self, whole_year: int | None) -> float:
+        """Return how far the booked result is above a whole year's share of the time, in least deviations."""
+        elapsed = count_year_elapsed(self.outlook)
+        if whole_year is None or self.booked_result is None or elapsed is None:
+            return 0
+        return (self.booked_result - whole_year * elapsed.days // elapsed.of) / compute_least_deviation(self.outlook)
+
+    @cached_property
+    def is_in_doubt(self) -> bool:
+        """Whether the books are far worse than the forecast, or gainsay its good news of the budget or the equity."""
+        if self.result is None or self.budgeted_result is None:
+            return False
+        return (
+            self._compute_lead(self.result) <= -_FAR
+            or (self.result >= self.budgeted_result and self._compute_lead(self.budgeted_result) <= -1)
+            or (_is_negative(self._booked_equity) and not _is_negative(self.equity))
+        )
+
+    @cached_property
+    def _ungranted(self) -> int:
+        """What the budget has set aside and may still be granted, which the forecast leaves out."""
+        return 0 if self.is_past or self.is_final else self.outlook.ungranted
+
     @property
     def sentence(self) -> str:
-        clauses = [self._describe_result(), self._describe_equity(), self._describe_room()]
-        first, *others = filter(None, clauses)
-        if not others:
-            return f"{first}."
-        return f"{first}; {', och '.join(others)}."
+        """The year in words. The books come first when they are far from the forecast."""
+        if self.is_in_doubt:
+            return f"{self._describe_books()} {self._describe_doubt()}"
+        first, *others = filter(None, [self._describe_result(), self._describe_equity(), self._describe_room()])
+        sentence = f"{first}; {', och '.join(others)}." if others else f"{first}."
+        return f"{self._describe_books()} {sentence}" if self._compute_lead(self.result) >= _FAR else sentence
+
+    def _describe_books(self) -> str:
+        booked = _name_result(self.booked_result or 0)
+        text = f"Bokföringen visar {booked} till och med den {format_day(self.outlook.booked_to or self.today)}"
+        if _is_negative(equity := self._booked_equity):
+            text += f", och det egna kapitalet var då negativt: {format_whole_kronor(equity or 0)}"
+        return f"{text}."
+
+    def _describe_doubt(self) -> str:
+        """Say what the forecast takes for granted, and of the rest only the bad news."""
+        result = self.result or 0
+        text = f"Prognosen för året är {_name_result(result)}"
+        if result < (self.budgeted_result or 0):
+            text += f", vilket är {self._compare_result()[0]}"
+        text += f". Den förutsätter att resten av året ger {_name_result(result - (self.booked_result or 0))}"
+        bad_news = [
+            self._describe_equity() if _is_negative(self.equity) else "",
+            self._describe_room() if self.frame and _is_negative(self.frame.room) else "",
+        ]
+        return f"{text}; {', och '.join(filter(None, bad_news))}." if any(bad_news) else f"{text}."
 
     @property
     def figures(self) -> list[HeadlineFigure]:
@@ -86,17 +162,21 @@ class Standing:
 
     @property
     def caveat(self) -> str:
-        """What a reader must know of a forecast that rests on little, or ""."""
+        """What a reader must know of what the result rests on, or ""."""
         outlook = self.outlook
+        if self.entered:
+            return "Uppgifterna är inskrivna under Nyckeltal, eftersom hela årets bokföring inte är inläst."
         if self.result is None or outlook.closed:
             return ""
         if outlook.year > self.today.year:
             return "Året har inte börjat, så prognosen bygger på budgeten och det som hittills är beviljat."
         if outlook.booked_to is None:
             return "Ingen bokföring är inläst, så prognosen bygger på budgeten, besluten och insatsernas rapporter."
+        assumption = "Prognosen räknar med att intäkter och kostnader blir som budgeterat, beviljat eller rapporterat."
         if self.is_past:
-            return f"Året är slut, men bokföringen är bara inläst till och med den {format_day(outlook.booked_to)}."
-        return ""
+            day = format_day(outlook.booked_to)
+            return f"Året är slut, men bokföringen är bara inläst till och med den {day}. {assumption}"
+        return assumption
 
     def _compare_result(self) -> tuple[str, str]:
         """Return how the result compares with the budget, and its mark."""
@@ -106,6 +186,8 @@ class Standing:
         budget = self.outlook.budget_name
         if not whole_kronor(difference):
             return f"samma som i {budget}", "done"
+        if difference > 0 and self._ungranted:  # money that waits to be granted is no saving
+            return "om inget mer beviljas", "info"
         word, mark = ("bättre", "done") if difference > 0 else ("sämre", "warning")
         return f"{format_whole_kronor(abs(difference))} {word} än {budget}", mark
 
@@ -117,8 +199,8 @@ class Standing:
             return "", ""
         excess = self.equity - self.equity_limit
         if whole_kronor(excess) > 0:
-            return f"{format_whole_kronor(excess)} över gränsen", "warning"
-        return "inom gränsen", "done"
+            return f"{format_whole_kronor(excess)} över förbundets gräns", "warning"
+        return "inom förbundets gräns", "done"
 
     @property
     def _why_no_result(self) -> str:
@@ -130,21 +212,26 @@ class Standing:
         year = self.outlook.year
         if self.result is None:
             return f"Resultatet för {year} kan inte beräknas, eftersom {self._why_no_result}"
-        kronor = whole_kronor(self.result)
-        amount = f"ett {'överskott' if kronor > 0 else 'underskott'} på {format_whole_kronor(abs(self.result))}"
-        verb = "gav" if self.outlook.closed else "väntas ge"
-        outcome = f"År {year} {verb} {amount if kronor else 'ett nollresultat'}"
-        comparison, _ = self._compare_result()
+        outcome = f"År {year} {'gav' if self.is_final else 'väntas ge'} {_name_result(self.result)}"
+        if self._ungranted:
+            outcome += " om inget mer beviljas"
+        comparison, mark = self._compare_result()
+        if mark == "info":
+            return f"{outcome}, mot {_name_result(self.budgeted_result or 0)} i {self.outlook.budget_name}"
         return f"{outcome}, vilket är {comparison}" if comparison else outcome
 
     def _describe_equity(self) -> str:
         if self.equity is None:
             return "" if self.result is None else "det egna kapitalet är okänt"
-        comparison, _ = self._compare_equity()
-        if comparison in {"", "negativt"}:
-            verb = "blev" if self.outlook.closed else "blir då"
-            return f"det egna kapitalet {verb} {comparison or format_whole_kronor(self.equity)}"
-        return f"det egna kapitalet {'låg' if self.outlook.closed else 'ligger då'} {comparison}"
+        amount = format_whole_kronor(self.equity)
+        verb = "blev" if self.is_final else "blir då"
+        if _is_negative(self.equity):
+            if _is_negative(self.opening_equity):
+                verb = "förblev" if self.is_final else "förblir"
+            return f"det egna kapitalet {verb} negativt ({amount})"
+        if comparison := self._compare_equity()[0]:
+            return f"det egna kapitalet {'låg' if self.is_final else 'ligger då'} {comparison}"
+        return f"det egna kapitalet {verb} {amount}"
 
     def _describe_room(self) -> str:
         if self.frame is None or self.frame.room is None:
@@ -154,6 +241,8 @@ class Standing:
             return f"ramen för insatser är överskriden med {format_whole_kronor(-room)}"
         if self.is_past:
             return f"{format_whole_kronor(room)} av ramen fördelades inte" if room else "hela ramen fördelades"
+        if room and _is_negative(self.equity):  # there is no money behind it
+            return ""
         return f"{format_whole_kronor(room) if room else 'inget'} är kvar att fördela"
 
     def _build_result_figure(self) -> HeadlineFigure:
@@ -164,11 +253,13 @@ class Standing:
             basis = f"{capfirst(self._why_no_result)}."
         else:
             basis = f"Enligt {outlook.budget_name}: {format_whole_kronor(self.budgeted_result)}."
-        if self.result is None and outlook.booked_to:
-            booked = format_whole_kronor(outlook.result(Stage.BOOKED))
+        if self.booked_result is not None and outlook.booked_to:
+            booked = format_whole_kronor(self.booked_result)
             basis += f" Bokfört till och med den {format_day(outlook.booked_to, 'd MMMM')}: {booked}."
         verdict, mark = self._compare_result()
-        label = "Årets resultat" if outlook.closed else "Prognos för årets resultat"
+        if self.is_in_doubt and mark != "warning":
+            verdict, mark = _IN_DOUBT
+        label = "Årets resultat" if self.is_final else "Prognos för årets resultat"
         return HeadlineFigure("result", label, self.result, basis, capfirst(verdict), mark)
 
     def _build_equity_figure(self) -> HeadlineFigure:
@@ -177,13 +268,18 @@ class Standing:
         else:
             limit = format_whole_kronor(self.equity_limit)
             basis = f"Förbundets övre gräns: {limit}, {self.equity_percent}{NBSP}% av medlemsbidragen."
-        if self.opening_equity is None:
+        if self.opening_equity is None and self.equity is None:
             basis = f"Kapitalet vid årets början saknas. {basis}"
         elif self.is_opening_forecast:
             basis += f" Kapitalet vid årets början är en prognos för {self.outlook.year - 1}."
-        elif self.equity is None:
+        elif self.equity is None and self.opening_equity is not None:
             basis = f"Vid årets början: {format_whole_kronor(self.opening_equity)}. {basis}"
+        if self.equity is not None and self._ungranted:
+            spent = format_whole_kronor(self.equity - self._ungranted)
+            basis += f" Om allt som budgeten avsätter till insatser beviljas blir kapitalet {spent}."
         verdict, mark = self._compare_equity()
+        if self.is_in_doubt and mark in {"done", "warning"}:
+            verdict, mark = _IN_DOUBT
         return HeadlineFigure("equity", "Eget kapital vid årets slut", self.equity, basis, capfirst(verdict), mark)
 
     def _build_room_figure(self, frame: FrameYear) -> HeadlineFigure:
@@ -193,7 +289,7 @@ class Standing:
         basis = f"Ram: {format_whole_kronor(frame.frame)}. Beslutat: {format_whole_kronor(frame.decided)}."
         if frame.reserved:
             basis += f" Reserverat: {format_whole_kronor(frame.reserved)}."
-        if frame.room > 0 and self.result is not None and not self.outlook.closed:
+        if frame.room > 0 and self.result is not None and not (self.is_final or self.is_past):
             basis += " Det som beviljas härefter sänker prognosen."
         verdict, mark = ("Ramen är överskriden", "late") if frame.room < 0 else ("", "")
         return HeadlineFigure("room", label, frame.room, basis, verdict, mark)

@@ -47,7 +47,7 @@ _KIND_PHRASES = {  # the first match wins
         r"|närvar(?:o|ande)\b|laget runt|fika|lunch|paus)"
         r"|^(?:nästa (?:möte|sammanträde)|kurser och konferenser|upprop)$|^upprop (?:och|samt) (?:anmälan|närvaro)"
         r"|\b(?:informerar|rapporterar|har ordet|frågestund)\b|^\w+ (?:information|rapport)(?:$|/| \()"
-        r"|^\w+s information\b"
+        r"|^\w+s information\b|^(?:uppföljning av insatser(?:na)?|insatsuppföljning)\b"
     ),
 }
 

@@ -41,7 +41,6 @@ class ReportOffer:
     kind: DocumentKind
     document_type: str  # the field "dokumenttyp" of its data, by which an attached one is known
     build: Callable[[int | None], DocumentData]
-    describe_news: Callable[[int | None, DocumentData], str] = lambda _year, _attached: ""
 
     @property
     def key(self) -> str:

@@ -56,8 +56,13 @@ def _build_report_button(offer: ReportOffer, annex: Annex | None) -> OfferButton
     title = f"{offer.title} {offer.year}" if offer.year else offer.title
     if annex is None:
         return OfferButton(offer.item_id, offer.key, title)
-    news = offer.describe_news(offer.year, db.require(annex.file_version.data))
-    return OfferButton(offer.item_id, offer.key, f"{title} ({news})" if news else title, "Uppdatera")
+    try:
+        is_current = says_the_same(db.require(annex.file_version.data), offer.build(offer.year))
+    except DomainError:  # its figures are gone, which a press will say
+        is_current = False
+    return OfferButton(
+        offer.item_id, offer.key, title if is_current else f"{title} (uppgifterna har ändrats)", "Uppdatera"
+    )
 
 
 def accept_offer(session: Session, *, actor: Actor | None, meeting: Meeting, key: str) -> OfferOutcome:

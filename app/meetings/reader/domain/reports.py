@@ -1,6 +1,7 @@
 """Reads the stored data of a document of the kind ``rapport`` as parts for a page. Pure."""
 
-from collections.abc import Iterable, Iterator, Mapping
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 from math import ceil
@@ -11,7 +12,16 @@ Span = tuple[int, int]
 """Where a bar begins and how long it is, in per cent of the width."""
 
 _HEADINGS = ("rubrik1", "rubrik2", "rubrik3", "rubrik4")
+_YEAR = re.compile(r"\d{4}(?:,|$)")
 _NOT_PROSE = (*_HEADINGS, "tabellrubrik", "anmarkning", "bild")
+
+
+class Gauge(NamedTuple):
+    """A bar, the outline that it is compared with, and a line across them; each in per cent of the width."""
+
+    filled: int
+    outline: int
+    mark: int | None
 
 
 class GridRow(NamedTuple):
@@ -19,6 +29,7 @@ class GridRow(NamedTuple):
     bars: list[Span]
     is_heading: bool = False
     is_sum: bool = False
+    gauge: Gauge | None = None
 
 
 class Grid(NamedTuple):
@@ -73,6 +84,10 @@ def _read_part(block: Block, numbers: Mapping[int, str]) -> ReportPart:
     return ReportPart(caption=block["tabellrubrik"], repeats_heading=bool(exhibit.get("utan_rubrik")), grid=grid)
 
 
+def _read_gauge(bar: Sequence[int]) -> Gauge | None:
+    return Gauge(bar[1], bar[2], bar[3] or None) if bar[2:] else None
+
+
 def _read_table(table: Block) -> Grid:
     columns = table["kolumner"]
     shown = [index for index, column in enumerate(columns) if not column.get("staplar")]
@@ -82,6 +97,7 @@ def _read_table(table: Block) -> Grid:
             [(row["stapel"][0], row["stapel"][1])] if row.get("stapel") else [],
             is_heading=bool(row.get("rubrikrad")),
             is_sum=bool(row.get("summa")),
+            gauge=_read_gauge(row.get("stapel") or ()),
         )
         for row in table["rader"]
     ]
@@ -106,4 +122,5 @@ def _read_chart(chart: Block) -> Grid:
         for index, label in enumerate(chart["etiketter"])
     ]
     names = [line["rubrik"] for line in series]
-    return Grid([("", False), *((name, True) for name in names)], rows, names)
+    first = "År" if all(map(_YEAR.match, chart["etiketter"])) else ""  # the data has no heading for the labels
+    return Grid([(first, False), *((name, True) for name in names)], rows, names)

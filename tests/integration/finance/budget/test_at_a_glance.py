@@ -9,6 +9,7 @@ import pytest
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.documents.files.queries import get_file_version
+from app.finance.books.models import TypedYear
 from app.finance.statements.domain import Frozen, PaperKind
 from app.finance.statements.domain.checks import check_frozen_is_current
 from app.finance.statements.queries import build_money_statements
@@ -29,8 +30,8 @@ AGENDA = "/sammantraden/2017-09-22/dagordning"
 # Budget: 400 000 − 100 000 granted − 200 000 unallocated − 12 000 rent = 88 000. The forecast leaves out the 200 000.
 # Equity: 48 000 from 2016 and those 288 000, where a fifth of the contributions is 80 000.
 SENTENCE = (
-    "År 2017 väntas ge ett överskott på 288 000 kr, vilket är 200 000 kr bättre än budgeten; "
-    "det egna kapitalet ligger då 256 000 kr över gränsen, och 200 000 kr är kvar att fördela."
+    "År 2017 väntas ge ett överskott på 288 000 kr om inget mer beviljas, mot ett överskott på 88 000 kr i budgeten; "
+    "det egna kapitalet ligger då 256 000 kr över förbundets gräns, och 200 000 kr är kvar att fördela."
 )
 
 
@@ -71,6 +72,19 @@ def test_a_member_reads_the_same_sentence_on_both_pages(desk, initiative, new_cl
     equity = read_text(member.get("/ekonomi/2018").tree.find(".//div[@id='nyckeltal-equity']"))
     assert "736 000 kr" in equity
     assert "är en prognos för 2017" in equity
+    desk.draft(2019, frame="350 000", state="400 000", rent="")
+    years = member.get("/ekonomi/2019").tree.iterfind(".//section[@id='fem-ar']//tbody/tr")
+    assert [read_text(row[2]) for row in years] == ["48 000", "336 000", "736 000", "1 136 000"]
+
+
+def test_an_earlier_year_has_the_figures_that_were_entered(desk, initiative):
+    desk.session.add(TypedYear(year=2014, result=-500_000, equity=7_000_000))
+    desk.session.flush()
+
+    page = desk.client.get("/ekonomi/2014")
+
+    assert "År 2014 gav ett underskott på 5 000 kr; det egna kapitalet blev 70 000 kr." in read_text(page.tree)
+    assert "Inga belopp" not in page.words
 
 
 def add_item(desk, meeting, heading):
@@ -116,7 +130,7 @@ def test_the_annex_is_made_once_and_renewed_only_by_a_press(desk, initiative, cl
     assert "redan de senaste" in page.words
 
     import_books(desk, date(2017, 6, 30))
-    assert read_offers(desk) == {"Uppdatera Budgetuppföljning (bokföringen har ändrats)": key}
+    assert read_offers(desk) == {"Uppdatera Budgetuppföljning (uppgifterna har ändrats)": key}
     page, [(title, second)] = press(desk, meeting, key)
 
     assert (title, second.document_id, second.number) == ("Budgetuppföljning 2017 per 2017-08-11", first.document_id, 2)
@@ -125,6 +139,27 @@ def test_the_annex_is_made_once_and_renewed_only_by_a_press(desk, initiative, cl
     assert "när du skickar en ny kallelse" in page.words
     assert first.sha256 in json.dumps(summons.data)
     assert read_offers(desk) == {"Uppdatera Budgetuppföljning": key}
+    import_books(desk, date(2017, 6, 30), "Lotsen")  # a corrected file for the same period
+    assert read_offers(desk) == {"Uppdatera Budgetuppföljning (uppgifterna har ändrats)": key}
+
+
+def test_sent_annexes_read_as_tables_and_are_listed_before_a_mark(desk, initiative):
+    import_books(desk, date(2017, 6, 30))
+    meeting = make.create_meeting(desk.session, desk.world, held_on=date(2017, 9, 22))
+    add_item(desk, meeting, "Budgetuppföljning och insatsuppföljning 2017")
+    for key in read_offers(desk).values():
+        press(desk, meeting, key)
+    summoning.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=0)
+
+    papers = desk.client.get("/sammantraden/2017-09-22/las-handlingar").tree
+
+    (total,) = papers.xpath("//table[caption='Mål och ekonomi']/tfoot/tr")
+    assert [*map(read_text, total)] == ["Summa", "", "", "100 000 kr", "–", "100 000 kr"]
+    (gauge,) = papers.xpath("//div[contains(@class, 'exhibit-gauges')]//td[@class='chart-bars']")
+    assert [bar.get("width") for bar in gauge.iterfind(".//{*}rect")] == ["100", "42"]
+    assert gauge.find(".//{*}path[@class='bar-mark']").get("d").startswith("M33 ")
+    assert papers.xpath("//table[starts-with(caption, 'Resultat och eget')]//th[.='År']")
+    assert "Bilaga 1 och 2 till sammanträdet" in desk.client.get(f"/diarium/{initiative.case_id}/sekretess").words
 
 
 def test_both_annexes_hide_a_secret_name_and_a_year_without_figures_is_refused(desk, initiative):

@@ -56,14 +56,82 @@ def test_a_bad_year():
     standing = build_standing(build_year(BAD_YEAR), opening=150_000, frame=300_000, decided=330_000)
 
     assert plain(standing.sentence) == (
-        "År 2026 väntas ge ett underskott på 189 999 kr, vilket är 189 999 kr sämre än budgeten; "
-        "det egna kapitalet blir då negativt, och ramen för insatser är överskriden med 30 000 kr."
+        "Bokföringen visar ett underskott på 263 333 kr till och med den 31 augusti 2026, och det egna kapitalet var "
+        "då negativt: −113 333 kr. Prognosen för året är ett underskott på 189 999 kr, vilket är 189 999 kr sämre än "
+        "budgeten. Den förutsätter att resten av året ger ett överskott på 73 334 kr; "
+        "det egna kapitalet blir då negativt (−39 999 kr), och ramen för insatser är överskriden med 30 000 kr."
     )
     assert [(figure.ore // 100, figure.mark) for figure in standing.figures] == [
         (-189_999, "warning"),
         (-39_999, "late"),
         (-30_000, "late"),
     ]
+
+
+def build_even_year(fees, team, rent):
+    """A balanced budget, of which 665 753, 599 178 and 66 575 kr are the shares of the time."""
+    budgets = {FEES: (1_000_000, fees), TEAM: (900_000, team), RENT: (100_000, rent)}
+    return build_year({item: {"budget": budget, "booked": booked} for item, (budget, booked) in budgets.items()})
+
+
+@pytest.mark.parametrize(
+    ("team", "opening", "start", "marks"),
+    [
+        (600_000, 150_000, "År 2026 väntas ge ett nollresultat, vilket är samma som i budgeten;", ["done"] * 2),
+        (850_000, 150_000, "Bokföringen visar ett underskott på 250 000 kr", ["warning"] * 2),
+        (610_000, 150_000, "Bokföringen visar ett underskott på 10 000 kr", ["warning"] * 2),
+        (602_000, 1_000, "Bokföringen visar ett underskott på 2 000 kr", ["warning"] * 2),
+        (500_000, 150_000, "Bokföringen visar ett överskott på 100 000 kr", ["done"] * 2),
+    ],
+)
+def test_the_forecast_never_reassures_against_the_books(team, opening, start, marks):
+    standing = build_standing(build_even_year(666_000, team, 66_000), opening)
+
+    assert plain(standing.sentence).startswith(start)
+    assert [figure.mark for figure in standing.figures[:2]] == marks
+    assert ("inom förbundets gräns" in standing.sentence) == ("done" in marks)
+    assert "Bokfört till och med den 31 augusti" in plain(standing.figures[0].basis)
+    assert standing.caveat.startswith("Prognosen räknar med")
+
+
+def test_late_income_and_early_own_costs_are_deviations():
+    assert [
+        plain(one.text).partition(" är ")[2] for one in Pace(build_even_year(300_000, 600_000, 95_000), {}).deviations
+    ] == [
+        "bara 30 % av budgeten bokfört, när 67 % av tiden har gått.",
+        "redan 95 % av budgeten bokfört, när 67 % av tiden har gått.",
+    ]
+    assert Pace(build_even_year(1_000_000, 600_000, 0), {}).deviations == []
+
+
+@pytest.mark.parametrize(
+    ("booked", "texts"),
+    [
+        (1_200_000, ["Insatserna väntas kosta 250 000 kr mer än budgeten."]),
+        (855_000, ["För Insatserna är redan 90 % av budgeten bokfört, när 67 % av tiden har gått."]),
+        (630_000, []),
+    ],
+)
+def test_books_that_name_no_initiative_are_judged_as_a_whole(booked, texts):
+    year = build_year({TEAM: {"budget": 900_000}, POOL: {"budget": 50_000, "booked": booked}})
+
+    assert [plain(deviation.text) for deviation in Pace(year, {}).deviations] == texts
+
+
+def test_money_that_waits_to_be_granted_is_no_saving():
+    year = build_year({FEES: {"budget": 900_000}, TEAM: {"budget": 700_000}, POOL: {"budget": 300_000}}, None)
+    standing = build_standing(year, opening=-250_000, frame=300_000)
+
+    assert plain(standing.sentence) == (
+        "År 2026 väntas ge ett överskott på 200 000 kr om inget mer beviljas, mot ett underskott på 100 000 kr i "
+        "budgeten; det egna kapitalet förblir negativt (−50 000 kr)."
+    )
+    assert standing.figures[0].verdict == "Om inget mer beviljas"
+    assert plain(standing.figures[1].basis).endswith("beviljas blir kapitalet −350 000 kr.")
+    assert [plain(deviation.text) for deviation in Pace(year, {}).deviations] == [
+        "Insatser utan egen rad i budgeten väntas kosta 300 000 kr mindre än budgeten, om inget mer beviljas."
+    ]
+    assert "härefter" not in build_standing(year, frame=300_000, today=date(2027, 1, 4)).figures[2].basis
 
 
 def test_its_bars_and_deviations():
@@ -85,7 +153,8 @@ def test_its_bars_and_deviations():
 
 
 @pytest.mark.parametrize(
-    ("opening", "equity"), [(100_000, "låg inom gränsen"), (100_001, "låg 1 kr över gränsen"), (None, "är okänt")]
+    ("opening", "equity"),
+    [(100_000, "låg inom förbundets gräns"), (100_001, "låg 1 kr över förbundets gräns"), (None, "är okänt")],
 )
 def test_a_good_year_that_is_over(opening, equity):
     rows = {FEES: {"budget": 1_000_000, "booked": 1_000_000}, TEAM: {"budget": 950_000}, POOL: {"booked": 900_000}}
