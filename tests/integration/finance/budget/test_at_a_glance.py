@@ -154,7 +154,7 @@ def test_sent_annexes_read_as_tables_and_are_listed_before_a_mark(desk, initiati
     papers = desk.client.get("/sammantraden/2017-09-22/las-handlingar").tree
 
     (total,) = papers.xpath("//table[caption='Mål och ekonomi']/tfoot/tr")
-    assert [*map(read_text, total)] == ["Summa", "", "", "100 000 kr", "–", "100 000 kr"]
+    assert [*map(read_text, total)] == ["Summa", "", "100 000 kr", "–", "100 000 kr"]
     (gauge,) = papers.xpath("//div[contains(@class, 'exhibit-gauges')]//td[@class='chart-bars']")
     assert [bar.get("width") for bar in gauge.iterfind(".//{*}rect")] == ["100", "42"]
     assert gauge.find(".//{*}path[@class='bar-mark']").get("d").startswith("M33 ")

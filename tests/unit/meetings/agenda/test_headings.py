@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.heading_words import read_kind
 from app.meetings.agenda.domain.headings import read_agenda
 
 
@@ -102,3 +104,7 @@ def test_the_next_meeting_and_courses_are_information():
     items = read_agenda("Kurser och konferenser\nNästa möte\nNästa möte flyttas")
 
     assert [item.kind for item in items] == ["information", "information", "decision"]
+
+
+def test_a_follow_up_of_the_initiatives_is_information():
+    assert read_kind("uppföljning av insatser") is ItemKind.INFORMATION
