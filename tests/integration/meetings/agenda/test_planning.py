@@ -109,7 +109,7 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
     )
 
     event = sending.load_history(db_session, meeting)[0]
-    assert event.sentence == "ändrade starttiden, platsen och detaljerna"
+    assert event.sentence == "ändrade starttiden, platsen och upplysningarna"
     assert (meeting.place, meeting.starts_at) == ("Norsjö", time(10))
 
 
