@@ -61,7 +61,9 @@ def render_minutes_html(snapshot: Mapping[str, Any], court_sentences: Mapping[st
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
     reasons = masking.list_mask_explanations(snapshot)
-    text = template.render(d=snapshot, anchor=domain.build_anchor, reasons=reasons, in_court=court_sentences or {})
+    text = template.render(
+        d=domain.word_signatures(snapshot), anchor=domain.build_anchor, reasons=reasons, in_court=court_sentences or {}
+    )
     return Markup(domain.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
 
 

@@ -358,7 +358,7 @@ def _store_word_file(
     session: Session, actor: Actor, snapshot: Data, number: int, earlier: Sequence[PublishedVersion]
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
-    context = build_word_context(snapshot, number=number, published_on=clock.today())
+    context = build_word_context(domain.word_signatures(snapshot), number=number, published_on=clock.today())
     mark = files.mark_version(context, number, label="Publicerad")  # the minutes' own code is of the unmasked text
     rendered = files.render_document(
         session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot), mark=mark

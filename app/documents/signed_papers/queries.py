@@ -22,6 +22,6 @@ def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str
         .where(FileVersion.id.in_(scan_ids))
         .order_by(FileVersion.id, version.number)
     )
-    checks: dict[int, PaperCheck | None] = dict(rows.tuples().all())
+    checks: dict[int, PaperCheck | None] = {row.id: row.PaperCheck for row in rows}
     unchecked = describe_outcome(Outcome.NOT_COMPARED)
     return {scan_id: unchecked if check is None else check.sentence for scan_id, check in checks.items()}

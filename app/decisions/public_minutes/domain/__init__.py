@@ -220,6 +220,7 @@ PARAGRAPH_LISTS = (
     "expedieras",
     "rattelser",
 )
+_BY_SECRETARY = re.compile(r"^Justerat(?= av [^(]+?, [Ss]ekreterare\b)")
 FIELD_WORDS: Mapping[str, str] = {
     "rubrik": "Rubrik",
     "plats_och_tid": "Plats och tid",
@@ -276,6 +277,12 @@ def describe_signature(name: str, role: str, spans: str, day: str) -> str:
     """Return "Justerat av Bo Almqvist, ordförande (§§ 57–63), den 28 november 2016."."""
     signed = f"{role} ({spans})" if spans else role
     return f"Justerat av {name}, {signed}, den {format_day(date.fromisoformat(day))}."
+
+
+def word_signatures(snapshot: Mapping[str, Any]) -> Data:
+    """Say that the secretary has signed, not attested. It is done when a snapshot is shown, so its sum stays."""
+    sentences = [_BY_SECRETARY.sub("Undertecknat", sentence) for sentence in snapshot["justerat"]]
+    return {**snapshot, "justerat": sentences}
 
 
 def _select_person_fields(person: Mapping[str, Any]) -> Data:

@@ -30,7 +30,7 @@ def _is_coming(export: PdfExport) -> bool:
     return export.state in ACTIVE_JOB_STATES and not export.trouble
 
 
-def _can_convert() -> bool:
+def can_convert() -> bool:
     program = libreoffice.find_executable()
     return program is not None and "writer" not in libreoffice.list_missing_components(program)
 
@@ -45,7 +45,7 @@ def find_offer(session: Session, sha256: str) -> PdfOffer:
     for export in exports:
         if (pdf := export.file_version) and not pdf.is_erased:
             return PdfOffer(Form.PDF, size, pdf.sha256, pdf.size)
-    if not _can_convert():
+    if not can_convert():
         return PdfOffer(Form.NO_CONVERTER, size)
     may_come = any(map(_is_coming, exports)) or all(export.sealed for export in exports)
     return PdfOffer(Form.LATE if may_come else Form.FAILED, size)

@@ -1,32 +1,30 @@
-"""Compare a paper with the locked text, word by word.
+"""Compare a paper with the locked text, word by word and sign by sign.
 
-The two are aligned, and each gap between them is judged: it is the same words, it differs, or it could not be read.
-A reading by OCR differs only where Tesseract is sure of it. What it is unsure of counts as not compared.
+The paper is the same only if all that is printed on it is accounted for, and nothing is missing. A text layer differs
+wherever it is not the same. A reading by OCR differs only where Tesseract is sure; the rest counts as not compared.
 """
 
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
-from difflib import SequenceMatcher
+from dataclasses import replace
 
 from app.documents.pdf.paper_text import PaperPage
 from app.documents.signed_papers.domain import Comparison, Difference, Outcome
-from app.documents.signed_papers.services.locked_text import Block, LockedText, LockedWord
-from app.documents.signed_papers.services.pages import Page, PaperWord, list_pages, sort_into_copies
+from app.documents.signed_papers.services.gaps import Gap, list_gaps
+from app.documents.signed_papers.services.locked_text import Block, LockedText, LockedWord, list_signs
+from app.documents.signed_papers.services.pages import E_SIGNING, Page, PaperWord, list_pages, sort_into_copies
 from app.documents.word.marks import CODE_ALPHABET, CODE_LABEL
 
-_SURE = 88  # Tesseract's confidence in a word
-_SURE_OF_FIGURE = 75  # no dictionary raises it for a figure
-_CLEAR_PAGE = 88  # its mean on a page
 _MAX_LOST_AT_PAGE_BREAK = 12  # words; more is taken for a page that was not scanned
-_MAX_UNREAD_SHARE = 0.02
-_MIN_FOREIGN_WORDS = 40
+_MIN_FOREIGN_WORDS = 40  # of a file that has nothing of the text
+_MIN_ADDED_WORDS = 3  # that OCR is sure of, on a page of their own or beside a missing one
 _CONTEXT = 4  # words
 _MAX_SHOWN = 40  # words
+_DIVISION = re.compile(r"(?<=[^\W\d_])-(?=[^\W\d_])")
+_DASHES = re.compile(r"[-–—−]+")
 _NEGATIONS = {"inte", "ej", "icke", "ingen", "inga", "inget"}
 _SHORT_ANSWERS = {"ja", "ej", "en"}
-_LIST_LABEL = re.compile(r"att|\d{1,2}|[a-z]|[ivx]+")
 _LOOKALIKES = str.maketrans({"0": "o", "5": "s", "8": "b", "u": "ii"} | dict.fromkeys("1fjlt", "i"))
 _CODE = re.compile(rf"version.{{0,8}}{CODE_LABEL}\s+([{CODE_ALPHABET}]{{4}}\W[{CODE_ALPHABET}]{{4}})\b")
 _DRAFT = re.compile(r"Utkast \d{4}-\d\d-\d\d kl\. ?\d\d\.\d\d")
@@ -34,62 +32,44 @@ _MAX_MISREAD_IN_CODE = 3
 _MARK = "Sidans märkning"
 
 
-@dataclass(slots=True)
-class _Gap:
-    """What stands between two runs of equal words. The neighbours are None at the ends of the text."""
-
-    start: int
-    end: int
-    locked: list[LockedWord]
-    paper: list[PaperWord]
-    blocks: list[Block]  # of its locked words, and of the word on each side
-    previous: PaperWord | None
-    following: PaperWord | None
-    context: range  # the locked words around it that the paper has too
-
-    @property
-    def neighbours(self) -> list[PaperWord]:
-        return [word for word in (self.previous, self.following) if word]
-
-    @property
-    def is_at_page_break(self) -> bool:
-        return not (self.previous and self.following and self.previous.page is self.following.page)
-
-
 def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) -> Comparison:
     """``code`` is None for a text that was locked before there were codes; none is looked for then."""
-    pages = list_pages(paper, locked)
+    differences = list(_find_wrong_marks(paper, code))
+    pages = list_pages([*map(_drop_mark, paper)] if differences else paper, locked)
     copies = sort_into_copies(pages, locked)
-    differences = list(dict.fromkeys(_find_wrong_marks(paper, code)))
-    paragraphs: set[int] = set()
-    unread = set(range(len(locked.words)))
-    has_additions = False
-    for copy in copies:
-        doubted: set[int] = set()
-        for gap in _list_gaps(locked, copy):
-            if _differs(gap):
-                block = _locate(gap)
-                differences.append(_describe(gap, block, locked))
-                paragraphs.update(filter(None, [block.paragraph]))
-            elif not _is_same(gap):
-                doubted.update(range(gap.start, gap.end))
-            elif not gap.locked and any(_is_sure(word) and _has_weight(word.key, gap) for word in gap.paper):
-                has_additions = True  # among scribbles
-        unread &= doubted
     placed = {page for copy in copies for page in copy}
-    foreign = [page for page in pages if page not in placed and len(page.words) >= _MIN_FOREIGN_WORDS]
-    if not copies and (legible := next((page for page in foreign if page.confidence >= _CLEAR_PAGE), None)):
-        differences.append(Difference("Hela filen", _join(locked.words), _join(legible.words)))
+    foreign = [page for page in pages if page not in placed and (page.words or page.spare)]
+    if not copies:
+        if legible := next((page for page in foreign if page.is_clear and page.words[_MIN_FOREIGN_WORDS:]), None):
+            differences.append(Difference("Hela filen", _join(locked.words), _join(legible.words)))
+        return Comparison(Outcome.DIFFERS if differences else Outcome.NOT_COMPARED, tuple(dict.fromkeys(differences)))
+    gaps = [list_gaps(locked, copy) for copy in copies]
+    paragraphs: set[int] = set()
+    for gap in filter(_differs, (gap for own in gaps for gap in own)):
+        block = _locate(gap)
+        differences.append(_describe(gap, block))
+        paragraphs.update(filter(None, [block.paragraph]))
+    is_read = len(pages) == len(paper) and all(page.is_clear for page in pages if page.words)
+    lacking = [{i for gap in own if _is_missing(gap) for i in range(gap.start, gap.end)} for own in gaps]
+    missing = set.intersection(*lacking)
+    if is_read and not all(_has_only_signature_pages(*pair, locked) for pair in zip(copies, lacking, strict=True)):
+        for words in _list_runs(missing, locked):
+            numbers = sorted({word.block.paragraph for word in words if word.block.paragraph})
+            differences.append(Difference(f"{_name_place(words, numbers)} saknas", _join(words), ""))
+            paragraphs.update(numbers)
+    differences += [
+        Difference(f"Sida {page.number} i filen", "", _join(page.words)) for page in foreign if _is_added(page)
+    ]
+    differences += [found for page in pages if (found := _find_added_margin(page, locked))]
     if differences:
         return Comparison(Outcome.DIFFERS, tuple(dict.fromkeys(differences)), tuple(sorted(paragraphs)))
-    if not copies:
-        return Comparison(Outcome.NOT_COMPARED)
-    is_whole = (
+    is_accounted_for = (
         len(pages) == len(paper)
-        and not (foreign or has_additions)
-        and _is_negligible([locked.words[i] for i in unread], locked)
+        and not (missing or any(page.words for page in foreign))
+        and all(_is_same(gap) or (_is_missing(gap) and not gap.paper) for own in gaps for gap in own)
+        and all(_has_known_margins(page, locked, max(map(len, copies)) + len(foreign)) for page in pages)
     )
-    return Comparison(Outcome.SAME if is_whole else Outcome.PARTLY)
+    return Comparison(Outcome.SAME if is_accounted_for else Outcome.PARTLY)
 
 
 def _find_wrong_marks(paper: Sequence[PaperPage], code: str | None) -> Iterator[Difference]:
@@ -103,133 +83,124 @@ def _find_wrong_marks(paper: Sequence[PaperPage], code: str | None) -> Iterator[
                 yield Difference(_MARK, code, match[1], before=CODE_LABEL)
 
 
-def _is_negligible(unread: Sequence[LockedWord], locked: LockedText) -> bool:
-    """Allow a few unread words, but no figure and no negation."""
-    has_weight = any(word.key.isdecimal() or word.key in _NEGATIONS for word in unread if not word.block.is_computed)
-    return not has_weight and len(unread) <= _MAX_UNREAD_SHARE * len(locked.words)
+def _drop_mark(page: PaperPage) -> PaperPage:
+    """A wrong mark is shown once, and not also as words that were added to every page."""
+    texts = ((line, " ".join(word.text for word in line)) for line in page.lines or ())
+    return replace(
+        page, lines=page.lines and [line for line, text in texts if not (_CODE.search(text) or _DRAFT.search(text))]
+    )
 
 
-def _list_gaps(locked: LockedText, pages: Sequence[Page]) -> list[_Gap]:
-    paper = [word for page in pages for word in page.words]
-    matcher = SequenceMatcher(None, [word.key for word in locked.words], [word.key for word in paper], autojunk=False)
-    gaps = []
-    start = paper_start = run_start = 0
-    for end, paper_end, size in matcher.get_matching_blocks():
-        if size in {1, 2} and end - start > _MAX_SHOWN:  # a chance hit in a page that is missing
-            continue
-        if end > start or paper_end > paper_start:
-            blocks = [word.block for word in locked.words[max(0, start - 1) : end + 1]]
-            previous = paper[paper_start - 1] if paper_start else None
-            following = paper[paper_end] if size else None
-            context = range(max(run_start, start - _CONTEXT), end + min(size, _CONTEXT))
-            gaps.append(
-                _Gap(
-                    start,
-                    end,
-                    locked.words[start:end],
-                    paper[paper_start:paper_end],
-                    blocks,
-                    previous,
-                    following,
-                    context,
-                )
-            )
-        run_start = end
-        start = end + size
-        paper_start = paper_end + size
-    _cancel_within_rows(gaps)
-    for gap in gaps:
-        _drop_what_printing_explains(gap)
-    return gaps
+def _is_missing(gap: Gap) -> bool:
+    """Tell a page that is not there from lines that were too blurred to be taken for text."""
+    blurred = sum(not word.is_sure for page in {word.page for word in gap.neighbours} for word in page.spare)
+    return gap.is_at_page_break and len(gap.locked) > _MAX_LOST_AT_PAGE_BREAK + len(gap.paper) + 2 * blurred
 
 
-def _cancel_within_rows(gaps: Sequence[_Gap]) -> None:
-    """A row whose cells have several lines is read across them, so its words may come in any order."""
-    by_row: dict[int | None, list[_Gap]] = {}
-    for gap in gaps:
-        for row in {block.row for block in gap.blocks} - {None}:
-            by_row.setdefault(row, []).append(gap)
-    for gap in gaps:
-        gap.locked = [word for word in gap.locked if not _take(word.key, by_row.get(word.block.row, ()))]
+def _has_only_signature_pages(copy: Sequence[Page], lacking: set[int], locked: LockedText) -> bool:
+    """The signatures may run over two pages. If the text does not show where they are, any one page will do."""
+    signing = [index for index, word in enumerate(locked.words) if word.block.is_for_signing]
+    if len(copy) == 1:
+        return not signing or not lacking.issuperset(signing)
+    turn = [index for index in range(len(locked.words)) if index not in lacking][len(copy[0].words) :][:1]
+    return len(copy) == 2 and bool(signing and turn) and signing[0] < turn[0] <= signing[-1]  # noqa: PLR2004
 
 
-def _take(key: str, gaps: Sequence[_Gap]) -> bool:
-    for gap in gaps:
-        for index, word in enumerate(gap.paper):
-            if word.key == key:
-                del gap.paper[index]
-                return True
-    return False
+def _list_runs(indexes: set[int], locked: LockedText) -> Iterator[list[LockedWord]]:
+    for start in sorted(index for index in indexes if index - 1 not in indexes):
+        end = next(index for index in range(start, len(locked.words) + 1) if index not in indexes)
+        yield locked.words[start:end]
 
 
-def _drop_what_printing_explains(gap: _Gap) -> None:
-    """Drop the lines that were taken for headers, the labels of lists, and what a word processor computes."""
-    if gap.is_at_page_break:
-        spare = sum((word.page.spare for word in gap.neighbours), Counter[str]())
-        kept = []
-        for word in gap.locked:
-            spare[word.key] -= 1
-            if spare[word.key] < 0:
-                kept.append(word)
-        gap.locked = kept
-    gap.locked = [word for word in gap.locked if not word.block.is_computed]
-    if not gap.locked and any(block.is_computed or block.has_blank for block in gap.blocks):
-        gap.paper = []
-    if gap.blocks[0] is not gap.blocks[-1] or gap.start == 0:
-        keys = {word.key for word in gap.locked}
-        has_figure = any(key.isdecimal() for key in keys)
-        labels = list(_iter_labels(gap.paper))
-        labels = [word for word in labels if word.key not in keys and not (has_figure and word.key.isdecimal())]
-        gap.paper = [word for word in gap.paper if word not in labels]
+def _name_place(words: Sequence[LockedWord], numbers: Sequence[int]) -> str:
+    if len(numbers) > 1:
+        return f"Text i §§ {numbers[0]}–{numbers[-1]}"
+    return f"Text i § {numbers[0]}" if numbers else f"Text från och med ”{words[0].block.place}”"
 
 
-def _iter_labels(words: Sequence[PaperWord]) -> Iterator[PaperWord]:
-    """Yield what may be the label of a list item or a heading: "att", "3." or "2.1"."""
-    is_within_label = False
-    for word in words:
-        is_label = (word.starts_line or is_within_label) and bool(_LIST_LABEL.fullmatch(word.key))
-        is_within_label = is_label and word.text.endswith(".")
-        if is_label:
-            yield word
+def _is_added(page: Page) -> bool:
+    """Say whether a page that is not of the text has legible words. A signing service's own page is let through."""
+    is_legible = page.is_clear and sum(word.is_sure for word in page.words) >= (
+        1 if page.is_exact else _MIN_ADDED_WORDS
+    )
+    return is_legible and not E_SIGNING.search("".join(word.text for word in page.words))
 
 
-def _is_exact(gap: _Gap) -> bool:
-    return all(word.page.is_exact for word in (*gap.paper, *gap.neighbours))
+def _list_unknown_in_margins(page: Page, locked: LockedText) -> list[PaperWord]:
+    known = locked.margin_keys.copy()
+    unknown = []
+    for word in page.spare:
+        known[word.key] -= 1
+        unknown += [word] * (known[word.key] < 0)
+    return unknown
 
 
-def _is_same(gap: _Gap) -> bool:
+def _find_added_margin(page: Page, locked: LockedText) -> Difference | None:
+    """A text layer's header and footer have the locked figures, the page's number and the count of pages."""
+    figures = [word for word in _list_unknown_in_margins(page, locked) if word.key.isdecimal()]
+    if page.is_exact and (figures[2:] or any(word.key[3:] or word.key.startswith("0") for word in figures)):
+        return Difference("Sidhuvud eller sidfot", "", " ".join(word.key for word in figures))
+    return None
+
+
+def _has_known_margins(page: Page, locked: LockedText, count: int) -> bool:
+    """What OCR is unsure of there is initials, unless it is a figure."""
+    unknown = [word for word in _list_unknown_in_margins(page, locked) if word.is_sure or word.key.isdecimal()]
+    is_numbering = not unknown[2:] and all(word.key in map(str, range(1, count + 1)) for word in unknown)
+    signs = Counter(list_signs("".join(word.text for word in page.spare)))
+    return is_numbering and not page.is_stamped and (signs <= locked.margin_signs or not page.is_exact)
+
+
+def _is_same(gap: Gap) -> bool:
+    return not gap.is_doubtful and _is_spelled_alike(gap)
+
+
+def _is_spelled_alike(gap: Gap) -> bool:
     """Allow for divided words, and in a scan for signs and letters that look alike."""
-    if _is_exact(gap):
-        ours, theirs = (
-            "".join(f"{w.key} " if w.key.isdecimal() else w.key for w in side) for side in (gap.locked, gap.paper)
-        )
-        return ours == theirs
+    sides = [_DIVISION.sub("", side) for side in gap.spell_sides()]
+    if not gap.is_exact:
+        sides = [_DASHES.sub("-", side).replace("§", "8").translate(_LOOKALIKES).replace("rn", "m") for side in sides]
+        return sides[0] == sides[1] and _list_figures(gap.locked) in ([], _list_figures(gap.paper))
+    return sides[0] == sides[1] and _list_figures(gap.locked) == _list_figures(gap.paper)
+
+
+def _list_figures(words: Sequence[LockedWord | PaperWord]) -> list[str]:
+    """OCR reads the § sign as a figure, and joins it to the number."""
+    keys = "".join(f"{word.key} " if word.key.isdecimal() else "8" * word.key.count("§") for word in words)
+    return keys.split()
+
+
+def _looks_alike(gap: Gap) -> bool:
     ours, theirs = (
         "".join(word.key for word in side).translate(_LOOKALIKES).replace("rn", "m") for side in (gap.locked, gap.paper)
     )
     return not ours or re.fullmatch(".{0,2}".join(map(re.escape, re.split("§+", ours)[:4])), theirs) is not None
 
 
-def _differs(gap: _Gap) -> bool:
-    if gap.is_at_page_break and len(gap.locked) > _MAX_LOST_AT_PAGE_BREAK + len(gap.paper):
-        return False
-    if _is_exact(gap):
-        return not _is_same(gap)
-    is_clear = all(word.page.confidence >= _CLEAR_PAGE for word in (*gap.paper, *gap.neighbours))
+def _differs(gap: Gap) -> bool:
+    if _is_missing(gap):
+        keys = {word.key for word in gap.locked}
+        added = [word for word in gap.paper if word.is_sure and word.page.is_clear and word.key not in keys]
+        return len(added) >= (1 if gap.is_exact else _MIN_ADDED_WORDS)
+    if gap.is_exact:
+        return not _is_spelled_alike(gap) and bool(gap.is_whole or gap.locked or gap.paper)
+    is_clear = all(word.page.is_clear for word in (*gap.paper, *gap.neighbours))
     return is_clear and _is_surely_read_otherwise(gap)
 
 
-def _is_surely_read_otherwise(gap: _Gap) -> bool:
-    if {word.key for word in gap.paper if _is_sure(word)} & _NEGATIONS - {word.key for word in gap.locked}:
+def _is_surely_read_otherwise(gap: Gap) -> bool:
+    if {word.key for word in gap.paper if word.is_sure} & _NEGATIONS - {word.key for word in gap.locked}:
         return True
     if not gap.locked:
-        return any(_is_sure(word) and _has_weight(word.key, gap) for word in gap.paper) and _is_mostly_sure(gap.paper)
-    if _is_same(gap):
+        return any(word.is_sure and _has_weight(word.key, gap) for word in gap.paper) and _is_mostly_sure(gap.paper)
+    if _looks_alike(gap):
         return False
     if not gap.paper:
         is_running_text = all(word.block.row is None for word in gap.locked)
         is_negation = all(word.key in _NEGATIONS for word in gap.locked)
-        is_seamless = all(map(_is_sure, gap.neighbours)) and any(_has_weight(word.key, gap) for word in gap.locked)
+        is_seamless = all(word.is_sure for word in gap.neighbours) and any(
+            _has_weight(word.key, gap) for word in gap.locked
+        )
         return is_negation or (is_running_text and is_seamless)
     if any(word.key.startswith("§") for word in gap.locked) and len(gap.locked) <= 2:  # noqa: PLR2004
         return False  # the sign is read as a figure
@@ -237,35 +208,42 @@ def _is_surely_read_otherwise(gap: _Gap) -> bool:
     return _is_mostly_sure(gap.paper) and not is_speck
 
 
-def _is_sure(word: PaperWord) -> bool:
-    return word.confidence >= (_SURE_OF_FIGURE if word.key.isdecimal() else _SURE)
-
-
 def _is_mostly_sure(words: Sequence[PaperWord]) -> bool:
-    return sum(len(word.key) for word in words if _is_sure(word)) >= 0.7 * sum(len(word.key) for word in words)
+    return sum(len(word.key) for word in words if word.is_sure) >= 0.7 * sum(len(word.key) for word in words)
 
 
-def _has_weight(key: str, gap: _Gap) -> bool:
+def _has_weight(key: str, gap: Gap) -> bool:
     """Tell a word or a figure from a speck that OCR has made a letter of."""
     is_in_figure = key.isdecimal() and any(word.key.isdecimal() for word in gap.neighbours)
     return len(key) > 2 or key in _NEGATIONS or (is_in_figure and gap.blocks[0] is gap.blocks[-1])  # noqa: PLR2004
 
 
-def _locate(gap: _Gap) -> Block:
+def _locate(gap: Gap) -> Block:
     """Added words belong to the paragraph before them, unless they begin the line of the next."""
     if gap.locked:
         return gap.locked[0].block
     return gap.blocks[-1] if gap.following and not gap.following.starts_line else gap.blocks[0]
 
 
-def _describe(gap: _Gap, block: Block, locked: LockedText) -> Difference:
+def _describe(gap: Gap, block: Block) -> Difference:
+    """Show whole words and figures, so that "4,5" is not cut at its comma."""
+
     def is_beside(word: LockedWord) -> bool:
         return word.block is block or (block.row is not None and word.block.row == block.row)
 
-    before = list(filter(is_beside, locked.words[gap.context.start : gap.start]))
-    after = list(filter(is_beside, locked.words[gap.end : gap.context.stop]))
-    paper = gap.paper if gap.locked else list(filter(_is_sure, gap.paper))
-    return Difference(block.place, _join(gap.locked), _join(paper), _join(before), _join(after))
+    before, after = list(gap.before), list(gap.after)
+    ours = list(gap.locked)
+    theirs = list(gap.paper) if ours else [word for word in gap.paper if word.is_sure]
+    is_of_signs = not (ours or theirs)
+    while before and ((is_of_signs and not ours) or not before[-1][0].text.endswith(" ")):
+        ours.insert(0, before[-1][0])
+        theirs.insert(0, before.pop()[1])
+    while after and (is_of_signs or (ours and not ours[-1].text.endswith(" "))):
+        is_of_signs = False
+        ours.append(after[0][0])
+        theirs.append(after.pop(0)[1])
+    context = ([word for word, _ in pairs if is_beside(word)] for pairs in (before[-_CONTEXT:], after[:_CONTEXT]))
+    return Difference(block.place, _join(ours), _join(theirs), *map(_join, context))
 
 
 def _join(words: Sequence[LockedWord | PaperWord]) -> str:

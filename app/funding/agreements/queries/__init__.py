@@ -17,6 +17,12 @@ from app.kernel.database import db
 from app.kernel.database.audit_log import StateChange
 
 
+def find_application_id_by_file(session: Session, file_id: int) -> int | None:
+    """Return the application whose offered or signed agreement this Word file is."""
+    is_out = Agreement.state.in_((AgreementState.OFFERED, AgreementState.SIGNED))
+    return session.scalar(select(Agreement.application_id).where(Agreement.file_version_id == file_id, is_out))
+
+
 def get_last_signatory(session: Session) -> str:
     """Return the association's signatory on the latest signed agreement, or ""."""
     signed = select(Agreement.our_signatory).where(Agreement.signed_on.is_not(None), Agreement.our_signatory != "")

@@ -16,6 +16,8 @@ from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, Payme
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.sealing.services.mailing import can_convert
+from app.documents.signed_papers.queries import describe_scans
 from app.documents.signed_papers.services import compare_upload
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
@@ -316,8 +318,18 @@ def _render_read_page(application: Application, agreement: Agreement, form: Retu
         revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
         initiative=initiative,
+        **_describe_paper(agreement),
         **_describe_secrecy(application),
     )
+
+
+def _describe_paper(agreement: Agreement) -> dict[str, Any]:
+    """Return whether a PDF to print is offered, and what the comparison of the signed paper showed."""
+    scan_id = agreement.signed_file_version_id if agreement.state is AgreementState.SIGNED else None
+    return {
+        "offers_pdf": agreement.state is AgreementState.OFFERED and can_convert(),
+        "compared": describe_scans(db.session(), [scan_id])[scan_id] if scan_id else "",
+    }
 
 
 # Per action: the service, and the flash messages with and without a mail server.
@@ -539,4 +551,5 @@ def _render_offered(application: Application, access: Access, agreement: Agreeme
         replaced_by=in_force.find_replacing_change(session, application),
         revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
         signed=agreement.state is AgreementState.SIGNED,
+        **_describe_paper(agreement),
     )

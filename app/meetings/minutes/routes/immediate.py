@@ -27,7 +27,7 @@ from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import filter_blocking
 from app.meetings.minutes.domain.immediate import list_paragraph_signers
-from app.meetings.minutes.domain.terms import format_label
+from app.meetings.minutes.domain.terms import SignerRole, format_label
 from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
@@ -88,11 +88,15 @@ def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
         {
             "name": signer.name,
             "note": signer.title,
-            "state": f"Justerat {short_date(attestation.attested_on)}" if attestation else "Väntar",
+            "state": f"{_name_act(signer.role)} {short_date(attestation.attested_on)}" if attestation else "Väntar",
             "kind": "done" if attestation else "coming",
         }
         for signer, attestation in zip(version.signers, version.signatures, strict=True)
     ]
+
+
+def _name_act(role: SignerRole) -> str:
+    return "Undertecknat" if role is SignerRole.SECRETARY else "Justerat"
 
 
 def list_immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:

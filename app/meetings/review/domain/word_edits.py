@@ -136,6 +136,7 @@ class _SectionComparer:
             old_texts[at] = new_texts[at] = FIELD_LABELS[Target.HEADING]  # a pair, however little they have in common
         pairs = pair_lines(self._section.keys, self._new_keys, old_texts, new_texts)
         targets = self._list_targets(pairs)
+        self._mark_conflicts(pairs, targets)
         for target, group in groupby(range(len(pairs)), targets.__getitem__):
             run = list(group)
             is_line_by_line = all(None not in pairs[position] for position in run)
@@ -163,6 +164,25 @@ class _SectionComparer:
                 is_same = i is None or (j is not None and self._section.keys[i] == self._new_keys[j])
                 targets.append(None if is_same else self._find_field(i)[0])
         return targets
+
+    def _mark_conflicts(self, pairs: Sequence[Pair], targets: list[Target | None]) -> None:
+        """Leave to the secretary the new lines that may be another wording of one that Klubba has changed or added.
+
+        A line that both have changed has no known text to be paired by, so it looks deleted, and its new wording added.
+        """
+        contested = [
+            position
+            for position, (i, _) in enumerate(pairs)
+            if i is not None and targets[position] and self._section.keys[i] not in self._present_keys
+        ]
+        for is_changed, group in groupby(range(len(pairs)), lambda position: targets[position] is not None):
+            run = list(group)
+            is_contested = any(position in contested for position in run) and any(None in pairs[at] for at in run)
+            for position in run if is_changed else ():
+                i, j = pairs[position]
+                is_echo = i is None and j is not None and (contested or self._list_nearest_present([self._new[j]]))
+                if is_contested or is_echo:
+                    targets[position] = Target.PARAGRAPH
 
     def _list_added_targets(self, pairs: Sequence[Pair], run: Sequence[int]) -> Iterator[Target]:
         """Give added lines to the running text beside them, but not those of a new § or a decision."""
@@ -217,6 +237,7 @@ class _SectionComparer:
         is_gone = [key not in self._present_keys for key in old_keys]
         if (
             all(is_gone)
+            and (new_keys or not self._has_new_lines())  # or else what was struck out has only been reworded
             and all(key in self._present_keys for key in new_keys)
             and not set(new_keys) & set(self._section.keys)
         ):
@@ -232,12 +253,17 @@ class _SectionComparer:
             target = Target.ATTENDANCE
         if target in FIELD_LABELS and (texts := self._find_field_texts(target, pairs, positions)):
             return replace(edit, text=f"Ändring i Word: {FIELD_LABELS[target]}.", old=texts[0], new=texts[1])
-        text = self._describe(old, new, has_changed=any(is_gone))
-        if len(old) < len(olds):
-            old = self._list_nearest_present(new)
+        nearest = self._list_nearest_present(new)
+        text = self._describe(old, new, has_changed=any(is_gone) or bool(nearest and not olds))
+        if len(old) < len(olds) or not olds:
+            old = nearest
             text += " Ändringen visas mot dagens text." if old else ""
         target = Target.ATTENDANCE if target is Target.ATTENDANCE or not edit.paragraph_id else Target.PARAGRAPH
         return replace(edit, target=target, text=text, old=_join(old), new=_join(new))
+
+    def _has_new_lines(self) -> bool:
+        """Say whether Klubba has a line today that neither the printed nor the returned file has."""
+        return not {*self._section.keys, *self._new_keys}.issuperset(self._present_keys)
 
     def _describe(self, old: Sequence[Line], new: Sequence[Line], *, has_changed: bool) -> str:
         if not self._present.lines:

@@ -93,9 +93,11 @@ def find_document_by_case(session: Session, case_id: int) -> YearDocument | None
     return session.scalar(select(YearDocument).filter_by(case_id=case_id))
 
 
-def find_document_by_final_file(session: Session, file_id: int) -> YearDocument | None:
-    """Return the document whose final Word file this is, if any."""
-    return session.scalar(select(YearDocument).filter_by(final_id=file_id))
+def find_document_by_file(session: Session, file_id: int) -> YearDocument | None:
+    """Return the document whose final or locked Word file this is, if any."""
+    return session.scalar(
+        select(YearDocument).where((YearDocument.final_id == file_id) | (YearDocument.frozen_id == file_id))
+    )
 
 
 def list_documents_in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:

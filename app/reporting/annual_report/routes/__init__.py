@@ -14,6 +14,7 @@ from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
 from app.documents.files.domain import DOCX
+from app.documents.signed_papers.queries import describe_scans
 from app.finance.statements.queries import list_part_year_end_dates
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_word, render_workbook
@@ -153,12 +154,19 @@ def document(year: int, name: str) -> ViewResponse:
         between=list_between_notes(session, year_document.case_id)
         if year_document.state is DocumentState.PROPOSED
         else (),
+        compared=[] if is_draft else _describe_papers(session, year_document),
         withdrawn=queries.describe_correction(session, year_document),
         publication_version=queries.publication_version(year_document),
         steps=_build_stepper(year_document, step.stage),
         entries=audit_log.list_entries(session, year_document),
         **(_build_draft_context if is_draft else _build_frozen_context)(session, year_document),
     )
+
+
+def _describe_papers(session: Session, year_document: YearDocument) -> list[str]:
+    """Say what the comparisons of the signed papers showed."""
+    scan_ids = [signature.paper_id for signature in year_document.signatures if signature.paper_id]
+    return list(dict.fromkeys(describe_scans(session, scan_ids).values()))
 
 
 def _build_stepper(year_document: YearDocument, current: progress.Stage | None) -> list[dict[str, str]]:
@@ -386,6 +394,6 @@ def build_withheld_panel(session: Session, case: Case, actor: Actor) -> CasePane
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
-    """Say whether somebody may read the sealed PDF of a document of the year."""
-    year_document = queries.find_document_by_final_file(session, export.source_id)
+    """Say whether somebody may read a PDF of a document of the year."""
+    year_document = queries.find_document_by_file(session, export.source_id)
     return year_document is not None and READ_DOCUMENT.allows(actor, year_document)

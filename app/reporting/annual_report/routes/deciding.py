@@ -5,6 +5,8 @@ from flask import render_template, request, url_for
 from app.association.accounts import queries as accounts
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.screening import queries as screening
+from app.documents.sealing import services as sealing
+from app.documents.sealing.services.mailing import can_convert
 from app.documents.signed_papers.services import compare_upload
 from app.finance.budget import queries as budget
 from app.funding.figures.services.paging import measures_pages
@@ -149,7 +151,19 @@ def on_paper(year: int, name: str) -> ViewResponse:
     )
     if check and form.run_on_submit(signing.sign_on_paper, document_id=document.id, check=check):
         return _redirect_after_signing(document, "Underskrifterna är registrerade.")
-    return form.render("reporting/annual_report/on_paper.html", document=document, check=check)
+    return form.render(
+        "reporting/annual_report/on_paper.html", document=document, check=check, offers_pdf=can_convert()
+    )
+
+
+@pages.post(f"{DOCUMENT_PATH}/pdf")
+@requires(WRITE_DOCUMENT)
+def print_pdf(year: int, name: str) -> ViewResponse:
+    """Order a PDF of the adopted text, to print and sign."""
+    document = _get_document_in_state(year, name, DocumentState.ADOPTED)
+    with db.transaction() as session:
+        export = sealing.request_pdf(session, source=db.require(document.frozen), sealed=False, is_awaited=True)
+    return web.redirect_to("sealing.pdf", export_id=export.id)
 
 
 @pages.route(f"{DOCUMENT_PATH}/skriver-inte-under", methods=GET_POST)

@@ -3,6 +3,7 @@
 from functools import cache
 from io import BytesIO
 
+import docx
 import pikepdf
 import pytest
 
@@ -39,8 +40,8 @@ def lock(mark=LOCKED, kind=PROTOKOLL):
 
 
 @cache
-def print_out(docx):
-    return to_pdf(docx, suffix=".docx")
+def print_out(content):
+    return to_pdf(content, suffix=".docx")
 
 
 def compare(content, filename="papper.pdf", locked=None):
@@ -57,19 +58,78 @@ def pick_pages(pdf, indexes):
 
 
 @pytest.mark.parametrize("name", ["protokoll", "omedelbar_justering", "overenskommelse", "rapport"])
-def test_an_unchanged_printout_has_the_same_text(name):
+def test_an_unchanged_printout_shows_no_difference(name):
     locked = lock(kind=KINDS[name])
+    outcome = Outcome.PARTLY if name == "rapport" else Outcome.SAME  # the words of its chart are not in the text
 
-    assert compare(print_out(locked), locked=locked) == (Outcome.SAME, [])
+    assert compare(print_out(locked), locked=locked) == (outcome, [])
 
 
 def test_an_amount_a_date_a_negation_and_a_verb_are_found_in_a_text_layer():
     assert compare(print_out(scans.edit(lock(), CHANGES))) == (Outcome.DIFFERS, FOUND)
 
 
-@pytest.mark.parametrize("indexes", [[0], [0, 0, 0], [3, 0, 2]], ids=["signatures only", "one each", "out of order"])
-def test_some_of_the_pages_are_partly_compared(indexes):
+@pytest.mark.parametrize("indexes", [[0], [0, 0, 0]], ids=["signatures only", "one each"])
+def test_the_signature_page_alone_is_partly_compared(indexes):
     assert compare(pick_pages(print_out(lock()), indexes)) == (Outcome.PARTLY, [])
+
+
+def test_a_missing_page_is_shown_but_the_order_of_the_pages_does_not_matter():
+    indexes = list(range(len(pikepdf.open(BytesIO(print_out(lock()))).pages)))
+    assert compare(pick_pages(print_out(lock()), indexes[::-1])) == (Outcome.SAME, [])
+
+    outcome, [(place, _, paper)] = compare(pick_pages(print_out(lock()), indexes[:3] + indexes[4:]))
+
+    assert (outcome, place, paper) == (Outcome.DIFFERS, "Text i § 61 saknas", "")
+
+
+def write_minutes(text="Resultatet är −120 000 kr. Hyran höjs med 4,5 procent. Hon får 1,50 kr.", **parts):
+    document = docx.Document()
+    document.sections[0].footer.paragraphs[0].text = parts.get("footer", "Styrelsen 2016-11-18")
+    document.add_heading("§ 1 Ekonomi")
+    document.add_paragraph(f"Förbundschefen redovisar läget för året. {text}")
+    for rows in (
+        [("Lokaler", *parts.get("sums", ("300", "150")))],
+        [("Namn", "Underskrift"), (parts.get("name", "Karin Ek"), "")],
+    ):
+        table = document.add_table(0, len(rows[0]))
+        for row in rows:
+            for cell, words in zip(table.add_row().cells, row, strict=True):
+                cell.text = words
+    document.add_page_break()
+    document.add_paragraph("Slut.")
+    if "page" in parts:
+        document.add_page_break()
+        document.add_paragraph(parts["page"])
+    document.save(stream := BytesIO())
+    return stream.getvalue()
+
+
+def test_every_word_and_sign_of_a_text_layer_is_accounted_for():
+    locked = write_minutes()
+    edited = write_minutes(
+        "Resultatet är 120 000 kr. Hyran höjs med 4–5 procent. Hon far 1,60 kr.",
+        sums=("150", "300"),
+        name="Karin Ek (ersatt av Rolf)",
+        page="Norsjö beviljas 900 000 kr.",
+        footer="Styrelsen 2017-11-18",
+    )
+    assert compare(print_out(locked), locked=locked) == (Outcome.SAME, [])
+
+    outcome, found = compare(print_out(edited), locked=locked)
+
+    assert outcome is Outcome.DIFFERS
+    assert [(ours, theirs) for _, ours, theirs in found] == [
+        ("är −120", "är 120"),
+        ("4,5", "4–5"),
+        ("får", "far"),
+        ("1,50", "1,60"),
+        ("", "150"),
+        ("150", ""),
+        ("", "(ersatt av Rolf)"),
+        ("", "Norsjö beviljas 900 000 kr."),
+        ("", "2017"),
+    ]
 
 
 def test_another_version_or_a_draft_is_found_by_its_mark_but_no_code_is_asked_of_older_files():
@@ -93,7 +153,20 @@ def test_the_changes_and_nothing_else_are_found_in_a_skewed_and_grainy_scan(monk
     pages = scans.print_pages(print_out(scans.edit(lock(), CHANGES)), 150)[3:6]  # §§ 61–63
     content = scans.save([scans.scan(page, skew=2.5, noise=0.2) for page in pages], resolution=150, quality=45)
 
-    assert compare(content) == (Outcome.DIFFERS, FOUND)
+    outcome, found = compare(content)
+
+    assert (outcome, [each for each in found if not each[0].endswith("saknas")]) == (Outcome.DIFFERS, FOUND)
+
+
+@pytest.mark.tesseract
+def test_an_added_page_is_found_in_a_scan(monkeypatch):
+    monkeypatch.setattr("app.documents.signed_papers.services._READING_SECONDS", 600)
+    added = "Styrelsen beviljar kommunen ytterligare medel."
+    pages = scans.print_pages(print_out(write_minutes(page=added)), 150)
+
+    outcome, found = compare(scans.save(pages, resolution=150), locked=write_minutes())
+
+    assert (outcome, found[-1]) == (Outcome.DIFFERS, ("Sida 3 i filen", "", added))
 
 
 @pytest.mark.tesseract

@@ -21,6 +21,7 @@ from app.meetings.minutes.domain.immediate import immediate_problems, list_parag
 from app.meetings.minutes.domain.terms import Outcome, RecusalGround, SignerRole
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import frozen
+from app.meetings.minutes.routes.immediate import build_signer_rows
 from app.meetings.minutes.services import changes, freezing, outcomes
 from app.meetings.minutes.services.session import open_meeting, set_duties
 from tests.factories import cycle, immediately
@@ -309,3 +310,9 @@ def test_rule_att_without_anybody_who_led_it_nobody_signs_as_chair(db_session, w
     roles = [s.role for s in list_paragraph_signers(replace(facts, attendees=people), paragraph.place)]
 
     assert roles == [SignerRole.SECRETARY]
+
+
+def test_rule_imm_the_secretary_has_signed_and_the_others_have_attested(db_session, world):
+    _, version = immediately.create_attested_paragraph(db_session, world)
+
+    assert [row["state"].split()[0] for row in build_signer_rows(version)] == ["Justerat", "Undertecknat", "Justerat"]

@@ -169,6 +169,28 @@ def test_what_the_secretary_has_changed_since_is_never_reverted(db_session, worl
     assert get_paragraph(db_session, "Webbplatsen").background == "Sidorna är nya.\nBilderna har text."
 
 
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_line_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db_session, meeting, office, is_moved):
+    lines = ["Revisorn kommer i mars.", "Hyran höjs med 3,5 procent.", "Sista stycket."]
+    get_paragraph(db_session, "Webbplatsen").background = "\n".join(lines)
+    file = fetch(office).add("Hon granskar lönerna.", after="Revisorn kommer")
+    if is_moved:
+        file = file.delete("Hyran höjs").add("Hyran höjs med 4,5 procent.", after="Sista stycket")
+    else:
+        file = file.replace("3,5", "4,5")
+    today = "\n".join(lines).replace("procent", "procent från april")
+    get_paragraph(db_session, "Webbplatsen").background = today
+
+    upload(office, file.save())
+    apply_all(office, db_session, meeting)
+
+    conflict = list_comments(db_session, meeting)[-1]
+    assert "har ändrats i Klubba sedan filen hämtades" in conflict.text
+    assert (conflict.open, conflict.edit.old_text) == (True, "Hyran höjs med 3,5 procent från april.")
+    assert conflict.edit.new_text.endswith("Hyran höjs med 4,5 procent.")
+    assert get_paragraph(db_session, "Webbplatsen").background == today
+
+
 def use_own_template(session, world):
     """Print the number on a line of its own, words around the fields, no styles, and the list of §§ last."""
     template = docx.Document(BytesIO(read_delivered_template(PROTOKOLL)))

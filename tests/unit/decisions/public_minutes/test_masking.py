@@ -25,6 +25,7 @@ from app.decisions.public_minutes.domain import (
     hash_finding_key,
     highlight_matches,
     iter_texts,
+    word_signatures,
 )
 from app.decisions.public_minutes.domain.masking import (
     apply_masks,
@@ -82,6 +83,14 @@ def test_rule_gdpr_signatures_addresses_and_figures_are_left_out_of_what_is_show
     assert data["justerat"] == ["Justerat av Bo Almqvist, ordförande, den 28 november 2016."]
     assert "text" not in data["beslutande"][0]
     assert data["paragrafer"][0]["bilagor"] == [{"text": "Bilaga 1, Karta"}]
+
+
+def test_the_secretary_is_shown_as_having_signed_but_the_snapshot_stays():
+    roles = ("ordförande", "sekreterare")
+    snapshot = {"justerat": [describe_signature("Bo Ek", role, "", "2016-11-28") for role in roles]}
+
+    assert [sentence.split()[0] for sentence in word_signatures(snapshot)["justerat"]] == ["Justerat", "Undertecknat"]
+    assert snapshot["justerat"][1] == "Justerat av Bo Ek, sekreterare, den 28 november 2016."
 
 
 def test_signature_line_names_the_paragraphs_that_were_signed():
