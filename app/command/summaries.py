@@ -11,7 +11,7 @@ SUMMARIES = {
     "archive": "Export and verify archive packages.",
     "audit": "Seal and verify the audit log, and audit decisions and secrecy.",
     "backup": "Back up database and files to the new directory TARGET, without downtime.",
-    "bench": "Benchmark pages and documents against their budgets; fails if one is missed.",
+    "bench": "Benchmark pages and documents, or only PARTS, against their budgets; fails if one is missed.",
     "books": "Inspect bookkeeping files.",
     "check": "Run the health checks; exit 1 if any fails.",
     "db": "Migrate or copy the database.",

@@ -385,6 +385,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "packets.packet_file": lambda _session: [],
     # The demonstration has no mailbox; test_inbox looks at these.
     **dict.fromkeys(("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original"), lambda _session: []),
+    "review.open_field": lambda _session: [],  # only leads to another page
 }
 # Query strings that give other variants of the same page.
 WITH_A_QUESTION = {
