@@ -45,10 +45,11 @@ SHARED = {
         reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states
         site/search/services/__init__:_tokenize_line kernel/database/db:_make_tuple_type
-        meetings/reader/routes/annexes:_render_document
+        meetings/reader/routes/annexes:_render_document meetings/reader/routes/file_texts:render_text
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
         meetings/agenda/routes/annex_pages:_load_page_sizes meetings/agenda/routes/annex_pages:_render_page_image
+        meetings/reader/routes/file_texts:_read
     """,
     "keyed by the association's secret, or by a path in its settings": """
         association/accounts/routes/__init__:_get_cookie_serializer

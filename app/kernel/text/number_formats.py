@@ -1,11 +1,11 @@
 """What Excel displays for a stored value, as far as the number format changes its meaning.
 
-Numbers are never rounded to the format's decimals, and dates are always written year first.
+Only ``display_rounded`` rounds to the format's decimals. Dates are always written year first.
 """
 
 import re
 from datetime import date, datetime, time
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal, localcontext
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -53,6 +53,20 @@ def display_value(value: object, number_format: str) -> Displayed:
         is_month = "y" in codes and "d" not in codes
         return Displayed(f"{value:%Y-%m}" if is_month else value.isoformat())
     return Displayed(f"{value:%H:%M}" if isinstance(value, time) else str(value))
+
+
+def display_rounded(value: float, number_format: str) -> str:
+    """Write a number for reading, with the format's decimals and groups of digits."""
+    form = _parse_format(number_format, negative=value < 0)
+    digits = re.search(r"[#0?][#0?, ]*(?:\.([0#?]*))?", form.codes)
+    if digits is None or re.search("e[+-]|/", form.codes) or re.fullmatch("00+", form.codes):
+        return " ".join(filter(None, _display_number(value, form)))
+    is_percentage = "%" in form.codes
+    number = Decimal(str(value)).scaleb(2 if is_percentage else -3 * form.commas)
+    with localcontext(rounding=ROUND_HALF_UP):
+        text = f"{number:{',' if '#' in digits[0] else ''}.{len(digits[1] or '')}f}"
+    unit = "%" if is_percentage else form.unit or _UNIT_BY_COMMAS[form.commas]
+    return f"{text.replace(',', ' ').replace('.', ',')} {unit}".strip()
 
 
 def _display_number(value: float, form: _Format) -> Displayed:

@@ -45,6 +45,7 @@ class SheetCell:
     struck: bool = False  # all of it; a struck part is left out of the text
     hidden: bool = False  # its row is
     implied_unit: str = ""  # see number_formats.Displayed
+    number_format: str = field(default="General", compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +62,8 @@ class FileSheet:
     cautions: tuple[str, ...] = ()
     unread: tuple[str, ...] = ()
     text_boxes: tuple[str, ...] = ()
+    hidden_columns: frozenset[int] = frozenset()  # indexes in a row of ``cells``
+    is_calculated: bool = True  # every formula has a saved value
 
     @property
     def remarks(self) -> tuple[str, ...]:
@@ -92,6 +95,9 @@ class _Grid:
     partly_struck_rows: set[int] = field(default_factory=set)
     uncalculated: list[str] = field(default_factory=list)  # cells, such as "B2"
     errors: list[str] = field(default_factory=list)
+
+    def is_column_hidden(self, column: int) -> bool:
+        return any(first <= column <= last for first, last in self.hidden_columns)
 
 
 def read_workbook(archive: zipfile.ZipFile) -> list[FileSheet]:
@@ -155,7 +161,10 @@ class _Workbook:
                 objects = read_objects(self._archive, path)
                 unread = tuple(f"Bladet {name}, {text}." for text in _list_unread(grid, objects))
                 boxes = tuple(objects.text_boxes)
-                yield FileSheet(name, self._lay_out(grid), hidden, cautions, unread, boxes)
+                columns = _list_columns(grid)
+                unseen = frozenset(index for index, column in enumerate(columns) if grid.is_column_hidden(column))
+                cells = self._lay_out(grid, columns)
+                yield FileSheet(name, cells, hidden, cautions, unread, boxes, unseen, not grid.uncalculated)
 
     def _collect(self, path: str) -> _Grid:
         """Stream a sheet's filled cells, merges and hidden columns, enforcing the limits."""
@@ -196,7 +205,7 @@ class _Workbook:
                 grid.partly_struck_rows.update([number] if is_cut else [])
             text, unit = display_value(value, style.number_format)
             if text.strip():
-                cells[column] = SheetCell(text, value, style.bold, struck, hidden, unit)
+                cells[column] = SheetCell(text, value, style.bold, struck, hidden, unit, style.number_format)
                 grid.struck_rows.update([number] if struck else [])
         if cells:
             grid.rows[number] = cells
@@ -251,10 +260,8 @@ class _Workbook:
                 if corner:
                     row[left] = corner
 
-    def _lay_out(self, grid: _Grid) -> list[list[SheetCell]]:
-        """Convert the sparse grid to rows of cells, shortening long runs of empty columns."""
-        filled = set[int]().union(*grid.rows.values())
-        columns = sorted({n for last in filled for n in range(max(1, last - _MAX_GAP), last + 1)})
+    def _lay_out(self, grid: _Grid, columns: list[int]) -> list[list[SheetCell]]:
+        """Convert the sparse grid to rows of cells."""
         last_row = max(grid.rows, default=0)
         self._spend(len(grid.rows) * (len(columns) - 1) + last_row)
         empty = SheetCell()
@@ -265,11 +272,7 @@ class _Workbook:
 
     def _list_cautions(self, name: str, grid: _Grid) -> tuple[str, ...]:
         """Return Swedish warnings about hidden rows and columns, and struck-through text."""
-        columns = [
-            column
-            for column in set[int]().union(*grid.rows.values())
-            if any(first <= column <= last for first, last in grid.hidden_columns)
-        ]
+        columns = list(filter(grid.is_column_hidden, set[int]().union(*grid.rows.values())))
         letter = self._references.get_column_letter
         remarks = (
             (_format_ranges(grid.hidden_rows), "är rad {} dold. " + _CHECK),
@@ -278,6 +281,12 @@ class _Workbook:
             (_format_ranges(grid.partly_struck_rows), "har rad {} överstrukna ord, som inte läses."),
         )
         return tuple(f"På bladet {name} {text.format(places)}" for places, text in remarks if places)
+
+
+def _list_columns(grid: _Grid) -> list[int]:
+    """List the columns to lay out, shortening long runs of empty ones."""
+    filled = set[int]().union(*grid.rows.values())
+    return sorted({n for last in filled for n in range(max(1, last - _MAX_GAP), last + 1)})
 
 
 def _list_unread(grid: _Grid, objects: SheetObjects) -> Iterator[str]:

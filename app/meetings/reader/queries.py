@@ -11,12 +11,12 @@ from app.association.accounts.models import LoginSession, Person, User
 from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
-from app.meetings.reader.domain.texts import FileText
+from app.meetings.reader.domain.uploads import ScannedText
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 
@@ -124,6 +124,7 @@ class AnnexFile(NamedTuple):
     source_sha256: str | None
     pdf_sha256: str | None
     failure: str | None
+    secrecy: str | None  # as it is marked now, whatever the summons said
 
     @property
     def copy(self) -> CopyRow | None:
@@ -133,11 +134,13 @@ class AnnexFile(NamedTuple):
 
 @prepared
 def _select_annex_files(*, file_ids: Sequence[int]) -> Statement:
+    secret = secrecy.select_provisions(FileVersion)
     return (
         select(FileVersion.id, Document.kind, cast(FileVersion.data, Text).label("data"), FileVersion.edited_by_hand)
-        .add_columns(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure)
+        .add_columns(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure, secret.c.provision.label("secrecy"))
         .join(Document, Document.id == FileVersion.document_id)
         .outerjoin(PdfCopy, PdfCopy.source_sha256 == FileVersion.sha256)
+        .outerjoin(secret, secret.c.id == FileVersion.id)
         .where(FileVersion.id.in_(file_ids))
     )
 
@@ -146,12 +149,13 @@ def map_annex_files(session: Session, file_ids: Sequence[int]) -> dict[int, Anne
     return {file.id: file for file in db.fetch_all(session, AnnexFile, _select_annex_files(file_ids=file_ids))}
 
 
-file_texts: Hook[[Session, Sequence[int]], Mapping[int, FileText]] = Hook()
-"""Answers with what the search has read of these file versions, in one statement."""
+scanned_texts: Hook[[Session, Sequence[int]], Mapping[int, ScannedText]] = Hook()
+"""Answers with what the search has read of the scanned pages of these file versions, in one statement."""
 
 
-def map_file_texts(session: Session, file_ids: Sequence[int]) -> dict[int, FileText]:
-    return {file_id: text for answer in file_texts(session, file_ids) for file_id, text in answer.items()}
+def map_scanned_texts(session: Session, file_ids: Sequence[int]) -> dict[int, ScannedText]:
+    answers = scanned_texts(session, file_ids) if file_ids else []
+    return {file_id: text for answer in answers for file_id, text in answer.items()}
 
 
 def find_person_of_login(session: Session, *, login_id: int, user_id: int) -> int | None:

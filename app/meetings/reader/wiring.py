@@ -2,8 +2,10 @@
 
 from flask import Flask
 
-from app.meetings.reader.routes import offline
+from app.meetings.agenda.routes.annex_pages import annex_text
+from app.meetings.reader.routes import annexes, offline
 
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(offline.pages)  # the blueprint of routes, with the views of both
+    annex_text.subscribe(annexes.read_annex)

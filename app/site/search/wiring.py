@@ -8,9 +8,9 @@ from app.kernel.database import db
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
 from app.meetings.minutes.services.access import paragraph_autosaved
-from app.meetings.reader.queries import file_texts
+from app.meetings.reader.queries import scanned_texts
 from app.site.search import routes, services
-from app.site.search.queries.files import get_progress, map_file_texts
+from app.site.search.queries.files import get_progress, map_scanned_texts
 from app.site.search.services import files
 
 
@@ -18,7 +18,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(commands)
     paragraph_autosaved.subscribe(services.postpone_paragraph)
-    file_texts.subscribe(map_file_texts)
+    scanned_texts.subscribe(map_scanned_texts)
     worker.long_jobs.subscribe(services.run_backfill_round)
     worker.long_jobs.subscribe(read_files)
     worker.long_jobs.subscribe(read_scans)

@@ -6,9 +6,6 @@
 const CACHE_NAME = /^klubba-las:([^:]*(\d{4}-\d{2}-\d{2})[^:]*):(\d+)(?::([\d-]+))?$/;
 const RECEIPT_HEADER = "X-Saved-Copy";
 const LOGGED_OUT_KEY = "klubba-logged-out";
-const REMOVED_MESSAGE =
-  "Handlingar som var sparade på den här enheten gäller inte längre och har tagits bort. " +
-  "Öppna sammanträdets handlingar igen om du vill läsa dem utan nät.";
 
 /** @param {string} name @param {string} scope */
 const readReceipt = async (name, scope) =>
@@ -30,18 +27,26 @@ async function isRecalled(name, scope) {
   return answer === "nej" && receipt === (await readReceipt(name, scope)); // it may have been saved anew meanwhile
 }
 
-/** @param {string} name @param {string} scope */
-async function deleteCopy(name, scope) {
+/**
+ * The page of papers may be registering its workers for a new copy at this very moment, so there they are spared.
+ * @param {string} name
+ * @param {string} scope
+ */
+async function deleteCopy(name, scope, hasLoggedOut = false) {
   await caches.delete(name);
+  const isSaving = !hasLoggedOut && document.querySelector("[data-worker]") !== null;
+  if (isSaving && location.pathname === scope) return;
   const registration = await navigator.serviceWorker?.getRegistration(scope);
   if (registration?.scope.endsWith(scope)) await registration.unregister();
-  if ((await caches.keys()).some((other) => CACHE_NAME.test(other))) return;
+  if (isSaving || (await caches.keys()).some((other) => CACHE_NAME.test(other))) return;
   for (const leftover of (await navigator.serviceWorker?.getRegistrations()) ?? []) await leftover.unregister();
 }
 
-/** Nobody must learn on the train that the papers are gone. */
-function announceRemoval() {
-  const notice = Object.assign(document.createElement("p"), { className: "notice", textContent: REMOVED_MESSAGE });
+/** Nobody must learn on the train that the papers are gone. @param {string} day the meeting's, when it was saved */
+function announceRemoval(day) {
+  const dayText = new Date(`${day}T12:00`).toLocaleDateString("sv-SE", { dateStyle: "long" });
+  const textContent = `Den sparade kopian av handlingarna till den ${dayText} gäller inte längre och har tagits bort från enheten.`;
+  const notice = Object.assign(document.createElement("p"), { className: "notice", textContent });
   notice.setAttribute("role", "status");
   document.querySelector("main > .container")?.prepend(notice);
 }
@@ -56,18 +61,16 @@ export async function deleteStaleCaches() {
   for (const name of await caches.keys()) {
     const [, scope, day, person, lastDay = day] = CACHE_NAME.exec(name) ?? [];
     if (!scope) continue;
-    if (hasLoggedOut || (reader && reader !== person) || lastDay < today) await deleteCopy(name, scope);
-    else kept.push({ name, scope });
+    if (hasLoggedOut || (reader && reader !== person) || lastDay < today) await deleteCopy(name, scope, hasLoggedOut);
+    else kept.push({ name, scope, day });
   }
   if (hasLoggedOut) localStorage.removeItem(LOGGED_OUT_KEY);
-  let hasRemoved = false;
-  for (const { name, scope } of kept) {
+  for (const { name, scope, day } of kept) {
     if (!(await isRecalled(name, scope))) continue;
     await deleteCopy(name, scope);
     if (location.pathname === scope) return location.reload();
-    hasRemoved = true;
+    announceRemoval(day);
   }
-  if (hasRemoved) announceRemoval();
 }
 
 /** Checks the copies on every page, and again when the network or the reader comes back. */

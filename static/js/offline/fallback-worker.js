@@ -47,6 +47,8 @@ async function fetchOrFallBack(request) {
     const meetings = await listCachedMeetings();
     const { pathname } = new URL(request.url);
     const requested = meetings.find(({ meeting }) => pathname === meeting || pathname.startsWith(`${meeting}/`));
+    // These papers' own worker is gone, or it would have answered. A redirect would come back here.
+    if (pathname === requested?.papers) return (await caches.match(pathname)) ?? Response.error();
     if (requested || meetings.length === 1) return Response.redirect((requested ?? meetings[0]).papers);
     if (meetings.length > 0) return renderMeetingList(meetings);
     throw error;

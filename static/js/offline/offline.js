@@ -98,8 +98,9 @@ export async function start(status) {
         }),
       );
     }
+    // Before anything is promised: a personal link, and one to a former day, reach the copy only through this worker.
+    await navigator.serviceWorker.register(fallbackWorker ?? "", { scope: home }).catch(() => {});
     keepCached(registration);
-    await navigator.serviceWorker.register(fallbackWorker ?? "", { scope: home });
   } catch {
     /* offline, the worker is already registered; if refused, the page still works online */
   }

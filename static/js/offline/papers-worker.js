@@ -67,11 +67,26 @@ async function cachePage(response) {
 }
 
 /**
+ * Without a copy or a network, as at the address of a meeting that has moved, the start page leads to what is saved.
+ * @param {Request} request
+ */
+async function fetchOrLeadOn(request) {
+  try {
+    return await fetch(request);
+  } catch (error) {
+    const isOtherCopy = (/** @type {string} */ name) =>
+      name.startsWith("klubba-las:") && !name.startsWith(CACHE_PREFIX);
+    if (request.mode !== "navigate" || !(await caches.keys()).some(isOtherCopy)) throw error;
+    return Response.redirect(new URL("../../", worker.registration.scope));
+  }
+}
+
+/**
  * Returns the server's response, or null if there is a copy to read while the server is away, slow or failing.
  * @param {Request} request
  */
 async function fetchUnlessAway(request) {
-  if (!(await findCached(SCOPE))) return fetch(request);
+  if (!(await findCached(SCOPE))) return fetchOrLeadOn(request);
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
   const response = await fetch(request, { signal: controller.signal }).catch(() => null);

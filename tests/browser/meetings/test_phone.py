@@ -59,8 +59,9 @@ def test_the_link_opens_at_the_agenda_and_an_annex_in_place(live_server, clock, 
     axe(page)
     page.locator(".document-annexes a").first.click()
     first_page = page.get_by_role("img", name="Bilaga 1, sida 1")
+    expect(page.get_by_role("group", name="Text i bilaga 1")).to_be_visible()
     expect(first_page).to_have_js_property("naturalWidth", 1240)
-    assert measure(first_page)[0] < screen["height"] - 100
+    assert measure(page.locator(".reading-text"))[0] < screen["height"] - 100
     axe(page)
     with page.expect_download() as download:
         page.get_by_role("link", name="Hämta originalet").click()

@@ -18,7 +18,7 @@ from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, WithdrawnAnnex
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.agenda.services import agenda, annexes, planning, summoning
 from app.meetings.reader.models import PrivateNote
 from tests.browser import acts
 from tests.factories import meetings as make
@@ -289,6 +289,40 @@ def test_what_is_withdrawn_goes_although_the_login_has_lapsed(reader: Any, app: 
     assert list_paper_caches(page) == []
 
 
+def test_the_old_link_leads_to_the_copy_after_a_move(reader: Any, app: Any) -> None:
+    page = reader()
+    expect(page.locator("[data-worker]")).to_have_text(READY)
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        meeting = queries.get_meeting_on(session, HELD)
+        values = {name: getattr(meeting, name) for name in planning.MeetingValues.__required_keys__}
+        values["held_on"] = HELD + timedelta(days=7)
+        planning.edit_meeting(session, actor=None, meeting=meeting, version=meeting.version_id, **values)
+        session.commit()
+    # The worst order: the old copy is deleted after the new page's workers are registered, and before it is saved.
+    page.add_init_script("""const post = ServiceWorker.prototype.postMessage;
+        ServiceWorker.prototype.postMessage = function (data) { setTimeout(() => post.call(this, data), 2000); };
+        const ask = fetch;
+        window.fetch = async (url, options) => {
+          if (String(url).endsWith("sparad-kopia")) await navigator.serviceWorker.ready.then(
+            () => new Promise((resolve) => setTimeout(resolve, 1000)));
+          return ask(url, options);
+        };""")
+
+    page.goto(f"{PAGE}/kallelse")
+    expect(page.get_by_text("till den 20 februari 2037 gäller inte längre")).to_be_visible()
+    expect(page.locator("[data-worker]")).to_have_text(READY)
+    assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 2
+
+    page.context.set_offline(True)
+    for link in (f"{PAGE}/kallelse", "/handlingar/1/egen"):
+        page.goto(link)
+        expect(page.get_by_role("heading", level=1)).to_contain_text("27 feb")
+    page.evaluate("navigator.serviceWorker.getRegistration().then((own) => own.unregister())")
+    page.goto("about:blank")
+    page.goto(f"{PAGE}/kallelse")
+    expect(page.get_by_role("heading", level=1)).to_contain_text("27 feb")
+
+
 def test_logout_without_network_clears_the_offline_cache(reader: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
@@ -346,7 +380,7 @@ def test_the_page_fits_and_the_list_follows(reader: Any, axe: Any, width: int) -
 def test_note_is_written_by_keyboard_alone(reader: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("html.js-ready")).to_be_attached()
-    page.get_by_role("navigation", name="Innehåll").get_by_role("link").nth(5).focus()
+    page.get_by_role("navigation", name="Innehåll").get_by_role("link", name="samverkan 4").focus()
     page.keyboard.press("Enter")
     page.keyboard.press("Tab")
     while page.evaluate("document.activeElement.tagName") != "SUMMARY":

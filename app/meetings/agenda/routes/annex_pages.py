@@ -16,6 +16,7 @@ from app.documents.files.services import read_content
 from app.documents.pdf import page_images
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http import web
@@ -30,6 +31,9 @@ _WAITING = "Bilagan är inte omvandlad till PDF ännu. Ladda om sidan om en stun
 _NO_COPY = "Bilagan finns inte som PDF."
 _UNREADABLE_PDF = "Sidorna kan inte visas. Filen kan vara skadad eller skyddad med lösenord."
 
+annex_text: Hook[[Meeting, AnnexRow], object] = Hook()
+"""The reader answers with the annex as it stands among the papers, with its text."""
+
 
 def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str = "", **values: Any) -> str:
     """Render an annex for reading. ``url`` is the original's, and ``query`` follows each URL made from it."""
@@ -42,6 +46,7 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
         "meetings/agenda/annex.html",
         meeting=meeting,
         annex=annex,
+        paper=annex_text(meeting, annex)[0],
         url=url,
         query=query,
         has_pdf=pdf_sha256 is not None,

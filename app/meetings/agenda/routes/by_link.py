@@ -7,13 +7,14 @@ from flask import Blueprint, Response, render_template, url_for
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
-from app.kernel.http.web import ViewResponse, download_stored, show_inline
+from app.kernel.http.web import ViewResponse, download_stored, redirect_to, show_inline
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, redact_summons
 from app.meetings.agenda.domain.changes import mark_items
 from app.meetings.agenda.domain.withdrawing import hide_withdrawn_titles
 from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import AnnexRow, agenda
 from app.meetings.agenda.queries.by_link import compute_link_expiry, compute_withheld
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
@@ -69,8 +70,11 @@ def _split_withheld(meeting: Meeting, summons: Summons) -> tuple[Withheld, list[
 @pages.get("")
 @requires(PUBLIC)
 def papers(meeting_id: int, token: str) -> ViewResponse:
-    """Show the newest summons without what may be secret."""
+    """Show the newest summons without what may be secret. Its owner, if logged in, is led on to all the papers."""
     meeting, summons, person_id = _resolve_link(meeting_id, token)
+    actor = current_actor()
+    if actor and actor.person_id == person_id and actor.may(READ_MEETINGS, meeting) and actor.may(READ_AGENDA, meeting):
+        return redirect_to("reading.from_summons", day=meeting.day)
     withheld_parts, annexes = _split_withheld(meeting, summons)
     withdrawn = db.or_404(find_sent_papers(db.session(), meeting, summons.version)).withdrawn
     time = get_announced_time(db.session(), meeting, summons.data["tid"])

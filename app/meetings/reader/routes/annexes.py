@@ -1,6 +1,6 @@
 """How each annex is shown among the papers: as a document of Klubba's own, or as its pages and their text (ADR 19).
 
-Nothing here checks rights. The annexes come from ``load_papers``, which also guards their files.
+Nothing here checks rights. The annexes come from the functions that also guard their files.
 """
 
 from __future__ import annotations
@@ -22,6 +22,8 @@ from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.reader import queries
 from app.meetings.reader.domain import reports, texts
+from app.meetings.reader.domain.uploads import ScannedText
+from app.meetings.reader.routes import file_texts
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -44,26 +46,37 @@ class ListedPaper(NamedTuple):
     version: str
     kind: str
     copied: bool  # it can be had as PDF too
+    secrecy: str
     document: Markup | None = None
     pages: page_images.PageSizes = ()
     obstacle: str = ""  # why it has no pages
-    text: Sequence[texts.TextPage] = ()
+    text: Markup | None = None
     about_text: str = ""
+    has_scans: bool = False
 
 
 def map_listed_papers(
     meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str
 ) -> dict[int | None, list[ListedPaper]]:
-    """Return the annexes by the id of their item, in two statements however many they are."""
-    session = db.session()
-    stored = queries.map_annex_files(session, [annex.file_version_id for annex in annexes])
-    documents = {annex.number: _find_document(annex, stored[annex.file_version_id]) for annex in annexes}
-    uploaded_ids = [annex.file_version_id for annex in annexes if not documents[annex.number]]
-    file_texts = queries.map_file_texts(session, uploaded_ids)
+    """Return the annexes by the id of their item. Their chapters follow the item's h2 and the annex's h3."""
     by_item: dict[int | None, list[ListedPaper]] = {}
+    for paper in _list_papers(meeting, annexes, page_url, level=4):
+        by_item.setdefault(paper.annex.item_id, []).append(paper)
+    return by_item
+
+
+def read_annex(meeting: Meeting, annex: AnnexRow) -> ListedPaper:
+    """Return an annex for a page of its own."""
+    return _list_papers(meeting, [annex], "", level=2)[0]
+
+
+def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *, level: int) -> list[ListedPaper]:
+    """It takes at most two statements, however many they are."""
+    stored = queries.map_annex_files(db.session(), [annex.file_version_id for annex in annexes])
+    papers, uploads, deadline = [], {}, file_texts.compute_deadline()
     for annex in annexes:
-        copy = stored[annex.file_version_id].copy
-        pdf_sha256 = annex_pages.get_pdf_sha256(annex, copy)
+        file = stored[annex.file_version_id]
+        pdf_sha256 = annex_pages.get_pdf_sha256(annex, file.copy)
         paper = ListedPaper(
             annex,
             f"{annex.number}, {annex.title}",
@@ -71,32 +84,38 @@ def map_listed_papers(
             f"?v={annex.sha256[:12]}",
             annex.filename.rpartition(".")[2].upper(),
             pdf_sha256 not in {None, annex.sha256},
-            documents[annex.number],
+            annex.secrecy or file.secrecy or "",
+            _find_document(annex, file, level),
         )
-        if not paper.document:
+        if not paper.document and annex.media_type not in IMAGES:
             is_shown = pdf_sha256 is not None or annex.media_type in INLINE_TYPES
-            text = file_texts.get(annex.file_version_id, texts.FileText())
-            may_be_scanned = annex.media_type == files.PDF or annex.media_type in files.CONVERTED_PICTURES
-            paper = paper._replace(
-                pages=annex_pages.get_page_sizes(pdf_sha256),
-                obstacle="" if is_shown else annex_pages.explain_missing_pages(meeting, annex, copy),
-                text=text.pages,
-                about_text=text.describe(may_be_scanned=may_be_scanned),
-            )
-        by_item.setdefault(annex.item_id, []).append(paper)
-    return by_item
+            obstacle = "" if is_shown else annex_pages.explain_missing_pages(meeting, annex, file.copy)
+            paper = paper._replace(pages=annex_pages.get_page_sizes(pdf_sha256), obstacle=obstacle)
+            uploads[file.id] = file_texts.find_text(annex, pdf_sha256, deadline)
+        papers.append(paper)
+    with_scans = [file_id for file_id, text in uploads.items() if text and text.has_scans]
+    scanned, template = queries.map_scanned_texts(db.session(), with_scans), file_texts.get_template()
+
+    def add_text(paper: ListedPaper) -> ListedPaper:
+        file_id = paper.annex.file_version_id
+        if file_id not in uploads or (uploads[file_id] is None and paper.obstacle):
+            return paper
+        text, about = file_texts.render_text(template, uploads[file_id], scanned.get(file_id, ScannedText()), level)
+        return paper._replace(text=text, about_text=about, has_scans=file_id in with_scans)
+
+    return list(map(add_text, papers))
 
 
-def _find_document(annex: AnnexRow, file: queries.AnnexFile) -> Markup | None:
+def _find_document(annex: AnnexRow, file: queries.AnnexFile, level: int) -> Markup | None:
     """Render a file that Klubba has written, from the data of that very version."""
     if file.data is None or file.edited_by_hand or annex.media_type != files.DOCX:
         return None  # an erased file is no longer a Word file
     template = current_app.jinja_env.get_template("meetings/reader/_document.html")
-    return _render_document(template, file.kind, file.data, annex.number)
+    return _render_document(template, file.kind, file.data, annex.number, level)
 
 
 @lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)
-def _render_document(template: Template, kind: str, data_json: str, number: int) -> Markup | None:
+def _render_document(template: Template, kind: str, data_json: str, number: int, level: int) -> Markup | None:
     """The data itself is the cache's key, so a passage that has been blanked is never shown from here."""
     data = json.loads(data_json)
     if not data:
@@ -107,4 +126,4 @@ def _render_document(template: Template, kind: str, data_json: str, number: int)
     except Exception:  # imported or early data may have any shape, and the other papers must still be read
         log.exception("Bilaga %s kan inte visas som text.", number)
         return None
-    return Markup(texts.embed(html, f"bilaga-{number}")) or None  # noqa: S704 -- the template has escaped it
+    return Markup(texts.embed(html, f"bilaga-{number}", level)) or None  # noqa: S704 -- the template has escaped it

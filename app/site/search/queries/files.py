@@ -15,7 +15,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.models import Annex
-from app.meetings.reader.domain.texts import MAX_PASSAGES, FileText, Passage
+from app.meetings.reader.domain.uploads import MAX_PASSAGES, Passage, ScannedText
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile, SearchPassage
 
@@ -125,30 +125,33 @@ def list_incomplete(session: Session) -> list[UnreadFile]:
 
 
 @db.prepared
-def _select_file_texts(*, file_ids: Sequence[int]) -> db.Statement:
+def _select_scanned_texts(*, file_ids: Sequence[int]) -> db.Statement:
     position = func.row_number().over(partition_by=SearchPassage.file_id, order_by=SearchPassage.id)
     passages = (
-        select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text, SearchPassage.is_scanned)
+        select(SearchPassage.file_id, SearchPassage.page, SearchPassage.text)
         .add_columns(position.label("position"))
-        .where(SearchPassage.file_id.in_(file_ids))
+        .where(SearchPassage.file_id.in_(file_ids), SearchPassage.is_scanned.is_not(False))
         .subquery()
     )
     # One more than is shown tells that the text goes on.
     is_shown = and_(passages.c.file_id == SearchFile.id, passages.c.position <= MAX_PASSAGES + 1)
     return (
         select(SearchFile.id, SearchFile.state, SearchFile.problem)
-        .add_columns(passages.c.page, passages.c.text, passages.c.is_scanned)
+        .add_columns(passages.c.page, passages.c.text)
         .outerjoin(passages, is_shown)
         .where(SearchFile.id.in_(file_ids))
         .order_by(SearchFile.id, passages.c.position)
     )
 
 
-def map_file_texts(session: Session, file_ids: Sequence[int]) -> dict[int, FileText]:
-    """Return the text of the files that the worker has taken up. The caller has checked who may read them."""
+def map_scanned_texts(session: Session, file_ids: Sequence[int]) -> dict[int, ScannedText]:
+    """Return the text of the files' scanned pages. The caller has checked who may read them.
+
+    What was indexed before scans were noted comes too; the caller takes only the pages that are scans.
+    """
     texts = {}
-    for file_id, group in groupby(db.fetch_rows(session, _select_file_texts(file_ids=file_ids)), attrgetter("id")):
+    for file_id, group in groupby(db.fetch_rows(session, _select_scanned_texts(file_ids=file_ids)), attrgetter("id")):
         rows = list(group)
-        passages = [Passage(row.page, row.text, row.is_scanned) for row in rows if row.text]
-        texts[file_id] = FileText(passages, rows[0].state is FileState.DONE, rows[0].problem)
+        passages = tuple(Passage(row.page, row.text) for row in rows if row.text)
+        texts[file_id] = ScannedText(passages, rows[0].state is FileState.DONE, rows[0].problem)
     return texts

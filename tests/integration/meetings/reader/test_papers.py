@@ -80,7 +80,11 @@ class TestContents:
         page = member.get(PAGE)
         (contents,) = [n for n in page.tree.iter("nav") if n.get("aria-label") == "Innehåll"]
 
-        expected_hrefs = [f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)]
+        expected_hrefs = [
+            href
+            for item in agenda.load_agenda(db_session, meeting.id)
+            for href in (f"#arende-{item.id}", *(f"#bilaga-{annex.number}" for annex in item.annexes))
+        ]
         assert [a.get("href") for a in contents.iter("a")] == expected_hrefs
 
     def test_pictures_and_texts_open_in_the_browser_and_others_are_saved(self, member, add, send):
@@ -129,7 +133,7 @@ class TestContents:
         db_session.add(copy)
         page = member.get(PAGE)
         assert f"Läs bilaga {annex.number}" in page.words
-        assert "hämta som DOCX" in page.words
+        assert "Hämta som DOCX" in page.words
         answer = member.get(address)
         assert (answer.data, answer.headers["Content-Type"]) == (make.PDF, "application/pdf")
         assert answer.headers["Content-Disposition"].startswith("inline")

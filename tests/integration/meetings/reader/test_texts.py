@@ -14,15 +14,18 @@ from app.documents.files.services import copies
 from app.documents.files.services.templates import load_sample
 from app.documents.kinds import BEREDNINGSUNDERLAG, KINDS
 from app.meetings.agenda.services import agenda, annexes
+from app.meetings.reader.routes import file_texts
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import files as erasing
 from app.records.erasure.services import record_act
 from tests.factories import meetings as make
 from tests.factories import office_files
 from tests.integration.documents.kinds.test_reading_pages import PAGES
+from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
 from tests.integration.site.search.test_files import run_worker
 from tests.support.page_lint import text_of
 from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.reader.test_uploads import TABLE, build_lease
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
@@ -180,13 +183,65 @@ def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, me
     annexes.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place)
     annexes.add_annex(db_session, filename="Trasig.pdf", content=b"%PDF-1.7 trasig\n%%EOF\n", **place)
     make.send_summons(db_session, world, meeting)
-    assert member.get(PAGE).words.count("Bilagans text är inte inläst ännu.") == 2
-
-    run_worker(db_session)
 
     whole, broken = map(text_of, list_papers(member.get(PAGE)))
     assert ("Texten är hämtad ur filen." in whole, WORD in whole) == (True, True)
     assert "ingen text som kan visas här. Filen är skadad" in broken
+
+
+@pytest.mark.slow
+def test_every_way_to_an_annex_gives_its_text_until_it_is_secret(
+    db_session, world, director, meeting, place, attach, member, client, outbox
+):
+    lease = annexes.add_annex(db_session, filename="Avtal.docx", content=build_lease(), **place)
+    attach(BEREDNINGSUNDERLAG, om=WORD, rubrik="Ny kurs")
+    set_papers_by_link(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting, release_reason="Granskat av kansliet")
+    run_worker(db_session)
+    link = get_papers_link(outbox, world.chair)
+
+    for page in (member.get(PAGE), member.get(f"{DAY}/bilaga/1/las"), client.get(f"{link}/bilaga/1/las")):
+        table = page.tree.find(".//div[@class='reading-table']")
+        assert [[text_of(cell) for cell in row] for row in table.iter("tr")] == TABLE
+        assert ("Förbundet ska betala elen." in page.words, "elen. inte" in page.words) == (True, False)
+    for page in (member.get(f"{DAY}/bilaga/2/las"), client.get(f"{link}/bilaga/2/las")):
+        assert (WORD in page.words, "Ny kurs" in page.words) == (True, True)
+    page = member.get(PAGE)
+    assert [a.get("href") for a in page.tree.iterfind(".//nav[@id='innehallet']//li//li/a")] == [
+        "#bilaga-1",
+        "#bilaga-2",
+    ]
+    assert PROVISION not in page.words
+
+    lease.secrecy = PROVISION
+    db_session.commit()
+
+    assert client.get(f"{link}/bilaga/1/las").status_code == 404
+    assert [PROVISION in text_of(paper) for paper in list_papers(member.get(PAGE))] == [True, False]
+    assert PROVISION in member.get(f"{DAY}/bilaga/1/las").words
+
+
+def test_her_own_link_leads_a_member_who_is_logged_in_to_the_papers(
+    db_session, world, director, meeting, outbox, as_user
+):
+    set_papers_by_link(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting)
+    chair = as_user(world.chair)
+
+    assert chair.get(get_papers_link(outbox, world.chair)).location == f"{PAGE}/kallelse"
+    assert chair.get(get_papers_link(outbox, world.vice_chair)).status_code == 200
+
+
+def test_files_that_there_was_no_time_for_are_read_at_the_next_visit(db_session, place, office, monkeypatch):
+    annexes.add_annex(db_session, filename="Brev.txt", content=b"Lingonris till 121212-1212", **place)
+    with monkeypatch.context() as patch:
+        patch.setattr(file_texts, "compute_deadline", lambda: 0)
+        file_texts._read.cache_clear()
+        assert "Bilagans text är inte inläst ännu." in office.get(PAGE).words
+
+    words = office.get(PAGE).words
+
+    assert ("Lingonris till" in words, "121212-1212" in words) == (True, False)
 
 
 @pytest.mark.tesseract

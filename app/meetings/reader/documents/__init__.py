@@ -1,0 +1,111 @@
+"""Reads an uploaded annex as a person sees it: tables keep their columns, and what is struck or hidden is left out."""
+
+from collections.abc import Iterable, Iterator
+
+from app.documents.files import domain as files
+from app.kernel.text import emails, word_reader
+from app.kernel.text.number_formats import display_rounded
+from app.kernel.text.office_archive import open_archive
+from app.kernel.text.table_reader import read_sheets
+from app.kernel.text.workbook_reader import FileSheet, SheetCell
+from app.meetings.reader.documents.pdf import read_pdf
+from app.meetings.reader.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
+
+_MAX_XML_SIZE = 4 * 1024**2  # bytes, unpacked: somebody waits for the page
+_UNREADABLE = "Filen är skadad eller låst med lösenord."
+
+
+def read_file(content: bytes, media_type: str) -> FileText | None:
+    """Return None for a file that has to be read from its PDF copy. Never raises."""
+    try:
+        return _read(content, media_type)
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
+        return None if media_type in files.COPIED_TYPES else FileText(problem=_UNREADABLE)
+
+
+def _read(content: bytes, media_type: str) -> FileText | None:
+    if media_type == files.PDF:
+        return read_pdf(content)
+    if media_type in {files.DOCX, files.XLSX}:
+        return None if _is_large(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
+    if media_type == files.CSV and len(content) <= MAX_CHARACTERS:
+        return _read_workbook(content)
+    if media_type in {files.TXT, files.CSV}:
+        return _read_plain_text(files.decode_text(content) or content.decode("cp1252", "replace"))
+    if media_type in emails.MEDIA_TYPES:
+        return _read_plain_text(emails.read_message(content).full_text)
+    return None
+
+
+def _is_large(content: bytes) -> bool:
+    with open_archive(content) as archive:
+        return sum(part.file_size for part in archive.infolist() if part.filename.endswith(".xml")) > _MAX_XML_SIZE
+
+
+def _read_word(content: bytes) -> FileText | None:
+    with open_archive(content) as archive:
+        document = word_reader.read_document(archive)
+    return collect(_iter_document(document)) if document and document.body else None
+
+
+def _read_workbook(content: bytes) -> FileText | None:
+    sheets = [sheet for sheet in read_sheets(content) if not sheet.hidden]
+    if not all(sheet.is_calculated for sheet in sheets):
+        return None
+    return collect(block for sheet in sheets for block in _iter_sheet(sheet))
+
+
+def _read_plain_text(text: str) -> FileText:
+    return collect([Block("\n".join(text.rstrip().splitlines()))] if text.strip() else [])
+
+
+def _iter_document(document: word_reader.Document) -> Iterator[Block]:
+    yield from _iter_word_blocks(document.body)
+    for label, source in (("Fotnoter", document.notes), ("Sidhuvud och sidfot", document.margins)):
+        if blocks := dict.fromkeys(_iter_word_blocks(source)):
+            yield from (Block(label, is_remark=True), *blocks)
+
+
+def _iter_word_blocks(blocks: Iterable[word_reader.Block], *, in_cell: bool = False) -> Iterator[Block]:
+    for block in blocks:
+        if isinstance(block, word_reader.Table):
+            rows = (tuple(_iter_word_cells(row)) for row in block.rows)
+            if filled := tuple(row for row in rows if any(cell.blocks for cell in row)):
+                yield Block(rows=filled)
+        elif block.text.strip():
+            label = "•" if block.label == "-" else block.label
+            text = f"{label} {block.text.strip()}" if label else block.text.rstrip().lstrip(" \n")
+            yield Block(text, is_heading=block.heading and not in_cell)
+
+
+def _iter_word_cells(row: tuple[word_reader.Cell, ...]) -> Iterator[Cell]:
+    if row and row[0].column:
+        yield Cell(span=row[0].column)
+    for cell in row:
+        yield Cell(() if cell.continues_above else tuple(_iter_word_blocks(cell.blocks, in_cell=True)), cell.span)
+
+
+def _iter_sheet(sheet: FileSheet) -> Iterator[Block]:
+    rows = [row for row in _iter_sheet_rows(sheet) if any(row)]
+    filled = sorted({index for row in rows for index, text in enumerate(row) if text})
+    if sheet.name and (rows or sheet.text_boxes):
+        yield Block(f"Bladet {sheet.name}", is_heading=True)
+    if rows:
+        yield Block(rows=tuple(tuple(build_cell(row[i] if i < len(row) else "") for i in filled) for row in rows))
+    yield from map(Block, sheet.text_boxes)
+
+
+def _iter_sheet_rows(sheet: FileSheet) -> Iterator[list[str]]:
+    seen: set[int] = set()  # the reader repeats a merged cell in each of its rows, which would double an amount
+    for row in sheet.cells:
+        yield [
+            "" if id(cell) in seen or index in sheet.hidden_columns else _display(cell)
+            for index, cell in enumerate(row)
+        ]
+        seen.update(map(id, row))
+
+
+def _display(cell: SheetCell) -> str:
+    if cell.hidden or cell.struck or set(cell.number_format) == {";"}:  # such a format shows nothing
+        return ""
+    return display_rounded(cell.value, cell.number_format) if isinstance(cell.value, int | float) else cell.text.strip()

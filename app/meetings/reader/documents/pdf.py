@@ -1,0 +1,66 @@
+"""The words of a PDF's pages, each with its place."""
+
+import re
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from typing import Any
+
+import pypdfium2
+
+from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
+from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.scans import is_picture, is_scan
+from app.meetings.reader.domain.layout import Piece, iter_blocks
+from app.meetings.reader.domain.uploads import MAX_PAGES, Block, FileText, collect
+
+Box = tuple[float, float, float, float]  # left, bottom, right and top, as PDFium gives them
+
+_HYPHENS = "\x02\ufffe\u00ad"  # PDFium's stand-ins for a hyphen that ends a line
+_WORD = re.compile(rf"[^\s\x00{_HYPHENS}]+[{_HYPHENS}]?")
+_PLAIN = str.maketrans(dict.fromkeys(_HYPHENS, "-") | dict.fromkeys("\uf0b7\uf0a7", "•"))
+_MAX_RULE_HEIGHT = 3  # points
+
+
+def read_pdf(content: bytes) -> FileText:
+    with suppress(PdfDamaged):
+        content = flatten_pdf(content)  # form fields are shown, and hidden layers are not
+    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+        return collect(_iter_pages(pdf), is_from_pdf=True, is_cut=len(pdf) > MAX_PAGES)
+
+
+def _iter_pages(pdf: Any) -> Iterator[Block]:
+    for index in range(min(len(pdf), MAX_PAGES)):
+        with closing(pdf[index]) as page, closing(page.get_textpage()) as text_page:
+            blocks = [Block(f"Sidan {index + 1}", is_remark=True)] if len(pdf) > 1 else []
+            if is_scan(page, text_page.get_text_range().strip()) or is_picture(page):
+                blocks.append(Block(scanned_page=index + 1))
+            else:
+                blocks += iter_blocks(_iter_words(page, text_page))
+        yield from blocks
+
+
+def _iter_words(page: Any, text_page: Any) -> Iterator[Piece]:
+    """Yield the words within the page; one that is struck through has no text."""
+    rotation = page.get_rotation()
+    sheet = _place(page.get_cropbox(), rotation)
+    paths = page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1)
+    shapes = (_place(path.get_bounds(), rotation) for path in paths)
+    rules = [shape for shape in shapes if shape.height < _MAX_RULE_HEIGHT]
+    # One by one, since the page's text as a whole does not keep the characters' indexes.
+    codes = (pypdfium2.raw.FPDFText_GetUnicode(text_page.raw, index) for index in range(text_page.count_chars()))
+    for match in _WORD.finditer("".join(map(chr, codes))):
+        first, last = (
+            _place(text_page.get_charbox(index, loose=True), rotation) for index in (match.start(), match.end() - 1)
+        )
+        text = match[0].translate(_PLAIN).encode("utf-16", "surrogatepass").decode("utf-16", "replace")
+        word = first._replace(text=text, right=max(first.right, last.right))
+        if word.height > 0 and word.overlaps(sheet) and sheet.top < word.middle < sheet.bottom:
+            yield word._replace(text="") if any(map(word.is_struck_by, rules)) else word
+
+
+def _place(box: Box, rotation: int) -> Piece:
+    """Turn a box as the page is shown."""
+    left, top, right, bottom = box[0], -box[3], box[2], -box[1]
+    for _ in range(rotation // 90):
+        left, top, right, bottom = -bottom, left, -top, right
+    return Piece("", left, top, right, bottom)

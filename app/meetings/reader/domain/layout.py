@@ -1,0 +1,144 @@
+"""Finds the paragraphs and tables of a PDF's page from where its words stand. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+from typing import NamedTuple
+
+from app.meetings.reader.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
+
+_CELL_GAP = 0.75  # of a line's height; a space is a third of that
+_PARAGRAPH_GAP = 0.45
+_MAX_LINES_BETWEEN_ROWS = 4  # subheadings, and cells of several lines
+_FULL_LINE = 40  # characters
+_MARKER = re.compile(r"[^\w\s]|\d+(?:\.\d+)*[.)]|\d+(?:\.\d+)+|[a-z][.)]|att")
+_UNCLEAR_TABLE = Block("Här står en tabell, som läses i filen.", is_remark=True)
+
+
+class Piece(NamedTuple):
+    """A word, or words that stand together. ``top`` is less than ``bottom``."""
+
+    text: str
+    left: float
+    top: float
+    right: float
+    bottom: float
+
+    @property
+    def height(self) -> float:
+        return self.bottom - self.top
+
+    @property
+    def middle(self) -> float:
+        return (self.top + self.bottom) / 2
+
+    def overlaps(self, other: "Piece") -> bool:
+        return self.left < other.right and other.left < self.right
+
+    def is_struck_by(self, rule: "Piece") -> bool:
+        covered = min(self.right, rule.right) - max(self.left, rule.left)
+        return abs(rule.middle - self.middle) < self.height / 6 and covered > (self.right - self.left) / 2
+
+
+Line = list[Piece]
+
+
+def iter_blocks(words: Iterable[Piece]) -> Iterator[Block]:
+    """Lines with gaps in them are the rows of a table, and so are a few lines between such lines."""
+    lines = [_join_words(line) for line in _group_lines(words)]
+    margin = max((line[-1].right for line in lines), default=0)
+    tables: list[list[int]] = []
+    for index in (index for index, line in enumerate(lines) if len(line) > 1):
+        if tables and _is_same_table(lines[tables[-1][1] : index + 1]):
+            tables[-1][1] = index
+        else:
+            tables.append([index, index])
+    position = 0
+    for first, last_with_gaps in tables:
+        last = last_with_gaps
+        while last + 1 < len(lines) and _is_lone_cell(lines[last + 1], lines[last]):
+            last += 1
+        if last >= position:
+            yield from _iter_paragraphs([line[0] for line in lines[position:first]], margin)
+            yield _build_table(lines[max(first, position) : last + 1])
+            position = last + 1
+    yield from _iter_paragraphs([line[0] for line in lines[position:]], margin)
+
+
+def _is_same_table(lines: Sequence[Line]) -> bool:
+    between = lines[1:-1]
+    is_near = all(below[0].top - above[0].bottom < 4 * above[0].height for above, below in pairwise(lines))
+    is_prose = any(len(line[0].text) > 2 * _FULL_LINE for line in between)
+    return is_near and not is_prose and len(between) <= _MAX_LINES_BETWEEN_ROWS
+
+
+def _is_lone_cell(line: Line, above: Line) -> bool:
+    """Say whether a line is a sum without a label, or the end of a cell, under a later column."""
+    is_near = line[0].top - above[0].bottom < above[0].height
+    return len(line) == 1 and is_near and line[0].left > above[0].right
+
+
+def _group_lines(words: Iterable[Piece]) -> list[Line]:
+    lines: list[Line] = []
+    for word in sorted(words, key=lambda word: word.middle):
+        if lines and word.middle - lines[-1][0].middle < min(word.height, lines[-1][0].height) / 2:
+            lines[-1].append(word)
+        else:
+            lines.append([word])
+    return [sorted(line, key=lambda word: word.left) for line in lines]
+
+
+def _join_words(words: Line) -> Line:
+    """A struck word has no text, but fills its place."""
+    pieces = [words[0]]
+    for word in words[1:]:
+        last = pieces[-1]
+        is_marker = len(pieces) == 1 and _MARKER.fullmatch(last.text) and word.text[:1].isalpha()
+        if word.left - last.right < word.height * (3 if is_marker else _CELL_GAP):
+            pieces[-1] = last._replace(text=f"{last.text} {word.text}".strip(), right=max(last.right, word.right))
+        else:
+            pieces.append(word)
+    return pieces
+
+
+def _iter_paragraphs(lines: Sequence[Piece], margin: float) -> Iterator[Block]:
+    paragraphs: list[list[Piece]] = []
+    for line in lines:
+        if paragraphs and _continues(paragraphs[-1][-1], line, margin):
+            paragraphs[-1].append(line)
+        else:
+            paragraphs.append([line])
+    texts = (join_lines(line.text for line in paragraph).strip() for paragraph in paragraphs)
+    return map(Block, filter(None, texts))
+
+
+def _continues(before: Piece, line: Piece, margin: float) -> bool:
+    """A line that the margin has broken had no room for the next word."""
+    if is_list_item(line.text) or len(before.text) < _FULL_LINE:
+        return False
+    gap = (line.top - before.bottom) / before.height
+    if line.text[:1].islower():
+        return gap < 1 + _PARAGRAPH_GAP
+    word_width = (line.right - line.left) * (len(line.text.partition(" ")[0]) + 2) / (len(line.text) or 1)
+    return gap < _PARAGRAPH_GAP and before.right + word_width + 2 * before.height > margin
+
+
+def _build_table(lines: Sequence[Line]) -> Block:
+    """The narrowest pieces that stand apart mark the columns, so that every cell stays under what it stood under."""
+    columns: list[Piece] = []
+    for piece in sorted((piece for line in lines for piece in line), key=lambda piece: piece.right - piece.left):
+        if not any(map(piece.overlaps, columns)):
+            columns.append(piece)
+    columns.sort(key=lambda column: column.left)
+    rows = []
+    for line in lines:
+        cells: list[Cell] = []
+        position = 0
+        for piece in line:
+            covered = [index for index, column in enumerate(columns) if piece.overlaps(column)]
+            if not covered or covered[0] < position:
+                return _UNCLEAR_TABLE
+            cells += [*[Cell()] * (covered[0] - position), build_cell(piece.text, len(covered))]
+            position = covered[-1] + 1
+        rows.append((*cells, *[Cell()] * (len(columns) - position)))
+    return Block(rows=tuple(rows))

@@ -1,0 +1,62 @@
+"""The text of uploaded annexes: read from the file when it is first shown, and kept in the process (ADR 19)."""
+
+import time
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from flask import current_app
+from jinja2 import Template
+from markupsafe import Markup
+
+from app.documents.files import domain as files
+from app.kernel.database.storage import get_storage
+from app.kernel.text.sensitive import mask_personal_numbers
+from app.meetings.agenda.queries import AnnexRow
+from app.meetings.reader.domain.uploads import NOT_READ_YET, FileText, ScannedText
+
+_CACHE_SIZE = 256  # files
+_SECONDS_PER_PAGE = 4  # of reading files; the rest are read when the page is loaded again
+
+
+@dataclass(frozen=True, slots=True)
+class _Source:
+    sha256: str
+    media_type: str
+    deadline: float = field(compare=False)
+
+
+def compute_deadline() -> float:
+    return time.thread_time() + _SECONDS_PER_PAGE
+
+
+def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileText | None:
+    """Return the text of an annex, or else of its PDF copy; None while neither can be read."""
+    with suppress(OSError, ValueError):  # out of time; or the file is gone or broken, which its own link tells
+        text = _read(_Source(annex.sha256, annex.media_type, deadline))
+        if text is None and pdf_sha256:
+            text = _read(_Source(pdf_sha256, files.PDF, deadline))
+        return text
+    return None
+
+
+@lru_cache(maxsize=_CACHE_SIZE)
+def _read(source: _Source) -> FileText | None:
+    if time.thread_time() > source.deadline:
+        raise TimeoutError
+    from app.meetings.reader import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
+
+    return documents.read_file(get_storage().get(source.sha256), source.media_type)
+
+
+def get_template() -> Template:
+    return current_app.jinja_env.get_template("meetings/reader/_file_text.html")
+
+
+@lru_cache(maxsize=_CACHE_SIZE)
+def render_text(template: Template, text: FileText | None, scanned: ScannedText, level: int) -> tuple[Markup, str]:
+    """Return the markup, with headings of that level, and what is said about it."""
+    if text is None:
+        return Markup(), NOT_READ_YET
+    html = template.render(blocks=text.fill_in(scanned), level=level, mask=mask_personal_numbers)
+    return Markup(html.strip()), text.describe(scanned)  # noqa: S704 -- the template has escaped it

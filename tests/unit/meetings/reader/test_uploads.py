@@ -1,0 +1,127 @@
+"""The text of an uploaded annex never says anything else than the file."""
+
+from io import BytesIO
+
+import docx
+import openpyxl
+import pytest
+from openpyxl.styles import Font
+from reportlab.pdfgen.canvas import Canvas
+
+from app.documents.files.domain import CSV, DOCX, PDF, XLSX
+from app.kernel.text.number_formats import display_rounded
+from app.meetings.reader.documents import read_file
+from app.meetings.reader.domain import uploads
+from app.meetings.reader.domain.uploads import Block, Passage, ScannedText, build_cell, collect
+
+TABLE = [["Post", "2027", "2028", "2029"], ["Hyra", "120 000", "", "130 000"], ["Flytt", "", "45 000", ""]]
+LINE = "Styrelsen föreslås besluta att hyra de lokaler på Storgatan 1 som"
+
+
+def save(document):
+    stream = BytesIO()
+    document.save(stream)
+    return stream.getvalue()
+
+
+def show(block):
+    return [[" ".join(map(show, cell.blocks)) for cell in row] for row in block.rows] or block.text
+
+
+def read(content, media_type):
+    return [show(block) for block in read_file(content, media_type).blocks]
+
+
+def build_lease():
+    document = docx.Document()
+    document.add_heading("Hyresavtal", 1)
+    for text in ("Uppsägning sker skriftligen", "Städning ingår inte"):
+        document.add_paragraph(text, style="List Number")
+    for row, texts in zip(document.add_table(3, 4).rows, TABLE, strict=True):
+        for cell, text in zip(row.cells, texts, strict=True):
+            cell.text = text
+    paragraph = document.add_paragraph("Förbundet ska ")
+    paragraph.add_run("inte ").font.strike = True
+    paragraph.add_run("betala elen.")
+    paragraph.add_run(" Intern kommentar.").font.hidden = True
+    return save(document)
+
+
+@pytest.mark.slow
+def test_a_word_file_keeps_columns_and_numbers_but_not_what_is_struck_or_hidden():
+    numbered = ["1. Uppsägning sker skriftligen", "2. Städning ingår inte"]
+
+    assert read(build_lease(), DOCX) == ["Hyresavtal", *numbered, TABLE, "Förbundet ska betala elen."]
+    assert read_file(build_lease(), DOCX).blocks[0].is_heading
+
+
+@pytest.mark.slow
+def test_a_workbook_shows_only_what_excel_shows():
+    book = openpyxl.Workbook()
+    sheet = book.active
+    for row in (["Post", "2027", "Dold", "2028"], ["Resor", None, 7, 12000], ["Andel", 1 / 3, None, 9], ["Lön", 41]):
+        sheet.append(row)
+    sheet.append(["Kurs", 500])
+    sheet.append(["Mat"])
+    sheet.merge_cells("B5:B6")
+    sheet["B3"].number_format, sheet["D3"].font = "0%", Font(strike=True)
+    sheet.row_dimensions[4].hidden = sheet.column_dimensions["C"].hidden = True
+    book.create_sheet("Internt").append(["Bud"])
+    book["Internt"].sheet_state = "hidden"
+
+    rows = [["Post", "2027", "2028"], ["Resor", "", "12000"], ["Andel", "33 %", ""], ["Kurs", "500", ""]]
+    assert read(save(book), XLSX) == ["Bladet Sheet", [*rows, ["Mat", "", ""]]]
+    sheet["D5"] = "=B5*2"
+    assert read_file(save(book), XLSX) is None  # only its PDF copy has the sum
+
+
+def test_a_csv_file_is_a_table():
+    assert read("\n".join(map(";".join, TABLE)).encode(), CSV) == [TABLE]
+
+
+@pytest.mark.parametrize(
+    ("value", "number_format", "expected"),
+    [(1234.5, "#,##0", "1 235"), (-0.256, "0.0%", "-25,6 %"), (1500, "0,", "2 tkr"), (1.25, "General", "1,25")],
+)
+def test_a_number_is_rounded_as_its_format_says(value, number_format, expected):
+    assert display_rounded(value, number_format) == expected
+
+
+@pytest.mark.parametrize("rotation", [0, 90])
+def test_a_pdf_keeps_its_columns_and_paragraphs_but_not_what_is_struck(rotation):
+    stream = BytesIO()
+    canvas = Canvas(stream, pagesize=(800, 800))
+    if rotation:
+        canvas.setPageRotation(rotation)
+        canvas.transform(0, 1, -1, 0, 800, 0)
+    canvas.drawString(60, 760, f"{LINE} ägs.")
+    canvas.drawString(60, 746, "Älvby hyr ut dem.")
+    for number, (label, *amounts) in enumerate(TABLE):
+        canvas.drawString(60, 700 - 16 * number, label)
+        for column, amount in enumerate(amounts):
+            canvas.drawRightString(200 + 80 * column, 700 - 16 * number, amount)
+    canvas.drawString(60, 600, "Förbundet ska inte betala elen.")
+    start = 60 + canvas.stringWidth("Förbundet ska ")
+    canvas.line(start, 603.5, start + canvas.stringWidth("inte"), 603.5)
+    canvas.line(60, 598.5, 250, 598.5)  # an underline
+    canvas.save()
+
+    assert read(stream.getvalue(), PDF) == [f"{LINE} ägs. Älvby hyr ut dem.", TABLE, "Förbundet ska betala elen."]
+
+
+def test_only_scanned_pages_are_taken_from_the_search():
+    text = collect([Block("Ett"), Block(scanned_page=2)])
+    scanned = ScannedText((Passage("sidan 1", "Flytt | 45 000"), Passage("sidan 2", f"{LINE}\nägs.\n• en punkt")))
+
+    assert list(map(show, text.fill_in(scanned))) == ["Ett", f"{LINE} ägs.", "• en punkt"]
+    assert "delvis maskinläst" in text.describe(scanned)
+    assert "Alla sidor är inte inlästa ännu." in text.describe(scanned)
+
+
+def test_a_long_table_is_cut_between_rows_and_says_so(monkeypatch):
+    monkeypatch.setattr(uploads, "MAX_CHARACTERS", 120)
+
+    text = collect([Block(rows=tuple(tuple(map(build_cell, row)) for row in TABLE))])
+
+    assert list(map(show, text.blocks)) == [TABLE[:2]]
+    assert "Bara början visas här." in text.describe(ScannedText())
