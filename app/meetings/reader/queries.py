@@ -124,7 +124,7 @@ class AnnexFile(NamedTuple):
     source_sha256: str | None
     pdf_sha256: str | None
     failure: str | None
-    secrecy: str | None  # as it is marked now, whatever the summons said
+    provision: str | None  # of secrecy, as it is marked now, whatever the summons said
 
     @property
     def copy(self) -> CopyRow | None:
@@ -137,7 +137,7 @@ def _select_annex_files(*, file_ids: Sequence[int]) -> Statement:
     secret = secrecy.select_provisions(FileVersion)
     return (
         select(FileVersion.id, Document.kind, cast(FileVersion.data, Text).label("data"), FileVersion.edited_by_hand)
-        .add_columns(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure, secret.c.provision.label("secrecy"))
+        .add_columns(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure, secret.c.provision)
         .join(Document, Document.id == FileVersion.document_id)
         .outerjoin(PdfCopy, PdfCopy.source_sha256 == FileVersion.sha256)
         .outerjoin(secret, secret.c.id == FileVersion.id)

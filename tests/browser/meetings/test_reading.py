@@ -299,8 +299,9 @@ def test_the_old_link_leads_to_the_copy_after_a_move(reader: Any, app: Any) -> N
         planning.edit_meeting(session, actor=None, meeting=meeting, version=meeting.version_id, **values)
         session.commit()
     # The worst order: the old copy is deleted after the new page's workers are registered, and before it is saved.
-    page.add_init_script("""const post = ServiceWorker.prototype.postMessage;
-        ServiceWorker.prototype.postMessage = function (data) { setTimeout(() => post.call(this, data), 2000); };
+    page.add_init_script("""const workers = window.ServiceWorker?.prototype ?? {};
+        const post = workers.postMessage;
+        workers.postMessage = function (data) { setTimeout(() => post.call(this, data), 2000); };
         const ask = fetch;
         window.fetch = async (url, options) => {
           if (String(url).endsWith("sparad-kopia")) await navigator.serviceWorker.ready.then(

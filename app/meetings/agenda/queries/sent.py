@@ -34,6 +34,9 @@ settled_between_meetings: Hook[[Session, Collection[str]], Mapping[str, str]] = 
 withdrawn_cases: Hook[[Session, Collection[str]], Mapping[str, bool]] = Hook()
 """Answers, for those of these case numbers that are applications, whether each has been withdrawn."""
 
+annex_text: Hook[[Meeting, AnnexRow], object] = Hook()
+"""The reader answers with the annex as it stands among the papers, with its text."""
+
 WITHDRAWN_SENTENCE = "Sökanden har återtagit ansökan."
 
 

@@ -16,13 +16,13 @@ from app.documents.files.services import read_content
 from app.documents.pdf import page_images
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http import web
 from app.meetings.agenda.domain.by_link import are_annexes_converted
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
+from app.meetings.agenda.queries.sent import annex_text
 
 _PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
 _PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
@@ -30,9 +30,6 @@ _MAX_PAGES, _MAX_CHARACTERS = 200, 200_000  # on one page; the rest is read in t
 _WAITING = "Bilagan är inte omvandlad till PDF ännu. Ladda om sidan om en stund."
 _NO_COPY = "Bilagan finns inte som PDF."
 _UNREADABLE_PDF = "Sidorna kan inte visas. Filen kan vara skadad eller skyddad med lösenord."
-
-annex_text: Hook[[Meeting, AnnexRow], object] = Hook()
-"""The reader answers with the annex as it stands among the papers, with its text."""
 
 
 def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str = "", **values: Any) -> str:

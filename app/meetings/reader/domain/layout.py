@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from app.meetings.reader.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
 
-_CELL_GAP = 0.75  # of a line's height; a space is a third of that
-_PARAGRAPH_GAP = 0.45
+_CELL_GAP = 1.0  # of a word's height; a space is a third of that
+_PARAGRAPH_GAP = 0.7
 _MAX_LINES_BETWEEN_ROWS = 4  # subheadings, and cells of several lines
 _FULL_LINE = 40  # characters
 _MARKER = re.compile(r"[^\w\s]|\d+(?:\.\d+)*[.)]|\d+(?:\.\d+)+|[a-z][.)]|att")
@@ -118,7 +118,7 @@ def _continues(before: Piece, line: Piece, margin: float) -> bool:
         return False
     gap = (line.top - before.bottom) / before.height
     if line.text[:1].islower():
-        return gap < 1 + _PARAGRAPH_GAP
+        return gap < 2 * _PARAGRAPH_GAP
     word_width = (line.right - line.left) * (len(line.text.partition(" ")[0]) + 2) / (len(line.text) or 1)
     return gap < _PARAGRAPH_GAP and before.right + word_width + 2 * before.height > margin
 

@@ -46,7 +46,7 @@ class ListedPaper(NamedTuple):
     version: str
     kind: str
     copied: bool  # it can be had as PDF too
-    secrecy: str
+    provision: str  # of secrecy
     document: Markup | None = None
     pages: page_images.PageSizes = ()
     obstacle: str = ""  # why it has no pages
@@ -84,7 +84,7 @@ def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *
             f"?v={annex.sha256[:12]}",
             annex.filename.rpartition(".")[2].upper(),
             pdf_sha256 not in {None, annex.sha256},
-            annex.secrecy or file.secrecy or "",
+            file.provision or "",
             _find_document(annex, file, level),
         )
         if not paper.document and annex.media_type not in IMAGES:
