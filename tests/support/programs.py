@@ -1,7 +1,8 @@
 """The other programs that tests drive. A test that needs one carries its marker.
 
 A test without such a marker runs with all of them hidden and may not skip, so a forgotten marker fails on every
-machine, and not only on one without the program.
+machine, and not only on one without the program. A repeat on PostgreSQL sees only that server's programs, so that it
+does what its twin on SQLite does.
 """
 
 from __future__ import annotations
@@ -40,6 +41,10 @@ def _get_plain_path() -> Path:
     return Path(os.environ[postgres.RUN_DIRECTORY]) / "bin"
 
 
+def _get_postgres_path() -> Path:
+    return _get_plain_path().with_name("postgres-bin")
+
+
 @pytest.hookimpl(tryfirst=True)  # before xdist starts its workers
 def pytest_sessionstart() -> None:
     """Fill a folder with links to everything on PATH except ``PROGRAMS``."""
@@ -53,6 +58,9 @@ def pytest_sessionstart() -> None:
     folder.mkdir()
     for name in programs.keys() - hidden:
         (folder / name).symlink_to(programs[name])
+    _get_postgres_path().mkdir()
+    for name in programs.keys() & PROGRAMS["postgres"]:
+        (_get_postgres_path() / name).symlink_to(programs[name])
 
 
 @pytest.hookimpl(wrapper=True)
@@ -61,6 +69,8 @@ def pytest_runtest_protocol(item: pytest.Item):
         if not required_markers(item):
             patch.setenv("PATH", str(_get_plain_path()))
             patch.setenv(postgres.PATH_ONLY, "1")
+        elif required_markers(item) == {"postgres"}:
+            patch.setenv("PATH", f"{_get_plain_path()}{os.pathsep}{_get_postgres_path()}")
         return (yield)
 
 

@@ -64,7 +64,7 @@ def _claim_and_send(session: Session, settings: Settings, mailer: Mailer, author
         message = outbox.claim_next(session)
         if message is None:
             return False
-        if pdfs.hold(session, message):
+        if not outbox.has_become_secret(session, message) and pdfs.hold(session, message):
             return True
         pdfs.choose_forms(session, message)
         if outbox.has_become_secret(session, message):

@@ -190,6 +190,16 @@ def test_a_mark_during_the_wait_stops_the_pdf(db_session, deliver, convert, regi
     assert mail.get_status(message).is_stopped
 
 
+def test_a_mark_stops_a_letter_without_waiting_for_its_pdf(db_session, deliver, registered):
+    letter, record = registered
+    message = queue(db_session, mail.to_attachment(letter))
+    record.confidentiality_provision, record.confidentiality_authority = "28 kap. 1 § OSL", "Förbundschefen"
+    record.confidentiality_marked_on = date(2017, 2, 15)
+
+    assert deliver() == []
+    assert mail.get_status(message).is_stopped
+
+
 @pytest.mark.slow
 def test_the_register_shows_the_pdf_and_a_login_gives_the_word_file_until_it_is_erased(
     db_session, deliver, convert, registered, office, world, as_user
