@@ -49,7 +49,7 @@ SHARED = {
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
         meetings/agenda/routes/annex_pages:_load_page_sizes meetings/agenda/routes/annex_pages:_render_page_image
-        meetings/reader/routes/file_texts:_read
+        meetings/reader/routes/file_texts:_read meetings/reader/routes/annexes:_prints_everything
     """,
     "keyed by the association's secret, or by a path in its settings": """
         association/accounts/routes/__init__:_get_cookie_serializer

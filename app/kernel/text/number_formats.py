@@ -14,6 +14,8 @@ _SECTION = re.compile(r'(?:"[^"]*"|\\.|[^;])+')
 _CONDITION = re.compile(r"\[[<>=]")
 _SCALING_COMMAS = re.compile(r"[0#?.](,+)(?![,0#?])")  # each one divides by a thousand
 _UNIT = re.compile(r"\b(?:[tkm]kr|mnkr|mdkr|[tkm]sek)\b", re.IGNORECASE)
+_TEXT = rf"(?:{_LITERAL.pattern}|[-+()% $€£])*"
+_PRINTED = re.compile(rf"(?P<before>{_TEXT})(?P<digits>(?i:general)|@|[#0?][#0?,]*(?:\.[0#?]+,*)?)?(?P<after>{_TEXT})")
 _UNIT_BY_COMMAS = ("", "tkr", "mkr", "mdkr")
 
 
@@ -55,18 +57,30 @@ def display_value(value: object, number_format: str) -> Displayed:
     return Displayed(f"{value:%H:%M}" if isinstance(value, time) else str(value))
 
 
-def display_rounded(value: float, number_format: str) -> str:
-    """Write a number for reading, with the format's decimals and groups of digits."""
-    form = _parse_format(number_format, negative=value < 0)
-    digits = re.search(r"[#0?][#0?, ]*(?:\.([0#?]*))?", form.codes)
-    if digits is None or re.search("e[+-]|/", form.codes) or re.fullmatch("00+", form.codes):
-        return " ".join(filter(None, _display_number(value, form)))
-    is_percentage = "%" in form.codes
-    number = Decimal(str(value)).scaleb(2 if is_percentage else -3 * form.commas)
-    with localcontext(rounding=ROUND_HALF_UP):
-        text = f"{number:{',' if '#' in digits[0] else ''}.{len(digits[1] or '')}f}"
-    unit = "%" if is_percentage else form.unit or _UNIT_BY_COMMAS[form.commas]
-    return f"{text.replace(',', ' ').replace('.', ',')} {unit}".strip()
+def display_rounded(value: float, number_format: str) -> str | None:
+    """Write a number as its format prints it; None for a format that is not understood."""
+    sections = _SECTION.findall(number_format) or ["General"]
+    index = 1 if value < 0 and sections[1:] else 2 if value == 0 and sections[2:] else 0
+    parts = _PRINTED.fullmatch(sections[index])
+    if parts is None or _CONDITION.search(number_format) or ";;" in number_format:
+        return None
+    before, digits, after = _print_literals(parts["before"]), parts["digits"] or "", _print_literals(parts["after"])
+    is_percentage = "%" in _LITERAL.sub("", sections[index])
+    number = abs(Decimal(str(value))).scaleb(2 * is_percentage - 3 * (len(digits) - len(digits.rstrip(","))))
+    whole, _, decimals = digits.rstrip(",").partition(".")
+    if digits.lower() in {"general", "@"}:
+        text = _write_decimal(f"{number:.9f}")
+    else:
+        with localcontext(rounding=ROUND_HALF_UP):
+            text = f"{number:{',' if ',' in whole else ''}.{len(decimals)}f}"
+        text = text.replace(",", " ").replace(".", ",").zfill(whole.count("0"))
+        text = text if "0" in digits or (digits and text.strip("0,")) else ""
+    return " ".join(f"{'-' if value < 0 and not index else ''}{before}{text}{after}".replace("%", " %").split())
+
+
+def _print_literals(codes: str) -> str:
+    """Keep quoted and escaped text and currencies; drop colours and padding."""
+    return re.sub(r'"([^"]*)"|\\(.)|\[\$([^\]-]*)[^\]]*\]|\[[^\]]*\]|[_*].', r"\1\2\3", codes)
 
 
 def _display_number(value: float, form: _Format) -> Displayed:

@@ -79,18 +79,22 @@ class Document:
 
 
 def read_document(
-    archive: zipfile.ZipFile, *, mark_pages: bool = False, prepare: Callable[[etree._Element], None] | None = None
+    archive: zipfile.ZipFile,
+    *,
+    mark_pages: bool = False,
+    mark_raised: bool = False,
+    prepare: Callable[[etree._Element], None] | None = None,
 ) -> Document | None:
     """Read a Word file's body, margins and notes; return None if it is not a Word file.
 
-    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began. ``prepare`` may change the
-    body's XML before it is read.
+    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began. With ``mark_raised``, raised
+    and lowered text is set apart, and notes have their numbers. ``prepare`` may change the body's XML first.
     """
     names = sorted(archive.namelist())
     main = next((name for name in names if re.fullmatch(r"word/document\d*\.xml", name)), None)
     if main is None:
         return None
-    reader, root = _Reader(archive), parse_part(archive, main)
+    reader, root = _Reader(archive, mark_raised=mark_raised), parse_part(archive, main)
     if prepare:
         prepare(root)
     _join_paragraphs(root)
@@ -183,6 +187,18 @@ def _read_run_child(element: etree._Element) -> str:
     return _SPECIAL_CHARS.get(str(element.tag), "")
 
 
+def _name_note(kind: str, number: str) -> str:
+    return f"{'not' if kind == 'footnote' else 'slutnot'} {number}"
+
+
+def set_apart(text: str, *, lowered: bool) -> str:
+    """Write raised or lowered text so that it cannot be taken for a part of the number beside it."""
+    if not (core := text.strip()):
+        return text
+    digits = str.maketrans("0123456789", "₀₁₂₃₄₅₆₇₈₉" if lowered else "⁰¹²³⁴⁵⁶⁷⁸⁹")
+    return text.replace(core, core.translate(digits) if core.isdigit() else f"[{core}]")
+
+
 def _is_placeholder(run: etree._Element) -> bool:
     control = next(run.iterancestors(f"{W}sdt"), None)
     return get_value(control, "sdtPr/showingPlcHdr") in {"1", "true", "on"}
@@ -191,7 +207,9 @@ def _is_placeholder(run: etree._Element) -> bool:
 class _Reader:
     """Goes through a document once, since every automatic number follows from those before it."""
 
-    def __init__(self, archive: zipfile.ZipFile) -> None:
+    def __init__(self, archive: zipfile.ZipFile, *, mark_raised: bool) -> None:
+        self._mark_raised = mark_raised
+        self._note_marks: dict[str, dict[str | None, str]] = {"footnote": {}, "endnote": {}}
         self._styles = Styles(parse_part(archive, "word/styles.xml"))
         self._numbering = Numbering(parse_part(archive, "word/numbering.xml"))
 
@@ -211,6 +229,24 @@ class _Reader:
             yield Cell(tuple(self.iter_blocks(cell, boxed=boxed)), column, span, continues)
             column += span
 
+    def _read_marked(self, run: etree._Element) -> str:
+        text = _read_run(run)
+        for kind, marks in self._note_marks.items():
+            reference = run.find(f"{W}{kind}Reference")
+            if reference is not None and not text:  # a text there is the author's own mark
+                mark = marks.setdefault(reference.get(f"{W}id"), str(len(marks) + 1))
+                return f"[{_name_note(kind, mark)}]"
+            if run.find(f"{W}{kind}Ref") is not None:
+                mark = next((marks.get(note.get(f"{W}id"), "") for note in run.iterancestors(f"{W}{kind}")), "")
+                return f"[{_name_note(kind, mark)}]{text}" if mark else text
+        for holder in (run, *self._styles.list_chain(get_value(run, "rPr/rStyle"))):
+            align, position = get_value(holder, "rPr/vertAlign"), get_value(holder, "rPr/position") or "0"
+            if align in {"superscript", "subscript"} or (position != "0" and text.strip().isdigit()):
+                return set_apart(text, lowered=align == "subscript" or position.startswith("-"))
+            if align:
+                break
+        return text
+
     def _iter_paragraph(self, paragraph: etree._Element, *, boxed: bool) -> Iterator[Block]:
         """Yield the paragraph, and then the contents of its text boxes."""
 
@@ -221,7 +257,7 @@ class _Reader:
         if not runs and is_on("vanish", paragraph.find(f"{W}pPr")):
             return  # with its mark hidden it takes neither a line nor a number
         pieces = [
-            (struck, "".join(map(_read_run, group)))
+            (struck, "".join(self._read_marked(run) if self._mark_raised else _read_run(run) for run in group))
             for struck, group in groupby(runs, lambda r: is_on("strike", r) or is_on("dstrike", r))
         ]
         holders = [paragraph, *self._styles.list_chain(get_value(paragraph, "pPr/pStyle"))]

@@ -112,6 +112,12 @@ def render_and_store(
     )
 
 
+def render_delivered(kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
+    """Return what the delivered template prints, without letterhead or mark, to compare another file with."""
+    docx, properties = read_delivered_template(kind), kind.properties(context, clock.now())
+    return render(docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture).content
+
+
 def list_omitted_texts(
     session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
 ) -> list[str]:
@@ -119,9 +125,8 @@ def list_omitted_texts(
     if read_custom_template(queries.get_current_stationery(session), kind) is None:
         return []
     properties = kind.properties(context, clock.now())
-    standard = render(read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary)
     custom = render_document(session, kind, context, properties, mark=marks.EXAMPLE)
-    return find_missing_texts(iter_texts(among), document=custom.content, reference=standard.content)
+    return find_missing_texts(iter_texts(among), document=custom.content, reference=render_delivered(kind, context))
 
 
 def is_field_omitted(session: Session, kind: DocumentKind, path: str) -> bool:

@@ -15,6 +15,7 @@ from app.kernel.text.swedish import capfirst, format_day
 
 UNKNOWN = "Okänt"
 _FAR = 10  # times the least deviation, so a twentieth of the budgeted costs
+_MUCH = 0.5  # of the opening equity
 _IN_DOUBT = "osäkert: bokföringen är sämre", "warning"
 
 
@@ -229,7 +230,11 @@ class Standing:
             if _is_negative(self.opening_equity):
                 verb = "förblev" if self.is_final else "förblir"
             return f"det egna kapitalet {verb} negativt ({amount})"
-        if comparison := self._compare_equity()[0]:
+        (comparison, mark), opening = self._compare_equity(), self.opening_equity
+        if opening is not None and abs(self.equity - opening) > abs(opening) * _MUCH:
+            change = f"{verb} {amount} ({format_whole_kronor(opening)} vid årets början)"
+            return f"det egna kapitalet {change}" + (f", vilket är {comparison}" if mark == "warning" else "")
+        if comparison:
             return f"det egna kapitalet {'låg' if self.is_final else 'ligger då'} {comparison}"
         return f"det egna kapitalet {verb} {amount}"
 

@@ -1,5 +1,7 @@
 """Reads an uploaded annex as a person sees it: tables keep their columns, and what is struck or hidden is left out."""
 
+import re
+from collections import Counter
 from collections.abc import Iterable, Iterator
 
 from app.documents.files import domain as files
@@ -12,6 +14,7 @@ from app.meetings.reader.documents.pdf import read_pdf
 from app.meetings.reader.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
 
 _MAX_XML_SIZE = 4 * 1024**2  # bytes, unpacked: somebody waits for the page
+_DURATION = re.compile(r"\[[hms]+\]|^m+:s", re.IGNORECASE)
 _UNREADABLE = "Filen är skadad eller låst med lösenord."
 
 
@@ -21,6 +24,18 @@ def read_file(content: bytes, media_type: str) -> FileText | None:
         return _read(content, media_type)
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
         return None if media_type in files.COPIED_TYPES else FileText(problem=_UNREADABLE)
+
+
+def has_all_words(content: bytes, *, of: bytes) -> bool:
+    """Say whether a Word file prints every word and number in the body of another, and as many times."""
+    return _count_words(of) <= _count_words(content)
+
+
+def _count_words(content: bytes) -> Counter[str]:
+    with open_archive(content) as archive:
+        document = word_reader.read_document(archive)
+    paragraphs = word_reader.iter_paragraphs(document.body if document else ())
+    return Counter(word for paragraph in paragraphs for word in re.findall(r"\w+", paragraph.text))
 
 
 def _read(content: bytes, media_type: str) -> FileText | None:
@@ -44,7 +59,7 @@ def _is_large(content: bytes) -> bool:
 
 def _read_word(content: bytes) -> FileText | None:
     with open_archive(content) as archive:
-        document = word_reader.read_document(archive)
+        document = word_reader.read_document(archive, mark_raised=True)
     return collect(_iter_document(document)) if document and document.body else None
 
 
@@ -106,6 +121,11 @@ def _iter_sheet_rows(sheet: FileSheet) -> Iterator[list[str]]:
 
 
 def _display(cell: SheetCell) -> str:
+    """Raise for a format that is not understood, so that the PDF copy is read instead."""
     if cell.hidden or cell.struck or set(cell.number_format) == {";"}:  # such a format shows nothing
         return ""
-    return display_rounded(cell.value, cell.number_format) if isinstance(cell.value, int | float) else cell.text.strip()
+    is_number = isinstance(cell.value, int | float) and not isinstance(cell.value, bool)
+    text = display_rounded(cell.value, cell.number_format) if is_number else cell.text.strip()
+    if text is None or (text and _DURATION.search(cell.number_format)):
+        raise ValueError(cell.number_format)
+    return text

@@ -1,8 +1,9 @@
 """The words of a PDF's pages, each with its place."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
+from itertools import groupby
 from typing import Any
 
 import pypdfium2
@@ -10,6 +11,7 @@ import pypdfium2
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_picture, is_scan
+from app.kernel.text.word_reader import set_apart
 from app.meetings.reader.domain.layout import Piece, iter_blocks
 from app.meetings.reader.domain.uploads import MAX_PAGES, Block, FileText, collect
 
@@ -25,7 +27,7 @@ def read_pdf(content: bytes) -> FileText:
     with suppress(PdfDamaged):
         content = flatten_pdf(content)  # form fields are shown, and hidden layers are not
     with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
-        return collect(_iter_pages(pdf), is_from_pdf=True, is_cut=len(pdf) > MAX_PAGES)
+        return collect(_iter_pages(pdf), is_cut=len(pdf) > MAX_PAGES)
 
 
 def _iter_pages(pdf: Any) -> Iterator[Block]:
@@ -40,7 +42,7 @@ def _iter_pages(pdf: Any) -> Iterator[Block]:
 
 
 def _iter_words(page: Any, text_page: Any) -> Iterator[Piece]:
-    """Yield the words within the page; one that is struck through has no text."""
+    """Yield the words within the page, in the file's own order, without the characters that are struck through."""
     rotation = page.get_rotation()
     sheet = _place(page.get_cropbox(), rotation)
     paths = page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_PATH], max_depth=1)
@@ -48,14 +50,32 @@ def _iter_words(page: Any, text_page: Any) -> Iterator[Piece]:
     rules = [shape for shape in shapes if shape.height < _MAX_RULE_HEIGHT]
     # One by one, since the page's text as a whole does not keep the characters' indexes.
     codes = (pypdfium2.raw.FPDFText_GetUnicode(text_page.raw, index) for index in range(text_page.count_chars()))
+    before = None
+
+    def locate(index: int, text: str = "") -> Piece:
+        return _place(text_page.get_charbox(index, loose=True), rotation)._replace(text=text)
+
     for match in _WORD.finditer("".join(map(chr, codes))):
-        first, last = (
-            _place(text_page.get_charbox(index, loose=True), rotation) for index in (match.start(), match.end() - 1)
+        first, last = locate(match.start()), locate(match.end() - 1)
+        word = max(first, last, key=lambda end: end.height)._replace(
+            left=first.left, right=max(first.right, last.right)
         )
-        text = match[0].translate(_PLAIN).encode("utf-16", "surrogatepass").decode("utf-16", "replace")
-        word = first._replace(text=text, right=max(first.right, last.right))
-        if word.height > 0 and word.overlaps(sheet) and sheet.top < word.middle < sheet.bottom:
-            yield word._replace(text="") if any(map(word.is_struck_by, rules)) else word
+        if not (word.height > 0 and word.overlaps(sheet) and sheet.top < word.middle < sheet.bottom):
+            continue
+        text = match[0]
+        crossing = [rule for rule in rules if word.top < rule.middle < word.bottom and word.overlaps(rule)]
+        if crossing or any(map(str.isdigit, text)):
+            if before and word.is_mark_after(before):
+                word = word._replace(top=before.top, bottom=before.bottom)
+            characters = [locate(index, character) for index, character in enumerate(text, match.start())]
+            text = _spell([each for each in characters if not any(map(each.is_struck_by, crossing))], word)
+        before = word
+        yield word._replace(text=text.translate(_PLAIN).encode("utf-16", "surrogatepass").decode("utf-16", "replace"))
+
+
+def _spell(characters: Sequence[Piece], word: Piece) -> str:
+    runs = ((shift, "".join(each.text for each in run)) for shift, run in groupby(characters, word.measure_shift))
+    return "".join(set_apart(text, lowered=shift > 0) if shift else text for shift, text in runs)
 
 
 def _place(box: Box, rotation: int) -> Piece:

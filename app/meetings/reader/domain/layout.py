@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import pairwise
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from app.meetings.reader.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
@@ -12,7 +12,8 @@ _PARAGRAPH_GAP = 0.7
 _MAX_LINES_BETWEEN_ROWS = 4  # subheadings, and cells of several lines
 _FULL_LINE = 40  # characters
 _MARKER = re.compile(r"[^\w\s]|\d+(?:\.\d+)*[.)]|\d+(?:\.\d+)+|[a-z][.)]|att")
-_UNCLEAR_TABLE = Block("Här står en tabell, som läses i filen.", is_remark=True)
+_SHORT_CELL = 30  # characters
+_IN_OWN_ORDER = Block("Sidan återges rad för rad. Vilken kolumn en uppgift står i syns bara i filen.", is_remark=True)
 
 
 class Piece(NamedTuple):
@@ -35,6 +36,15 @@ class Piece(NamedTuple):
     def overlaps(self, other: "Piece") -> bool:
         return self.left < other.right and other.left < self.right
 
+    def measure_shift(self, character: "Piece") -> int:
+        """Return -1 for a letter or digit that is raised above this word's line, 1 for a lowered one, or else 0."""
+        shift = character.middle - self.middle
+        return 0 if abs(shift) < self.height / 10 or not character.text.isalnum() else 1 if shift > 0 else -1
+
+    def is_mark_after(self, word: "Piece") -> bool:
+        is_beside = abs(self.left - word.right) < word.height / 2 and word.top < self.middle < word.bottom
+        return is_beside and self.height < 0.8 * word.height
+
     def is_struck_by(self, rule: "Piece") -> bool:
         covered = min(self.right, rule.right) - max(self.left, rule.left)
         return abs(rule.middle - self.middle) < self.height / 6 and covered > (self.right - self.left) / 2
@@ -43,10 +53,25 @@ class Piece(NamedTuple):
 Line = list[Piece]
 
 
-def iter_blocks(words: Iterable[Piece]) -> Iterator[Block]:
+def iter_blocks(source: Iterable[Piece]) -> Iterator[Block]:
+    """A page whose columns are not certain is given in the order of ``source``, which is the file's own."""
+    words = list(source)
+    margin = max((word.right for word in words), default=0)
+    lines = [_join_words(line) for line in _group_lines(sorted(words, key=lambda word: word.middle))]
+    blocks = list(_iter_placed(lines, margin))
+    is_staggered = any(b[0].top < a[0].bottom and not a[0].overlaps(b[0]) for a, b in pairwise(lines))
+    if is_staggered or _IN_OWN_ORDER in blocks:
+        blocks = [_IN_OWN_ORDER]
+        for has_gaps, group in groupby(map(_join_words, _group_lines(words)), lambda line: len(line) > 1):
+            if has_gaps:
+                blocks += (Block(" … ".join(piece.text for piece in line if piece.text)) for line in group)
+            else:
+                blocks += _iter_paragraphs([line[0] for line in group], margin)
+    return iter(blocks)
+
+
+def _iter_placed(lines: Sequence[Line], margin: float) -> Iterator[Block]:
     """Lines with gaps in them are the rows of a table, and so are a few lines between such lines."""
-    lines = [_join_words(line) for line in _group_lines(words)]
-    margin = max((line[-1].right for line in lines), default=0)
     tables: list[list[int]] = []
     for index in (index for index, line in enumerate(lines) if len(line) > 1):
         if tables and _is_same_table(lines[tables[-1][1] : index + 1]):
@@ -80,8 +105,8 @@ def _is_lone_cell(line: Line, above: Line) -> bool:
 
 def _group_lines(words: Iterable[Piece]) -> list[Line]:
     lines: list[Line] = []
-    for word in sorted(words, key=lambda word: word.middle):
-        if lines and word.middle - lines[-1][0].middle < min(word.height, lines[-1][0].height) / 2:
+    for word in words:
+        if lines and abs(word.middle - lines[-1][0].middle) < min(word.height, lines[-1][0].height) / 2:
             lines[-1].append(word)
         else:
             lines.append([word])
@@ -114,7 +139,7 @@ def _iter_paragraphs(lines: Sequence[Piece], margin: float) -> Iterator[Block]:
 
 def _continues(before: Piece, line: Piece, margin: float) -> bool:
     """A line that the margin has broken had no room for the next word."""
-    if is_list_item(line.text) or len(before.text) < _FULL_LINE:
+    if is_list_item(line.text) or len(before.text) < _FULL_LINE or line.top < before.top or not line.overlaps(before):
         return False
     gap = (line.top - before.bottom) / before.height
     if line.text[:1].islower():
@@ -124,7 +149,7 @@ def _continues(before: Piece, line: Piece, margin: float) -> bool:
 
 
 def _build_table(lines: Sequence[Line]) -> Block:
-    """The narrowest pieces that stand apart mark the columns, so that every cell stays under what it stood under."""
+    """The narrowest pieces that stand apart mark the columns, which are certain only for numbers under headings."""
     columns: list[Piece] = []
     for piece in sorted((piece for line in lines for piece in line), key=lambda piece: piece.right - piece.left):
         if not any(map(piece.overlaps, columns)):
@@ -137,8 +162,16 @@ def _build_table(lines: Sequence[Line]) -> Block:
         for piece in line:
             covered = [index for index, column in enumerate(columns) if piece.overlaps(column)]
             if not covered or covered[0] < position:
-                return _UNCLEAR_TABLE
+                return _IN_OWN_ORDER
             cells += [*[Cell()] * (covered[0] - position), build_cell(piece.text, len(covered))]
             position = covered[-1] + 1
         rows.append((*cells, *[Cell()] * (len(columns) - position)))
-    return Block(rows=tuple(rows))
+    head, *body = rows
+    if body:
+        has_headings = all(cell.blocks and cell.span == 1 for cell in head[1:])
+        is_certain = has_headings and all(
+            cell.span == 1 and (cell.is_number or not cell.blocks) for row in body for cell in row[1:]
+        )
+    else:
+        is_certain = all(len(piece.text) < _SHORT_CELL for piece in lines[0])
+    return Block(rows=tuple(rows)) if is_certain else _IN_OWN_ORDER

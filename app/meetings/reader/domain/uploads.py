@@ -67,7 +67,6 @@ class FileText:
     """What a file shows. ``problem`` says in Swedish why it has no text."""
 
     blocks: tuple[Block, ...] = ()
-    is_from_pdf: bool = False
     is_cut: bool = False
     has_scans: bool = False
     problem: str = ""
@@ -93,12 +92,10 @@ class FileText:
             partly = "delvis " if any(not (block.is_remark or block.scanned_page) for block in self.blocks) else ""
             origin = (
                 f"Texten är {partly}maskinläst från skannade sidor och kan ha fel. "
-                "Läs tabeller och överstrykningar på bilden av sidan."
+                "Det är sidorna som gäller, särskilt för tabeller och överstrykningar."
             )
-        elif self.is_from_pdf:
-            origin = "Texten är hämtad ur filen. Tabellerna är återskapade efter sidornas utseende."
         else:
-            origin = "Texten är hämtad ur filen."
+            origin = "Texten är maskinläst ur filen. Det är sidorna i filen som gäller."
         sentences = (
             origin,
             "Bilder, diagram och personnummer syns bara i filen.",
@@ -112,7 +109,7 @@ class FileText:
 NOT_READ_YET = "Bilagans text är inte inläst ännu."
 
 
-def collect(source: Iterable[Block], *, is_from_pdf: bool = False, is_cut: bool = False) -> FileText:
+def collect(source: Iterable[Block], *, is_cut: bool = False) -> FileText:
     """Take blocks up to the limit. A table is cut between two rows, and a paragraph between two lines."""
     blocks, left = [], MAX_CHARACTERS
     for block in source:
@@ -124,7 +121,7 @@ def collect(source: Iterable[Block], *, is_from_pdf: bool = False, is_cut: bool 
             break
         blocks.append(block)
         left -= block.size
-    return FileText(tuple(blocks), is_from_pdf, is_cut, any(block.scanned_page for block in blocks))
+    return FileText(tuple(blocks), is_cut, any(block.scanned_page for block in blocks))
 
 
 def _take_rows(rows: Sequence[tuple[Cell, ...]], left: int) -> Iterator[tuple[Cell, ...]]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import logging
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -16,8 +17,12 @@ from jinja2 import Template
 from markupsafe import Markup
 
 from app.documents.files import domain as files
+from app.documents.files.services.rendering import render_delivered
+from app.documents.kinds import KINDS
 from app.documents.pdf import page_images
+from app.documents.word import find_missing_texts, iter_texts
 from app.kernel.database import db
+from app.kernel.database.storage import get_storage
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.reader import queries
@@ -107,11 +112,29 @@ def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *
 
 
 def _find_document(annex: AnnexRow, file: queries.AnnexFile, level: int) -> Markup | None:
-    """Render a file that Klubba has written, from the data of that very version."""
+    """Render a file that Klubba has written, from the data of that very version, if the file prints all of it."""
     if file.data is None or file.edited_by_hand or annex.media_type != files.DOCX:
         return None  # an erased file is no longer a Word file
     template = current_app.jinja_env.get_template("meetings/reader/_document.html")
-    return _render_document(template, file.kind, file.data, annex.number, level)
+    document = _render_document(template, file.kind, file.data, annex.number, level)
+    with suppress(OSError):  # the file is gone, which its own link tells
+        return document if document and _prints_everything(annex.sha256, file.kind, file.data) else None
+    return None
+
+
+@lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)
+def _prints_everything(sha256: str, kind: str, data_json: str) -> bool:
+    """Compare the stored file with what the delivered template prints, which is what the partials show."""
+    from app.meetings.reader import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
+
+    content, data = get_storage().get(sha256), json.loads(data_json)
+    try:
+        reference = render_delivered(KINDS[kind], data)
+        missing = find_missing_texts(iter_texts(data), document=content, reference=reference)
+        return not missing and documents.has_all_words(content, of=reference)
+    except Exception:  # imported or early data may have any shape
+        log.exception("En bilaga av slaget %s visas ur filen.", kind)
+        return False
 
 
 @lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)

@@ -31,7 +31,8 @@ AGENDA = "/sammantraden/2017-09-22/dagordning"
 # Equity: 48 000 from 2016 and those 288 000, where a fifth of the contributions is 80 000.
 SENTENCE = (
     "År 2017 väntas ge ett överskott på 288 000 kr om inget mer beviljas, mot ett överskott på 88 000 kr i budgeten; "
-    "det egna kapitalet ligger då 256 000 kr över förbundets gräns, och 200 000 kr är kvar att fördela."
+    "det egna kapitalet blir då 336 000 kr (48 000 kr vid årets början), vilket är 256 000 kr över förbundets gräns, "
+    "och 200 000 kr är kvar att fördela."
 )
 
 

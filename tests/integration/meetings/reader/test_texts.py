@@ -5,6 +5,7 @@ from __future__ import annotations
 from io import BytesIO
 from itertools import pairwise
 
+import docx
 import pikepdf
 import pytest
 
@@ -25,7 +26,7 @@ from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers
 from tests.integration.site.search.test_files import run_worker
 from tests.support.page_lint import text_of
 from tests.unit.meetings.packets.test_joining import build_pdf
-from tests.unit.meetings.reader.test_uploads import TABLE, build_lease
+from tests.unit.meetings.reader.test_uploads import TABLE, build_lease, save
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
@@ -76,8 +77,24 @@ def test_every_kind_with_a_page_is_text_under_its_annex(db_session, world, meeti
         assert (levels[0], min(levels[1:], default=4)) == (3, 4), text_of(paper)[:80]
         assert all(level <= before + 1 for before, level in pairwise(levels))
         assert "inte inläst" not in text_of(paper)
+        assert "maskinläst" not in text_of(paper), text_of(paper)[:80]
         links = [link.get("href") for link in paper.find("details").iter("a")]
         assert [href for href in links if href.startswith("/")] == []
+
+
+@pytest.mark.slow
+def test_what_the_sent_file_does_not_print_is_not_shown(db_session, world, meeting, member, place):
+    """The file is as from a template of the office's own, which has since been removed."""
+    data = load_sample(BEREDNINGSUNDERLAG) | {"om": WORD}
+    document = docx.Document(BytesIO(files.render_document(db_session, BEREDNINGSUNDERLAG, data).content))
+    next(paragraph for paragraph in document.paragraphs if WORD in paragraph.text).text = "Kansliets egen rad."
+    names = {"kind": BEREDNINGSUNDERLAG.name, "title": "Underlag", "filename": "Underlag.docx", "media_type": DOCX}
+    file = files.store(db_session, actor=None, content=save(document), data=data, **names)
+    annexes.attach_stored_files(db_session, papers=[("Underlag", file.id, "")], **place)
+    make.send_summons(db_session, world, meeting)
+
+    for page in (member.get(PAGE), member.get(f"{DAY}/bilaga/1/las")):
+        assert (WORD in page.words, "Kansliets egen rad." in page.words) == (False, True)
 
 
 def test_a_member_reads_the_version_that_was_sent(db_session, world, meeting, member, office, attach):
@@ -185,7 +202,7 @@ def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, me
     make.send_summons(db_session, world, meeting)
 
     whole, broken = map(text_of, list_papers(member.get(PAGE)))
-    assert ("Texten är hämtad ur filen." in whole, WORD in whole) == (True, True)
+    assert ("maskinläst ur filen. Det är sidorna i filen som gäller." in whole, WORD in whole) == (True, True)
     assert "ingen text som kan visas här. Filen är skadad" in broken
 
 

@@ -94,6 +94,12 @@ def test_the_forecast_never_reassures_against_the_books(team, opening, start, ma
     assert standing.caveat.startswith("Prognosen räknar med")
 
 
+def test_equity_that_falls_much_is_given_in_kronor():
+    year = build_year({FEES: {"budget": 1_000_000}, TEAM: {"budget": 1_130_000}}, None)
+
+    assert plain(build_standing(year, 150_000).sentence).endswith("blir då 20 000 kr (150 000 kr vid årets början).")
+
+
 def test_late_income_and_early_own_costs_are_deviations():
     assert [
         plain(one.text).partition(" är ")[2] for one in Pace(build_even_year(300_000, 600_000, 95_000), {}).deviations
@@ -154,7 +160,12 @@ def test_its_bars_and_deviations():
 
 @pytest.mark.parametrize(
     ("opening", "equity"),
-    [(100_000, "låg inom förbundets gräns"), (100_001, "låg 1 kr över förbundets gräns"), (None, "är okänt")],
+    [
+        (100_000, "blev 200 000 kr (100 000 kr vid årets början)"),
+        (100_001, "blev 200 001 kr (100 001 kr vid årets början), vilket är 1 kr över förbundets gräns"),
+        (200_000, "låg 100 000 kr över förbundets gräns"),
+        (None, "är okänt"),
+    ],
 )
 def test_a_good_year_that_is_over(opening, equity):
     rows = {FEES: {"budget": 1_000_000, "booked": 1_000_000}, TEAM: {"budget": 950_000}, POOL: {"booked": 900_000}}

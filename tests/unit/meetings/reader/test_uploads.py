@@ -1,10 +1,15 @@
 """The text of an uploaded annex never says anything else than the file."""
 
+from datetime import timedelta
 from io import BytesIO
 
 import docx
 import openpyxl
 import pytest
+from docx.opc.packuri import PackURI
+from docx.opc.part import Part
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls
 from openpyxl.styles import Font
 from reportlab.pdfgen.canvas import Canvas
 
@@ -81,7 +86,18 @@ def test_a_csv_file_is_a_table():
 
 @pytest.mark.parametrize(
     ("value", "number_format", "expected"),
-    [(1234.5, "#,##0", "1 235"), (-0.256, "0.0%", "-25,6 %"), (1500, "0,", "2 tkr"), (1.25, "General", "1,25")],
+    [
+        (1234.5, "#,##0", "1 235"),
+        (-0.256, "0.0%", "-25,6 %"),
+        (1500, '0," tkr"', "2 tkr"),
+        (1.25, "General", "1,25"),
+        (900, "#,##0 [$€-1]", "900 €"),
+        (-4000, "#,##0;(#,##0)", "(4 000)"),
+        (-7000, "#,##0;[Red]#,##0", "7 000"),
+        (42, "0000", "0042"),
+        (0, r'_-* #,##0\ "kr"_-;\-* #,##0\ "kr"_-;_-* "-"\ "kr"_-;_-@_-', "- kr"),
+        (0.75, "# ?/?", None),
+    ],
 )
 def test_a_number_is_rounded_as_its_format_says(value, number_format, expected):
     assert display_rounded(value, number_format) == expected
@@ -107,6 +123,64 @@ def test_a_pdf_keeps_its_columns_and_paragraphs_but_not_what_is_struck(rotation)
     canvas.save()
 
     assert read(stream.getvalue(), PDF) == [f"{LINE} ägs. Älvby hyr ut dem.", TABLE, "Förbundet ska betala elen."]
+
+
+@pytest.mark.slow
+def test_a_duration_is_left_to_the_pdf_copy():
+    book = openpyxl.Workbook()
+    book.active.append(["Tid", timedelta(hours=37, minutes=30)])
+    book.active["B1"].number_format = "[h]:mm"
+
+    assert read_file(save(book), XLSX) is None
+
+
+@pytest.mark.slow
+def test_word_keeps_raised_digits_apart_and_numbers_its_notes():
+    document, names = docx.Document(), nsdecls("w")
+    paragraph = document.add_paragraph("Avgift 1 200")
+    paragraph.add_run("3").font.superscript = True
+    paragraph.add_run(" kr för 250")._r.addnext(parse_xml(f'<w:r {names}><w:footnoteReference w:id="7"/></w:r>'))
+    note = '<w:footnote w:id="7"><w:p><w:r><w:footnoteRef/></w:r><w:r><w:t> Bara 2027.</w:t></w:r></w:p></w:footnote>'
+    notes = f"<w:footnotes {names}>{note}</w:footnotes>".encode()
+    document.part.relate_to(Part(PackURI("/word/footnotes.xml"), "application/xml", notes), "footnotes")
+
+    assert read(save(document), DOCX) == ["Avgift 1 200³ kr för 250[not 1]", "Fotnoter", "[not 1] Bara 2027."]
+
+
+def draw(*texts):
+    """Return a canvas with each (x, y, text) on it."""
+    canvas = Canvas(BytesIO())
+    for text in texts:
+        canvas.drawString(*text)
+    return canvas
+
+
+def test_a_pdf_is_struck_and_raised_by_the_character():
+    canvas = draw((60, 700, "90 00075 000 kr"), (60, 600, "250"))
+    canvas.line(60, 703.5, 60 + canvas.stringWidth("90 000"), 703.5)
+    canvas.setFontSize(7)
+    canvas.drawString(80, 604, "1")
+
+    assert read(canvas.getpdfdata(), PDF) == ["75 000 kr", "250¹"]
+
+
+@pytest.mark.parametrize(
+    ("texts", "lines"),
+    [
+        (
+            [(60, 700, "Bevilja"), (60, 686, "Gröna vägen."), (300, 700, "Avslå"), (300, 686, "Blå dörren.")],
+            ["Bevilja", "Gröna vägen.", "Avslå", "Blå dörren."],
+        ),
+        (
+            [(60, 700, "Post"), (160, 700, "2027"), (260, 700, "2028"), (60, 686, "Lön"), (210, 686, "480 000")],
+            ["Post … 2027 … 2028", "Lön … 480 000"],
+        ),
+    ],
+)
+def test_uncertain_columns_are_given_in_the_pdfs_own_order_and_say_so(texts, lines):
+    remark, *rest = read(draw(*texts).getpdfdata(), PDF)
+
+    assert ("rad för rad" in remark, rest) == (True, lines)
 
 
 def test_only_scanned_pages_are_taken_from_the_search():
