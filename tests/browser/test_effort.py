@@ -375,6 +375,7 @@ def announce_and_send(director):
     director.link("Jag har sparat koderna", "Efter mötet")
     director.press("Varje kvartal i efterskott", "Efter mötet")
     director.press("Det stämmer", "Efter mötet")
+    director.press("Villkoren stämmer", "Efter mötet")
     director.press("Läs beslutsmeddelandet", "Efter mötet")
     director.expect_text(re.compile(r"med högst 500\s000\skr"))
     director.choose("Anslaget är uppsatt")

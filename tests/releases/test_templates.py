@@ -83,7 +83,7 @@ def test_only_the_restyled_template_is_imported(shared_app, home: Path, checkout
     assert (first.exit_code, second.exit_code) == (0, 0)
     assert read_folder(home) == {"protokoll.docx": restyled}
     assert services.read_active_template({}, PROTOKOLL) == restyled
-    assert parse_warnings(first.stdout) == {"protokoll": ["franvarande"]}
+    assert parse_warnings(first.stdout) == {"protokoll": ["franvarande", "paragrafer.sekretess"]}
 
 
 @pytest.mark.parametrize("release", [1, 2])
@@ -125,7 +125,8 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
 
 
 SUMMONED = ("ledamoter", "ersattare", "ovriga", "for_kannedom")
-SUMMONS_FIELDS = {"kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED)]}
+SUMMONS_FIELDS = {"kallelse": ["forhinder", *(f"{group}.organisation" for group in SUMMONED), "arenden.sekretess"]}
+SECRECY_FIELDS = {name: ["paragrafer.sekretess"] for name in ("protokoll", "protokollsutdrag", "omedelbar_justering")}
 AGREEMENT_OPENING = ["forbund.orgnr", "forbund.postadress", "kontakter", "atagande"]
 AGREEMENT_CLAUSES = ["allmanna_villkor", "utbetalningsvillkor", "bilaga"]
 PREPARATION_FIELDS = {
@@ -147,8 +148,9 @@ PREPARATION_FIELDS = {
     [
         (
             1,
-            {
-                "protokoll": ["franvarande"],
+            SECRECY_FIELDS
+            | {
+                "protokoll": ["franvarande", "paragrafer.sekretess"],
                 "publicerat_protokoll": ["franvarande"],
                 "beslutsmeddelande": ["mottagare.kontaktperson", "andring"],
                 "overenskommelse": [*AGREEMENT_OPENING, "andring", *AGREEMENT_CLAUSES],
@@ -158,7 +160,8 @@ PREPARATION_FIELDS = {
         ),
         (
             2,
-            {
+            SECRECY_FIELDS
+            | {
                 "beslutsmeddelande": ["mottagare.kontaktperson"],
                 "overenskommelse": [*AGREEMENT_OPENING, *AGREEMENT_CLAUSES],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],

@@ -191,10 +191,12 @@ def _mark_not_needed(session: Session, actor: Actor | None, meeting: Meeting, pi
 def _get_or_create_extract(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Extract]:
-    """Return the extract of these §§: the one that was made before, unless a § has been corrected since."""
+    """Return the extract of these §§: the one that was made before, unless a § is corrected or marked since."""
     version, context = minutes_services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     existing = queries.find_extract(session, version_id=version.id, paragraphs=str(context["paragrafspann"]))
-    if existing is not None and _list_corrections(existing) == context["rattelser"]:
+    printed = (existing.file_version.data or {}) if existing else {}
+    is_marked_alike = printed.get("sekretess") == context.get("sekretess")
+    if existing is not None and is_marked_alike and _list_corrections(existing) == context["rattelser"]:
         return version, existing
     extract = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     session.flush()

@@ -14,6 +14,7 @@ OMEDELBAR_JUSTERING = DocumentKind(
     about=Metadata(keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"),
     fields={
         **meetings.MINUTES_FIELDS,
+        **meetings.SECRECY_FIELDS,
         "inledning": expected("”§ 62 justeras omedelbart och för sig …”"),
         "beslutsforhet": expected("Beslutsförhet vid paragrafen: ”7 av 8, beslutsför”."),
         "javiga": people("De som var jäviga vid paragrafen."),
@@ -30,7 +31,7 @@ OMEDELBAR_JUSTERING = DocumentKind(
     ),
     styles=meetings.PROTOKOLL.styles,
     signed_footer=True,
-    restating=("kontrollsumma", *meetings.RESTATED_ATTENDANCE),
+    restating=("kontrollsumma", "sekretess", *meetings.RESTATED_ATTENDANCE),
     complete=complete_minutes,
 )
 

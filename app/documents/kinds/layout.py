@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from app.documents.word.vocabulary import Value, as_items, as_text
+from app.kernel.text.swedish import join_words
 
 _ATTENDANCE = {
     "beslutande": "Beslutande",
@@ -40,9 +41,19 @@ def complete_minutes(context: Mapping[str, Value]) -> Mapping[str, Value]:
     return {
         **context,
         **lists,
+        **_mark_secret_paragraphs(context),
         "manga_paragrafer": len(as_items(context.get("paragrafer"))) >= _MANY_PARAGRAPHS,
         "kort_forsattsblad": lines <= _LINES_ON_COVER,
     }
+
+
+def _mark_secret_paragraphs(context: Mapping[str, Value]) -> Mapping[str, Value]:
+    """Give each secret § its ground. The marks are stored beside the §§, whose data is compared and published."""
+    grounds = {as_text(mark.get("nummer")): mark.get("grund") for mark in as_items(context.get("sekretess"))}
+    if not grounds:
+        return {}
+    rows = as_items(context.get("paragrafer"))
+    return {"paragrafer": [{"sekretess": grounds.get(as_text(row.get("nummer"))), **row} for row in rows]}
 
 
 def complete_summons(context: Mapping[str, Value]) -> Mapping[str, Value]:
@@ -53,7 +64,13 @@ def complete_summons(context: Mapping[str, Value]) -> Mapping[str, Value]:
         for block in (*as_items(item.get("bakgrund")), *as_items(item.get("punkter")), *as_items(item.get("att")))
     )
     length = sum(len(as_text(text)) for block in blocks for text in block.values())
-    return {**context, **_label_first(context, _SUMMONED), "langa_arenden": length > _LONG_AGENDA}
+    secret = join_words(as_text(item.get("nr")) for item in as_items(context.get("arenden")) if item.get("sekretess"))
+    return {
+        **context,
+        **_label_first(context, _SUMMONED),
+        "langa_arenden": length > _LONG_AGENDA,
+        "sekretess": secret and f"Ärende {secret}",
+    }
 
 
 def _label_first(context: Mapping[str, Value], labels: Mapping[str, str]) -> dict[str, list[dict[str, Value]]]:

@@ -16,6 +16,7 @@ ANNEXES = Rows(
     },
 )
 
+_GROUND = optional("Grunden för en sekretessmarkering: lagrummet eller ”stängda dörrar”.")
 _LABELLED: Mapping[str, Entry] = {"etikett": optional("Listans namn på den första raden, annars tomt.")}
 _LISTED: Mapping[str, Entry] = {
     **_LABELLED,
@@ -67,6 +68,15 @@ PARAGRAPHS = Rows(
     },
     Empty.GAP,
 )
+
+# Not among MINUTES_FIELDS, since published minutes have their own words for what is masked.
+SECRECY_FIELDS: Mapping[str, Entry] = {
+    "sekretess": Rows(
+        "De paragrafer som var sekretessmarkerade när dokumentet skapades.",
+        {"nummer": expected("”§ 62”."), "grund": expected("Grunden för markeringen.")},
+    ),
+    "paragrafer": Rows(PARAGRAPHS.help, {**PARAGRAPHS.entries, "sekretess": _GROUND}, Empty.GAP),
+}
 
 SIGNED_FILE = optional("Vilken låst version som har undertecknats, och om ett papper har jämförts med den.")
 
@@ -148,6 +158,7 @@ KALLELSE = DocumentKind(
         ),
         "sammankallande": expected("Den som kallar: ”Karin Åström, ordförande”."),
         "forhinder": optional("Hur den som inte kan komma anmäler det."),
+        "sekretess": optional("De sekretessmarkerade ärendena: ”Ärende 6 och 9”."),
         "ledamoter": people("Ledamöter som kallas.", Empty.GAP, _LABELLED),
         "ersattare": people("Ersättare som kallas.", more=_LABELLED),
         "ovriga": people("Övriga som kallas.", more=_LABELLED),
@@ -159,6 +170,7 @@ KALLELSE = DocumentKind(
                 "nr": expected("”6” eller ”6 a”, utan punkt."),
                 "rubrik": expected("Ärendets rubrik."),
                 "dnr": optional("Ärendets diarienummer."),
+                "sekretess": _GROUND,
                 "andrad": optional("”Nytt” eller ”Ändrat” i en reviderad kallelse."),
                 "tid": optional("”ca kl. 10.15”, när ärendets längd är planerad."),
                 "val": optional("”Väljs: två ersättare, för 2017” i ett val."),
@@ -185,7 +197,7 @@ KALLELSE = DocumentKind(
         "arenden.rubrik",
         "arenden.att.text",
     ),
-    restating=("ledamoter.etikett", "ersattare.etikett", "ovriga.etikett", "for_kannedom.etikett"),
+    restating=("sekretess", "ledamoter.etikett", "ersattare.etikett", "ovriga.etikett", "for_kannedom.etikett"),
     complete=complete_summons,
 )
 
@@ -195,6 +207,7 @@ PROTOKOLL = DocumentKind(
     about=Metadata(keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"),
     fields={
         **MINUTES_FIELDS,
+        **SECRECY_FIELDS,
         "franvarande": ABSENT,
         "kontrollsumma": SIGNED_FILE,
         "justeringens_plats_och_tid": optional("Var och när justeringen äger rum, om det är sagt."),
@@ -204,7 +217,7 @@ PROTOKOLL = DocumentKind(
     required=(*MINUTES_REQUIRED, "signatarer.namn", "underskrifter.namn", "anslag.forvaras"),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
-    restating=("kontrollsumma", *RESTATED_ATTENDANCE),
+    restating=("kontrollsumma", "sekretess", *RESTATED_ATTENDANCE),
     complete=complete_minutes,
 )
 
@@ -214,6 +227,7 @@ PROTOKOLLSUTDRAG = DocumentKind(
     about=Metadata(keywords=("protokollsutdrag",), title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}"),
     fields={
         **MINUTES_FIELDS,
+        **SECRECY_FIELDS,
         "justerat": handwritten("”Protokollet är justerat 2016-11-28.”"),
         "rattelser": lines("Rättelser av paragraferna, en mening per rad."),
         "anslaget": optional("”Justeringen har tillkännagetts på förbundets anslagstavla 2016-11-29.”"),
@@ -230,7 +244,7 @@ PROTOKOLLSUTDRAG = DocumentKind(
     required=(*MINUTES_REQUIRED, "signatarer.namn", "bestyrkande.text"),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
-    restating=RESTATED_ATTENDANCE,
+    restating=("sekretess", *RESTATED_ATTENDANCE),
     complete=complete_minutes,
 )
 

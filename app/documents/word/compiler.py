@@ -36,6 +36,7 @@ _NUMBERING = re.compile(
 )
 # The word "att" that a template has typed before a field, when that field prints Villkor or Skäl.
 _TYPED_ATT = re.compile(rf"(?<=>) *[Aa]tt((?:\s|<[^>]*>)*)(?={CONDITION_LABEL}|{REASONS_LABEL})")
+_LABEL_RUN = re.compile(rf"<w:r>({vocabulary.TEXT_TAG})({CONDITION_LABEL}|{REASONS_LABEL})")
 
 
 Step = Callable[[RenderState], None]
@@ -182,10 +183,17 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
         is_label = is_labelled(state.line or "")
         if is_plain and (is_label or list_grouped_conditions(text)):
             kind = vocabulary.UNMARKED_LIST if is_label else vocabulary.BULLET_LIST
-            state.out[start:] = [_replace_list_mark("".join(state.out[start:]), state, kind)]
+            xml = _replace_list_mark("".join(state.out[start:]), state, kind)
+            state.out[start:] = [_stress_label(xml) if is_label else xml]
     state.line = None
     if exhibit:
         state.out.append(exhibits.exhibit_xml(exhibit, state))
+
+
+def _stress_label(paragraph: str) -> str:
+    """Set Villkor or Skäl in bold and apart from what is above, unless the template has formatted it by hand."""
+    spaced = paragraph.replace("</w:numPr></w:pPr>", '</w:numPr><w:spacing w:before="120"/></w:pPr>', 1)
+    return _LABEL_RUN.sub(r"<w:r><w:rPr><w:b/></w:rPr>\1\2</w:t></w:r><w:r>\1", spaced, count=1)
 
 
 def _replace_list_mark(paragraph: str, state: RenderState, kind: int) -> str:

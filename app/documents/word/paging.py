@@ -1,7 +1,8 @@
 """Break the pages of minutes so that each page shows its §.
 
-A § that surely fits on a page is kept together, so no page begins in the middle of it. Any other
-gets a section of its own, with its number in the header. A STYLEREF field would need no page
+Every § lies in a section whose header names it, so no estimate can leave a page without a number.
+A long § has a section of its own. Short ones share one, and each is kept together, which a word
+processor takes as a wish. A STYLEREF field would need no page
 breaks, but LibreOffice 7.4 does not compute it, and Word takes the § that begins on the page.
 
 This applies to a template that has the style ``RUNNING_HEAD``.
@@ -16,7 +17,7 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
 from app.documents.word import ooxml, text_width
-from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles, as_text, escape
+from app.documents.word.vocabulary import TEXT_TAG, RenderState, TemplateStyles, Value, as_text, escape
 
 RUNNING_HEAD = "Paragraf i sidhuvud"
 
@@ -46,6 +47,7 @@ class RunningHead(NamedTuple):
 class _Paragraph(NamedTuple):
     number: str
     xml: str
+    serial: Value
 
 
 def break_pages(state: RenderState) -> dict[str, RunningHead]:
@@ -79,7 +81,7 @@ def _divide(state: RenderState) -> tuple[str, list[_Paragraph], str] | None:
     if not spans:
         return None
     before, after = "".join(state.out[: spans[0][0]]), "".join(state.out[spans[-1][1] :])
-    paragraphs = [_Paragraph(as_text(item.get("nummer")), xml) for _, _, xml, item in spans]
+    paragraphs = [_Paragraph(as_text(item.get("nummer")), xml, item.get("tal")) for _, _, xml, item in spans]
     is_one_run = sum(end - start for start, end, _, _ in spans) == spans[-1][1] - spans[0][0]
     is_enclosed = any(before.count(f"<w:{tag}>") > before.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
     if not is_one_run or is_enclosed or (paragraphs[0].xml + after).count("</w:sectPr>") != 1:
@@ -88,23 +90,42 @@ def _divide(state: RenderState) -> tuple[str, list[_Paragraph], str] | None:
 
 
 def _group(before: str, paragraphs: Sequence[_Paragraph], look: TemplateStyles, room: float) -> list[tuple[str, str]]:
-    """Return each section's § number, or "" if it has several, and its XML."""
-    is_long = [len(paragraphs) == 1 or not _fits(paragraph.xml, look, room) for paragraph in paragraphs]
-    # Without a front page of its own, as in an extract, a long first § begins right below the attendance.
-    shares_section = is_long[0] and (len(paragraphs) == 1 or _PAGE_BREAK not in before)
-    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0] or (is_long[0] and not shares_section):
-        before = _drop_page_break(before)
-    sections: list[tuple[str, list[str]]] = [("", [before])]
-    for paragraph, has_own_section in zip(paragraphs, is_long, strict=True):
-        if shares_section and paragraph is paragraphs[0]:
-            sections = [(paragraph.number, [before, paragraph.xml])]
-        elif has_own_section:
-            sections.append((paragraph.number, [paragraph.xml]))
-        elif sections[-1][0]:
-            sections.append(("", [_keep_together(paragraph.xml)]))
-        else:
-            sections[-1][1].append(_keep_together(paragraph.xml))
-    return [(number, "".join(pieces)) for number, pieces in sections]
+    """Return each section's § numbers, or "" for a front page, and its XML."""
+    runs: list[tuple[bool, list[_Paragraph]]] = []
+    for paragraph in paragraphs:
+        is_long = len(paragraphs) == 1 or not _fits(paragraph.xml, look, room)
+        if is_long or not runs or runs[-1][0]:
+            runs.append((is_long, []))
+        runs[-1][1].append(paragraph if is_long else paragraph._replace(xml=_keep_together(paragraph.xml)))
+    sections = [(_name_run(run), "".join(paragraph.xml for paragraph in run)) for _, run in runs]
+    front, opening = _split_front(before)
+    if _PAGE_BREAK in paragraphs[0].xml.partition("</w:p>")[0]:
+        front, opening = front + opening, ""
+    sections[0] = (sections[0][0], opening + sections[0][1])
+    return [("", front), *sections] if front else sections
+
+
+def _name_run(run: Sequence[_Paragraph]) -> str:
+    """Return "§ 5" or "§§ 5–9", or each number if an extract leaves some out."""
+    first, last = run[0], run[-1]
+    has_gap = isinstance(first.serial, int) and last.serial != first.serial + len(run) - 1
+    if first is last or has_gap:
+        return ", ".join(paragraph.number for paragraph in run)
+    return f"{first.number.replace('§', '§§', 1)}–{last.number.removeprefix('§').strip()}"
+
+
+def _split_front(xml: str) -> tuple[str, str]:
+    """Divide what stands before the §§ at its last paragraph that is only a page break, which a section replaces.
+
+    Without one, as in an extract, there is no front page, and the first § begins right below the attendance.
+    """
+    head, page_break, tail = xml.rpartition(_PAGE_BREAK)
+    rest_of_paragraph, _, opening = tail.partition("</w:p>")
+    front = head.rpartition("<w:p>")[0]
+    is_enclosed = any(front.count(f"<w:{tag}>") > front.count(f"</w:{tag}>") for tag in ("tbl", "p", "sdt"))
+    if not page_break or not front.endswith(("</w:p>", "</w:tbl>")) or is_enclosed or "<w:r>" in rest_of_paragraph:
+        return "", xml
+    return front, opening
 
 
 def _measure_page(section: str) -> int:
@@ -142,12 +163,6 @@ def _add_properties(xml: str, properties: str) -> str:
         elif not paragraph.startswith("<w:pPr/>"):
             paragraphs[index] = f"<w:pPr>{properties}</w:pPr>{paragraph}"
     return "<w:p>".join([first, *paragraphs])
-
-
-def _drop_page_break(xml: str) -> str:
-    """Remove a last paragraph that is only a page break, since a second break would leave a page empty."""
-    head, _, last = xml.rpartition("<w:p>")
-    return head if _PAGE_BREAK in last and "<w:r>" not in last else xml
 
 
 def _end_section(xml: str, properties: str) -> str:

@@ -55,7 +55,7 @@ def build_agreement_context(session: Session, application: Application, terms: d
     return facts | {
         "kontakter": _build_contacts(session, application, facts["forbund"]),
         "atagande": undertaking.blocks,
-        "allmanna_villkor": {} if is_cancellation else _build_general_clauses(get_charter(session)),
+        "allmanna_villkor": {} if is_cancellation else build_general_clauses(get_charter(session)),
         "bilaga": _describe_annex(session, application),
     }
 
@@ -76,17 +76,27 @@ def _format_contact(name: str, title: str, email: str, telephone: str) -> str:
     return "\n".join(filter(None, (", ".join(filter(None, (name, title))), email, telephone)))
 
 
-def _build_general_clauses(charter: Charter) -> dict[str, str]:
+def build_general_clauses(charter: Charter) -> dict[str, str]:
     return {
         "ansvar": charter.clauses_duties,
         "redovisning": charter.clauses_reporting,
         "utbetalning": charter.clauses_payment,
         "insyn": charter.clauses_audit,
-        "andring": charter.clauses_changes,
+        "andring": charter.clauses_changes and f"{charter.clauses_changes}\n{_describe_moves(charter.move_percent)}",
         "aterbetalning": charter.clauses_repayment,
         "avslut": charter.clauses_ending,
         "giltighet": charter.clauses_validity,
     }
+
+
+def _describe_moves(percent: int) -> str:
+    """Word rule MOVE from its setting, so that the two cannot differ."""
+    if not percent:
+        return "Att flytta medel mellan kostnader kräver en ansökan."
+    return (
+        f"Förbundets kansli kan medge att sammanlagt högst {percent} procent av ett års belopp flyttas mellan "
+        "kostnader under samma år. Större omfördelningar kräver en ansökan."
+    )
 
 
 def _describe_annex(session: Session, application: Application) -> str:

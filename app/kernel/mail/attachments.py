@@ -55,8 +55,8 @@ def with_form(attachment: Attachment, form: Form, pdf_sha256: str = "") -> Attac
 
 
 def leave_open(attachment: Attachment) -> Attachment:
-    """Have a Word file's form chosen when it is sent, unless it has one."""
-    is_open = attachment["media_type"] == _DOCX and "form" not in attachment
+    """Have a Word file's form chosen when it is sent, unless it has one. A PDF that failed is tried again."""
+    is_open = attachment["media_type"] == _DOCX and attachment.get("form", Form.FAILED) == Form.FAILED
     return with_form(attachment, Form.UNDECIDED) if is_open else attachment
 
 

@@ -283,6 +283,7 @@ def resend(message: OutboxMessage, approval: secrecy.Approval | None = None) -> 
     if approval:
         message.clearance = Clearance.APPROVED
     message.attempts, message.last_error, message.failed_at = 0, None, None
+    message.attachments = [leave_open(each) if "form" in each else each for each in message.attachments]
     message.next_try_at = clock.now()
 
 

@@ -30,7 +30,7 @@ offers: Hook[[Session, str], PdfOffer] = Hook()
 """The one subscriber answers for the file with this SHA-256. It writes nothing."""
 
 pdf_wanted: Hook[[Session, str], None] = Hook()
-"""Called with the SHA-256 of a file whose PDF an e-mail begins to wait for."""
+"""Called with the SHA-256 of a file whose PDF an e-mail lacks, also if it failed for an earlier one."""
 
 postscripts: Hook[[Session, OutboxMessage], str] = Hook()
 """Subscribers answer with lines to end an e-mail whose forms have been chosen, or ""."""
@@ -41,18 +41,18 @@ def _get_offer(session: Session, attachment: Attachment) -> PdfOffer:
     return offer
 
 
-def _list_awaited(session: Session, attachments: list[Attachment]) -> list[str]:
+def _list_undecided(session: Session, attachments: list[Attachment], *offered: Form) -> list[str]:
     undecided = (attachment for attachment in attachments if get_form(attachment) is Form.UNDECIDED)
-    return [attachment["sha256"] for attachment in undecided if _get_offer(session, attachment).form is Form.LATE]
+    return [attachment["sha256"] for attachment in undecided if _get_offer(session, attachment).form in offered]
 
 
 def hold(session: Session, message: OutboxMessage) -> bool:
     """Order the PDFs that a claimed message lacks, and put it back. False if it lacks none, or has waited."""
     if message.last_error in {AWAITING_PDF_NOTE, UNCERTAIN_NOTE}:
         return False
-    awaited = _list_awaited(session, message.attachments)
-    for sha256 in awaited:
+    for sha256 in _list_undecided(session, message.attachments, Form.LATE, Form.FAILED):
         pdf_wanted(session, sha256)
+    awaited = _list_undecided(session, message.attachments, Form.LATE)
     if awaited:
         outbox.release(message, AWAITING_PDF_NOTE, retry_after=LONGEST_WAIT)
     return bool(awaited)
@@ -61,12 +61,13 @@ def hold(session: Session, message: OutboxMessage) -> bool:
 def list_ready_ids(session: Session) -> list[int]:
     """List the held messages whose PDFs have been made or have failed."""
     held = select(OutboxMessage.id, OutboxMessage.attachments).where(*outbox.held_filters())
-    return [row.id for row in session.execute(held).all() if not _list_awaited(session, row.attachments)]
+    return [row.id for row in session.execute(held).all() if not _list_undecided(session, row.attachments, Form.LATE)]
 
 
 def resume(session: Session, message_ids: list[int]) -> None:
+    """Make held messages due. They keep their note, so that none is held twice for a PDF that fails."""
     held = update(OutboxMessage).where(OutboxMessage.id.in_(message_ids), *outbox.held_filters())
-    session.execute(held.values(last_error=None, next_try_at=clock.now()))
+    session.execute(held.values(next_try_at=clock.now()))
 
 
 def choose_forms(session: Session, message: OutboxMessage) -> None:

@@ -16,8 +16,10 @@ medge längre tid.
 Förbundet granskar varje rapport och kan begära att den rättas. Om en kostnad inte godtas anger förbundet skälet."""
 
 PAYMENT = """\
-Förbundet betalar högst det som återstår för kostnaden och året. Om insatsägaren fakturerar med moms betalas momsen \
-utöver det beviljade beloppet. Ett nytt konto stäms av med insatsägaren innan det används.
+Förbundet betalar högst det som återstår för kostnaden och året. Ett nytt konto stäms av med insatsägaren innan det \
+används.
+Alla belopp i överenskommelsen är angivna utan moms. Om insatsägaren fakturerar med moms betalas momsen utöver det \
+beviljade beloppet.
 Förbundet godkänner ingen rekvisition medan en rapport är försenad, eller medan beslutet inte får verkställas."""
 
 AUDIT = """\
@@ -29,8 +31,6 @@ CHANGES = """\
 Insatsägaren ansöker hos förbundet innan insatsens mål, målgrupp, tid eller belopp ändras, innan medel flyttas mellan \
 år och innan en annan organisation tar över. Ändringen gäller när förbundet har beviljat den och parterna har \
 undertecknat en ny överenskommelse. Ett beslut om lägre belopp begränsar utbetalningarna redan dessförinnan.
-Förbundets kansli kan medge att mindre belopp flyttas mellan kostnader under samma år. Större omfördelningar kräver en \
-ansökan.
 Om förbundets beslut rättas eller omprövas gäller de belopp och villkor som följer av rättelsen eller det nya \
 beslutet."""
 

@@ -11,8 +11,8 @@ from app.documents.kinds import FORMS
 from app.documents.pdf import libreoffice
 from app.documents.sealing import queries
 from app.documents.sealing.models import PdfExport
-from app.documents.sealing.services import mark_awaited, request_pdf
-from app.kernel.core.state_machine import ACTIVE_JOB_STATES
+from app.documents.sealing.services import mark_awaited, request_pdf, retry_export
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState
 from app.kernel.mail.attachments import Form
 from app.kernel.mail.pdfs import PdfOffer
 
@@ -52,12 +52,13 @@ def find_offer(session: Session, sha256: str) -> PdfOffer:
 
 
 def order_pdf(session: Session, sha256: str) -> None:
-    """Hasten the PDF that is on its way, or order an unsealed one. Subscribes to ``pdfs.pdf_wanted``."""
+    """Hasten a coming PDF, or order an unsealed one, anew if it failed. Subscribes to ``pdfs.pdf_wanted``."""
     coming = next(filter(_is_coming, queries.list_exports_by_sha256(session, sha256)), None)
     if coming:
         mark_awaited(session, coming)
         return
     first = next(filter(_is_final, queries.list_versions_with(session, sha256)))
     source = queries.lock_unless_erased(session, first.id, sha256)  # two workers would both order it
-    if source:
-        request_pdf(session, source=source, sealed=False, is_awaited=True)
+    export = source and request_pdf(session, source=source, sealed=False, is_awaited=True)
+    if export and queries.get_export_for_update(session, export.id).state is JobState.FAILED:
+        retry_export(session, actor=None, export=export)

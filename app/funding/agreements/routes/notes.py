@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING
 from flask import request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.queries import get_charter
 from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
+from app.funding.agreements.documents import build_general_clauses
 from app.funding.agreements.domain import Terms
 from app.funding.agreements.domain.named_days import find_named_days, is_about_reporting
 from app.funding.agreements.forms import find_part
@@ -72,6 +74,7 @@ def list_agreement_notes(
         *_note_late_days(session, application, terms),
         *_note_named_days(session, application, terms, back or {}),
         *_note_signatory(session, application, terms),
+        *_note_general_clauses(session, application),
     ]
     return confirmations.list_with_answers(session, get_subject(application), notes)
 
@@ -209,5 +212,24 @@ def _note_signatory(session: Session, application: Application, terms: Terms) ->
         answers=(_link("Någon annan", application, "underskrifter"),),
         confirm_label="Det stämmer",
         value=name,
+        subject=ASSOCIATION,
+    )
+
+
+def _note_general_clauses(session: Session, application: Application) -> Iterator[Note]:
+    """Ask once about the delivered wording, unless the office has reworded some of it."""
+    charter = get_charter(session)
+    usual = build_general_clauses(Charter(move_percent=charter.move_percent))
+    if application.topic is Topic.CANCEL or build_general_clauses(charter) != usual:
+        return
+    yield Note(
+        "general_clauses",
+        NoteKind.ASSUMED,
+        "Är de allmänna villkoren förbundets?",
+        "De numrerade punkterna om bland annat moms, återbetalning och avslut i förtid är Klubbas förslag. "
+        "Svaret gäller också kommande överenskommelser.",
+        within="redovisning",
+        answers=(Answer("Ändra de allmänna villkoren", url_for("association.settings", _anchor="clauses_duties")),),
+        confirm_label="Villkoren stämmer",
         subject=ASSOCIATION,
     )

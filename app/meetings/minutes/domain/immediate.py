@@ -172,8 +172,10 @@ def build_immediate_context(
     """Build the context of a single §'s document from that of the whole minutes."""
     people, participation = _extract_participants(minutes_context, paragraph.place)
     signers = list_paragraph_signers(facts, paragraph.place)
+    marks = [mark for mark in minutes_context.get("sekretess", ()) if mark["nummer"] == paragraph.label]
     return {
         **{name: minutes_context[name] for name in _COPIED_KEYS},
+        **({"sekretess": marks} if marks else {}),
         **build_days_of_paragraphs(minutes_context, [paragraph.place - 1]),
         **{name: [people[index] for index in participation[name]] for name in ROSTER_KEYS},
         "dokumenttyp": KIND_HEADING,

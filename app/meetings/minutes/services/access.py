@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
@@ -14,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, secrecy
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
@@ -62,7 +62,15 @@ def lock_and_refresh_meeting(session: Session, meeting_id: int) -> Meeting:
 
 def build_current_context(session: Session, facts: MinutesFacts) -> documents.Context:
     """Build the context of the whole minutes, as they would be frozen now."""
-    return _build_context_with_differences(session, facts)[0]
+    labels = {paragraph.id: paragraph.label for paragraph in facts.paragraphs}
+    return _build_context_with_differences(session, facts)[0] | build_secrecy_marks(session, labels)
+
+
+def build_secrecy_marks(session: Session, labels: Mapping[int, str]) -> documents.Context:
+    """Return the field that names the secret ones among some §§, given by id; nothing if none is secret (rule O3)."""
+    grounds = secrecy.map_grounds(session, Paragraph, labels)
+    marks = [{"nummer": label, "grund": grounds[key][0].provision} for key, label in labels.items() if key in grounds]
+    return {"sekretess": marks} if marks else {}
 
 
 def _build_context_with_differences(

@@ -42,7 +42,12 @@ from app.meetings.minutes.queries.frozen import (
     list_redacted_version_ids,
 )
 from app.meetings.minutes.services import added_files, returning, rulings
-from app.meetings.minutes.services.access import lock_and_refresh_meeting, map_notes_by_paragraph, record_audit
+from app.meetings.minutes.services.access import (
+    build_secrecy_marks,
+    lock_and_refresh_meeting,
+    map_notes_by_paragraph,
+    record_audit,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -316,6 +321,9 @@ def prepare_extract(
         certified_by=_get_certifier(actor),
         town_and_day=f"{town} den {format_day(clock.today())}",
     )
+    labels = {row["tal"]: row["nummer"] for row in frozen["paragrafer"] if row["tal"] in numbers}
+    rows = queries.list_paragraphs(session, meeting.id)
+    context |= build_secrecy_marks(session, {row.id: labels[row.number] for row in rows if row.number in labels})
     context["rattelser"] = _list_correction_texts(session, meeting_row, numbers)
     if version.paragraph_id is not None:
         context["justerat"] = f"Paragrafen justerades omedelbart den {format_day(max(signature_days))}."

@@ -126,6 +126,6 @@ def _relock(session: Session, actor: Actor | None, meeting: Meeting, voided: Min
 
 
 def _reads_the_same(version: MinutesVersion, context: Mapping[str, Any], ignored: frozenset[str]) -> bool:
-    names = version.data.keys() - ignored
+    names = version.data.keys() - ignored - {"sekretess"}  # a mark is no part of what was decided
     before = freezing.hash_context({name: version.data[name] for name in names})
     return before == freezing.hash_context({name: context.get(name) for name in names})

@@ -22,6 +22,8 @@ from app.decisions.circulation.models import Circulation
 from app.decisions.circulation.services import send_minutes
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import queries as published
+from app.documents.confirmations.domain import ASSOCIATION
+from app.documents.confirmations.services import confirm
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.queries import list_secret_files
 from app.funding.agreements import services as agreements
@@ -73,6 +75,7 @@ def set_court(session, court):
 def granted(db_session, world):
     application = board.create_ready_application(db_session, world, applicant=create_applicant(db_session))
     application = board.create_decided_application(db_session, world, application=application)
+    confirm(db_session, actor=cycle.office(world), subject=ASSOCIATION, key="general_clauses", value="")
     name_signatory(db_session, world, application)
     return application
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 import re
 from io import BytesIO
 
@@ -11,6 +12,7 @@ import pytest
 from app.documents.kinds import KALLELSE, KINDS, OMEDELBAR_JUSTERING, PROTOKOLL, PROTOKOLLSUTDRAG, PUBLICERAT_PROTOKOLL
 from app.documents.letterhead import Branding, apply_branding, cleaning
 from app.documents.pdf import to_pdf
+from app.documents.word import paging
 from tests.integration.documents.word.test_templates import (
     extract_text,
     fill_template,
@@ -66,7 +68,8 @@ def test_every_page_shows_its_paragraphs(is_branded, tmp_path):
 
     for page in pages:
         if numbers := list_numbers("text", page):
-            assert list_numbers("§ ?", page) == numbers
+            assert numbers <= list_headed(page)
+            assert numbers in (list_headed(page), list_numbers("Rubrik", page) & numbers)
         assert "Justering (sign)" in page
         assert page.count("Styrelsen beslutar:") == page.count("besluta om text")
     assert sum("1" in list_numbers("text", page) for page in pages) > 2
@@ -107,6 +110,7 @@ def test_a_short_extract_is_one_page_with_one_place_to_certify():
     [page] = read_pages(fill(PROTOKOLLSUTDRAG, paragrafer=[row], rattelser=[], dnr="2026/0012"))
 
     assert page.lower().count("bestyrkande") == 1
+    assert page.index("Justerat") < page.index("Utdragsbestyrkande") < page.index("intygas")
     assert "Dnr 2026/0012" in page
     assert re.search(r"Beslutande +Birger Almqvist +ordförande, Region Västerbotten", page)
 
@@ -161,3 +165,48 @@ def test_the_number_of_a_paragraph_is_bold_in_word(kind):
     """Bold in both the paragraph's style and the run's cancels out."""
     styles = open_docx(render_sample(kind).content).styles
     assert (styles["Heading 2"].font.bold, styles["Paragrafnummer"].font.bold) == (True, None)
+
+
+def list_headed(page):
+    """Return the §§ that a page's header names."""
+    match = re.search(r"^ {20,}§§? ?(\d+)(?:–(\d+))?$", page, re.MULTILINE)
+    return {str(number) for number in range(int(match[1]), int(match[2] or match[1]) + 1)} if match else set()
+
+
+def build_varied_minutes(seed):
+    """Return minutes with §§ of few and many paragraphs, short and long."""
+    chance = random.Random(seed)
+    rows = []
+    for number in range(1, 61):
+        words = chance.choice([3, 3, 3, 20, 70])
+        blocks = [{"stycke": f"text{number} " * words}] * chance.randrange(20 if words < 70 else 9)
+        rows.append(build_paragraph(number, 0) | {"bakgrund": blocks})
+    return fill(PROTOKOLL, paragrafer=rows)
+
+
+@printed
+def test_a_page_shows_its_paragraph_whatever_the_estimate_says(monkeypatch, tmp_path):
+    files = {"estimated": build_varied_minutes(64)}
+    monkeypatch.setattr(paging, "_fits", lambda *_: True)
+    files["misjudged"] = build_varied_minutes(65)
+
+    for name, pdf in printing.convert_unchecked(tmp_path, files).items():
+        cover, *pages = printing.read_text(pdf, "-layout").replace("\u00a0", " ").split("\f")[:-1]
+        assert not list_headed(cover)
+        for page in pages:
+            numbers, headed = list_numbers("text", page), list_headed(page)
+            assert numbers <= headed
+            if name == "estimated" and len(headed) > 1:
+                assert numbers <= list_numbers("Rubrik", page)
+
+
+@pytest.mark.parametrize(("numbers", "head"), [((4, 5, 6), "§§ 4–6"), ((4, 6), "§ 4, § 6")])
+def test_the_header_of_an_extract_names_no_paragraph_that_it_lacks(numbers, head):
+    content = fill(PROTOKOLLSUTDRAG, paragrafer=[build_paragraph(n, 0) | {"tal": n} for n in numbers])
+    assert open_docx(content).sections[0].header.paragraphs[-1].text == head
+
+
+def test_reasons_and_conditions_have_bold_labels():
+    row = build_paragraph(1, 0) | {"beslut": ["avslå", "Skäl:\u00a0Medlen är slut."]}
+    [reasons] = (p for p in open_docx(fill(PROTOKOLL, paragrafer=[row])).paragraphs if "Medlen är slut" in p.text)
+    assert [(run.text, run.bold) for run in reasons.runs] == [("Skäl:\u00a0", True), ("Medlen är slut.", None)]

@@ -234,3 +234,12 @@ def test_the_register_shows_the_pdf_and_a_login_gives_the_word_file_until_it_is_
     erase_file_everywhere(db_session, erasure.record_withdrawal(db_session, "Helena", "fil"), letter)
     assert pdf_sha256 not in str(message.attachments)
     assert reader_client.get(path).status_code == office.get(f"{page}?pdf={message.id}").status_code == 404
+
+
+def test_a_later_message_tries_a_failed_pdf_again(db_session, deliver, convert):
+    letter = mail.to_attachment(store(db_session))
+    for converter, name in ((fail, "Beslut.docx"), (fail, "Beslut.docx"), (lambda *_, **__: b"%PDF", "Beslut.pdf")):
+        queue(db_session, letter)
+        assert deliver() == []
+        convert(converter)
+        assert [list_files(message)[0][0] for message in deliver()] == [name]

@@ -151,7 +151,7 @@ def test_an_agreement_without_open_points_is_offered_unsaved(office, db_session,
     offered = _read_word(office.get(f"{url}/word"))
     assert [line for line in draft if line not in offered] == [(draft[-1][0], "Ett utkast undertecknas inte.")]
     assert [first for first, last in offered if (first, last) not in draft][::2] == ["Part", application.organisation]
-    assert [style for style, text in draft if text.startswith("Deltagare redovisas")] == ["List Bullet"]
+    assert [style for style, text in draft if text.startswith("Deltagare redovisas")] == ["Avtalspunkt"]
     assert [text for _, text in offered if text.startswith(world.director.person.name)] != []
 
 
@@ -424,7 +424,7 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(o
 
     page = office.get(_create_agreement(office, application)).words
 
-    assert "Styrelsens villkor En utvärdering görs. Övriga villkor" in page
+    assert "Styrelsens villkor 9.1 En utvärdering görs. Övriga villkor 9.2" in page
     assert "utvärdering" not in queries.find_agreement(db_session, application.id).terms
     assert all(clause in page for clause in clauses)
 

@@ -19,6 +19,7 @@ from tests.support.html_client import form_values
 from tests.support.paper import map_notes
 
 world = test_press.world
+FIRST_QUESTIONS = ["general_clauses", "payment_rhythm", "our_signatory"]
 SETTINGS = "/forbundet/installningar"
 
 
@@ -54,7 +55,7 @@ def is_ticked(page):
 
 def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_session, granted, office, url):
     page, advance = office.get(PAGE), get_terms(db_session, granted).payments
-    assert list(map_notes(page.text)) == list(map_notes(office.get(url).text)) == ["payment_rhythm", "our_signatory"]
+    assert list(map_notes(page.text)) == list(map_notes(office.get(url).text)) == FIRST_QUESTIONS
     assert advance[0].due_on.isoformat() in map_notes(page.text)["payment_rhythm"].marked
     assert (is_ticked(page), "Hur betalar ni ut?" in map_rows(page, WAITING)[f"agreement-{granted.id}"]) == (
         False,
@@ -63,7 +64,8 @@ def test_an_agreement_is_not_ticked_until_its_assumptions_are_answered(db_sessio
 
     assert "Klart att skicka" not in page.words
     assert not is_ticked(answer(office, PAGE, "payment_rhythm", "Varje kvartal i efterskott"))
-    page = answer(office, PAGE, "our_signatory", "Det stämmer")
+    assert not is_ticked(answer(office, PAGE, "our_signatory", "Det stämmer"))
+    page = answer(office, PAGE, "general_clauses", "Villkoren stämmer")
     assert (page.request.path, map_notes(page.text), is_ticked(page)) == (PAGE, {}, True)
     press(office, PAGE)
 
@@ -84,12 +86,12 @@ def test_a_saved_plan_is_no_assumption_and_only_a_proposed_one_follows_the_setti
 
     advance = get_terms(db_session, granted).payments
     office.post(url, data=office.get(f"{url}?andra=underskrifter").form())
-    assert list(map_notes(office.get(url).text)) == ["payment_rhythm"]
+    assert list(map_notes(office.get(url).text)) == ["general_clauses", "payment_rhythm"]
     assert choose("half_year_in_arrears") != advance == choose("")
 
     office.post(url, data=office.get(f"{url}?andra=utbetalning").form())
 
-    assert map_notes(office.get(url).text) == {}
+    assert list(map_notes(office.get(url).text)) == ["general_clauses"]
     assert choose("quarter_in_arrears") == advance
 
 
@@ -118,7 +120,7 @@ def test_a_day_in_the_conditions_is_added_to_the_plan_or_left(db_session, grante
 
     days = {report.due_on for report in get_terms(db_session, granted).reports}
     assert days & {date(2017, 10, 31), date(2017, 11, 30)} == {date(2017, 10, 31)}
-    assert list(map_notes(page.text)) == ["payment_rhythm", "our_signatory"]
+    assert list(map_notes(page.text)) == FIRST_QUESTIONS
 
 
 def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session, office):

@@ -33,7 +33,7 @@ def test_a_draft_with_an_added_report_follows_a_corrected_end(db_session, world,
         PlannedPayment(granted.starts_on, 90_000 * KR),
         PlannedPayment(date(2018, 1, 1), 10_000 * KR),
     )
-    assert list(map_notes(office.get(PAGE).text)) == ["payment_rhythm", "our_signatory"]
+    assert list(map_notes(office.get(PAGE).text)) == ["general_clauses", "payment_rhythm", "our_signatory"]
 
 
 def test_a_plan_follows_in_its_own_rhythm(db_session, world, granted, office):
@@ -54,7 +54,7 @@ def test_own_days_after_a_corrected_end_are_named_and_untick_the_row(db_session,
     reports = (PlannedReport(date(2018, 9, 1)), PlannedReport(date(2019, 2, 1), final=True))
     payments = (PlannedPayment(date(2017, 6, 1), 90_000 * KR), PlannedPayment(date(2018, 6, 1), 10_000 * KR))
     save_terms(db_session, world, granted, reports=reports, payments=payments)
-    assert is_ticked(office.get(PAGE))
+    assert is_ticked(answer(office, PAGE, "general_clauses", "Villkoren stämmer"))
 
     revise(db_session, granted, SHORTENED)
 

@@ -63,6 +63,7 @@ def test_the_offer_has_the_offices_clauses_and_the_application_and_stays_as_sent
     start = numbered.index("10 Insyn och revision")
     assert numbered[start + 1 : start + 4] == ["10.1 Revisorn ser allt.", "10.2 I tio år.", "11 Ändring av insatsen"]
     assert "8.2 Betalningen görs till bankgiro 670-6600." in numbered
+    assert numbered[start - 1].startswith("9.1 Deltagare redovisas som antal")
     assert numbered[-2].startswith(f"14.1 Bilaga 1 är ansökan Vägen vidare (dnr {granted.case_number}, version 1 från")
     [financing] = (each for each in document.paragraphs if each.text.startswith("Förbundet åtar sig att finansiera"))
     assert [run.text for run in financing.runs if run.bold] == ["600\xa0000\xa0kr"]
@@ -121,3 +122,15 @@ def test_the_letter_goes_to_the_contact_or_to_her_successor(db_session, granted)
 )
 def test_a_later_agreement_says_what_its_amount_is(values, words):
     assert Undertaking("Bron", **values).blocks[0]["stycke"].endswith(words)
+
+
+@pytest.mark.parametrize(
+    ("percent", "words"), [(15, "sammanlagt högst 15 procent av"), (0, "Att flytta medel mellan kostnader kräver en")]
+)
+def test_the_clause_on_moving_money_follows_the_setting(db_session, granted, percent, words):
+    change_settings(db_session, actor=None, charter=replace(get_charter(db_session), move_percent=percent))
+
+    clauses = get_agreement_context(db_session, granted, None)["allmanna_villkor"]["andring"]
+
+    assert words in clauses
+    assert ("kan medge" in clauses) is bool(percent)

@@ -148,3 +148,9 @@ def test_rule_a5_email_about_any_decision_explains_how_to_appeal() -> None:
 def test_abbreviated_body_name_keeps_its_capitals() -> None:
     assert "med LSG i " in build_test_email(body="LSG").body
     assert "med styrelsen i " in build_test_email().body
+
+
+def test_email_sets_reasons_apart_from_what_is_decided() -> None:
+    email = build_test_email(DecidedParagraph("§ 5", "Ansökan", "Styrelsen beslutar", ("avslå", "Skäl:\u00a0Sen.")))
+
+    assert "– att avslå\nSkäl:\u00a0Sen.\n" in email.body

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from app.documents.kinds import KINDS, OMEDELBAR_JUSTERING, PROTOKOLL, PROTOKOLLSUTDRAG, DocumentKind
-from app.documents.kinds.meetings import PARAGRAPHS
+from app.documents.kinds.meetings import SECRECY_FIELDS
 from app.documents.word.vocabulary import Entry, Flag, Group, Rows, Text
 
 ROOT = Path(__file__).parents[4] / "docs_templates"
@@ -71,8 +71,8 @@ def test_every_field_is_explained_for_those_who_make_templates(kind: DocumentKin
 
 
 def test_one_paragraph_is_the_same_in_minutes_and_extract() -> None:
-    assert PROTOKOLL.vocabulary.entries["paragrafer"] is PARAGRAPHS
-    assert PROTOKOLLSUTDRAG.vocabulary.entries["paragrafer"] is PARAGRAPHS
+    assert PROTOKOLL.vocabulary.entries["paragrafer"] is SECRECY_FIELDS["paragrafer"]
+    assert PROTOKOLLSUTDRAG.vocabulary.entries["paragrafer"] is SECRECY_FIELDS["paragrafer"]
 
 
 def test_k7_a_template_may_print_both_dates_of_attestation() -> None:

@@ -114,7 +114,7 @@ ORIGINS = {
         "arenden.nr": follows(r"\d"),
         "arenden.rubrik": HEADING,
         "arenden.dnr": CASE,
-        **each("arenden.andrad arenden.tid arenden.val arenden.foredragande", UNUSED),
+        **each("sekretess arenden.sekretess arenden.andrad arenden.tid arenden.val arenden.foredragande", UNUSED),
         **under("arenden.bakgrund", PROSE | {"stycke": BACKGROUND}),
         "arenden.foreslas_inledning": standing("Styrelsen föreslås besluta"),
         "arenden.att.text": GRANT + assumed("standing_proposals", STANDING_PROPOSALS, f"utse en ledamot {ATTESTS}"),
@@ -139,6 +139,7 @@ ORIGINS = {
         "paragrafer.nummer": follows(r"§ \d"),
         "paragrafer.rubrik": HEADING,
         "paragrafer.dnr": CASE,
+        **each("sekretess.nummer sekretess.grund paragrafer.sekretess", UNUSED),
         **under("paragrafer", each("omedelbart_justerad narvaro.text jav.text forslag_inledning", UNUSED)),
         **under("paragrafer", each("propositionsordning.text reservationer_rubrik expedieras.text", UNUSED)),
         **under("paragrafer", each("forslag.text yrkanden.text reservationer.text", TYPED)),
@@ -203,6 +204,9 @@ ORIGINS = {
             r"enligt ansökan och på de villkor som följer\.",
         ),
         **under("allmanna_villkor", {name: setting(text) for name, text in GENERAL_CLAUSES.items()}),
+        "allmanna_villkor.andring": standing(
+            setting(GENERAL_CLAUSES["andring"])[0].pattern + " Förbundets kansli kan medge .+ högst 10 procent .+"
+        ),
         "bilaga": follows(
             rf"Bilaga 1 är ansökan <typed> \(dnr 2027/\d{{4}}, version 1 från den {DAY_IN_WORDS}\), "
             r"med de bilagor som hör till den\."

@@ -79,7 +79,7 @@ def list_foreign_paragraphs(kind, values, docx):
         texts = [value for each, value in values if each == path]
         return match_any(squeeze(line) for text in texts for line in (text, *text.splitlines())) + "?"
 
-    patterns = [r"Låstversion\d·Kontrollkod\w{4}-\w{4}"]  # the engine's own line
+    patterns = [r"Låstversion\d·Kontrollkod\w{4}-\w{4}", "§§1–7"]  # the engine's own lines
     for paragraph in list_paragraphs(read_delivered_template(kind)):
         pieces = re.split(r"{{(.*?)}}", squeeze(paragraph))
         patterns.append("".join(match_field(text) if n % 2 else re.escape(text) for n, text in enumerate(pieces)))
