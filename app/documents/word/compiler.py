@@ -92,18 +92,29 @@ def _write_each(paths: ValuePaths, steps: list[Step], state: RenderState) -> Non
     """``{{#list}}``: repeat per item. An empty list writes nothing but may count as a gap."""
     [field_path] = paths
     items = vocabulary.as_items(state.get(field_path))
-    if field_path.path == "paragrafer.beslut":
-        items = put_att_first(items)
-    for number, item in enumerate(group_conditions(items), start=1):
+    if not items:
+        state.record_gap(field_path)
+    _write_items(field_path, items, steps, state)
+
+
+def _write_items(
+    field_path: ValuePath, items: Sequence[Mapping[str, Value]], steps: list[Step], state: RenderState
+) -> None:
+    has_labels = any(map(_has_label, items))
+    if has_labels:
+        items = group_conditions(put_att_first(items) if field_path.path == "paragrafer.beslut" else items)
+    for number, item in enumerate(items, start=1):
         start = len(state.out)
         _write_item(field_path.path, steps, state, item, number)
-        if isinstance(text := item.get("text"), str) and is_labelled(text) and len(state.out) > start:
+        if has_labels and _has_label(item) and len(state.out) > start:
             state.out[start:] = [_remove_typed_att("".join(state.out[start:]))]
         if field_path.path == "paragrafer":
             state.paragraph_spans.append((start, len(state.out), item))
-    if not items:
-        state.record_gap(field_path)
     state.lists.pop(field_path.path, None)
+
+
+def _has_label(item: Mapping[str, Value]) -> bool:
+    return isinstance(text := item.get("text"), str) and is_labelled(text)
 
 
 def _remove_typed_att(xml: str) -> str:
@@ -124,8 +135,8 @@ def _write_item(
 def _write_rows(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Repeat a row or paragraph per item. An empty mandatory list gives one row of gaps."""
     [field_path] = paths
-    if vocabulary.as_items(state.get(field_path)):
-        _write_each(paths, steps, state)
+    if items := vocabulary.as_items(state.get(field_path)):
+        _write_items(field_path, items, steps, state)
     elif state.record_gap(field_path):
         _write_item(field_path.path, steps, state, None, 0)
         state.lists.pop(field_path.path, None)
@@ -136,8 +147,10 @@ def _write_if_any(paths: ValuePaths, steps: list[Step], state: RenderState) -> N
 
     Used for ``{{?path}}``, ``{{#path}}`` on a non-list, and a row with only optional fields.
     """
-    if not all(map(vocabulary.is_empty, map(state.get, paths))):
-        run_steps(steps, state)
+    for field_path in paths:
+        if not vocabulary.is_empty(state.get(field_path)):
+            run_steps(steps, state)
+            return
 
 
 def _write_unless(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:

@@ -187,9 +187,11 @@ def escape(text: str) -> str:
 
 def is_empty(value: Value | Missing) -> bool:
     """True for a missing value, None, False, blank text, or an empty list or mapping."""
+    if value is MISSING or value is None or value is False:
+        return True
     if isinstance(value, str):
         return not remove_unprintable(value).strip()
-    return value is None or value is False or value is MISSING or value in ([], {}, ())
+    return value in ([], {}, ())
 
 
 def as_text(value: Value | Missing) -> str:
@@ -201,11 +203,11 @@ def as_text(value: Value | Missing) -> str:
 
 def as_items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
     """Coerce a value to list items: a string item becomes ``{"text": …}``, a mapping one item."""
-    if isinstance(value, Mapping):
-        return [value]
-    if not isinstance(value, Sequence) or isinstance(value, str):
+    if value is MISSING or value is None:
         return []
-    return [item if type(item) is dict or isinstance(item, Mapping) else {"text": item} for item in value]
+    if isinstance(value, list) or (isinstance(value, Sequence) and not isinstance(value, str)):
+        return [item if type(item) is dict or isinstance(item, Mapping) else {"text": item} for item in value]
+    return [value] if isinstance(value, Mapping) else []
 
 
 @dataclass(frozen=True, slots=True)

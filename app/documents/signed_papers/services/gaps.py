@@ -56,11 +56,12 @@ class Gap:
 
     def spell_sides(self) -> tuple[str, str]:
         """Return what the locked text and the paper have from one neighbour to the other."""
+        texts = "".join(word.text for word in self.locked), "".join(word.text for word in self.paper)
         ours, theirs = (
             "".join(split_signs(pair[side].text)[2] for pair in self.before[-1:])
-            + "".join(word.text for word in words)
+            + text
             + "".join(split_signs(pair[side].text)[0] for pair in self.after[:1])
-            for side, words in enumerate((self.locked, self.paper))
+            for side, text in enumerate(texts)
         )
         ours, theirs = spell(ours), spell(theirs)
         has_bullet = self.blocks[-1].has_bullet and self.blocks[0] is not self.blocks[-1]
