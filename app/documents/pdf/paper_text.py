@@ -35,6 +35,7 @@ _SOFT_HYPHEN = re.compile("[\x02\ufffe]")  # PDFium's hyphen at the end of a lin
 class PaperPage:
     lines: Sequence[Line] | None  # None: it could not be read
     is_exact: bool = False  # real text, not a reading of a picture
+    struck: Sequence[str] = ()  # passages of real text that a line is drawn through
 
 
 def read_pages(content: bytes, *, seconds: float) -> list[PaperPage]:
@@ -61,18 +62,20 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
     from app.documents.pdf.scans import is_picture, is_scan  # noqa: PLC0415
+    from app.documents.pdf.strikes import list_struck_passages  # noqa: PLC0415
 
     pages = []
     try:
         with PDFIUM_LOCK, closing(open_pdf(content)) as document:
             for index in range(min(len(document), _MAX_PAGES)):
-                with closing(document[index]) as page:
-                    text = _SOFT_HYPHEN.sub("-", page.get_textpage().get_text_range()).strip()
+                with closing(document[index]) as page, closing(page.get_textpage()) as text_page:
+                    text = _SOFT_HYPHEN.sub("-", text_page.get_text_range()).strip()
                     is_stamp = is_scan(page, text)
                     is_exact = not is_stamp and not is_picture(page)
+                    struck = list_struck_passages(page, text_page) if is_exact else []
                 confidence = 100 if is_exact else _LAYER_CONFIDENCE
                 lines = [[Word(word, confidence) for word in line.split()] for line in text.splitlines()]
-                pages.append(PaperPage(None if is_stamp else lines, is_exact))
+                pages.append(PaperPage(None if is_stamp else lines, is_exact, struck))
             return pages + [PaperPage(None, is_exact=True)] * (len(document) > _MAX_PAGES)
     except PdfiumError:
         return [PaperPage(None, is_exact=True)]

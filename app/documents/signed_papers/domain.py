@@ -33,11 +33,12 @@ def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirm
     """Say what was compared, and no more."""
     where = f" i {'§' if len(paragraphs) == 1 else '§§'} {', '.join(map(str, paragraphs))}" if paragraphs else ""
     return {
-        Outcome.SAME: "Klubba har jämfört den skannade texten med den låsta och fann ingen skillnad.",
+        Outcome.SAME: "Klubba har jämfört orden på papperet med den låsta texten och fann ingen skillnad i dem. "
+        "Överstrykningar och ändringar för hand kan ändå finnas.",
         Outcome.DIFFERS: f"Klubba fann skillnader mellan den skannade texten och den låsta{where}. "
         f"{confirmed_by} har läst dem och registrerat underskriften ändå.",
-        Outcome.PARTLY: "Klubba har bara kunnat jämföra en del av papperet med den låsta texten, "
-        "och fann ingen skillnad där.",
+        Outcome.PARTLY: "Klubba har bara kunnat jämföra en del av orden på papperet med den låsta texten, "
+        "och fann ingen skillnad där. Övriga ord, belopp och tecken kan skilja sig.",
         Outcome.NOT_COMPARED: "Klubba har inte jämfört papperet med den låsta texten.",
     }[outcome]
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import format_datetime, join_words
 from app.meetings.minutes.documents import Context, add_person_details, build_signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing.domain import describe_signature, initials, sha256_groups
@@ -16,10 +16,12 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
 
 
-def build_attested_context(version: MinutesVersion, *, code: str | None, scans: Mapping[int, str]) -> Context:
+def build_attested_context(
+    version: MinutesVersion, *, code: str | None, scans: Mapping[int, str], scanned_at: Collection[datetime] = ()
+) -> Context:
     """Return the frozen data with how, when and what each has signed (rule ATT).
 
-    ``scans`` says, by a scan's id, what was compared of it.
+    ``scans`` says, by a scan's id, what was compared of it, and ``scanned_at`` when each of those files was stored.
     """
     attestations = [attestation for attestation in version.signatures if attestation]
     context: dict[str, Any] = build_signed_context(version)
@@ -28,7 +30,7 @@ def build_attested_context(version: MinutesVersion, *, code: str | None, scans: 
     return {
         **context,
         **(add_person_details(context) if version.paragraph_id is None else {}),  # older locks lack them
-        "kontrollsumma": _describe_signed_text(version, code, scans),
+        "kontrollsumma": _describe_signed_text(version, code, scans) + _name_scans(scanned_at),
         "underskrifter": [{**row, **_build_signature_fields(signer, attestation)} for row, signer, attestation in rows],
         "signatarer": [{**row, "initialer": _initials_for(row["namn"], attestation)} for row, attestation in footer],
     }
@@ -48,6 +50,14 @@ def _describe_signed_text(version: MinutesVersion, code: str | None, scans: Mapp
         f"{join_words(names)}: {sentence}" if is_named else sentence for sentence, names in names_by_sentence.items()
     ]
     return " ".join([f"Det här är {locked}. Det undertecknade papperet är originalet.", *sentences])
+
+
+def _name_scans(scanned_at: Collection[datetime]) -> str:
+    """A scan can be replaced after this document is made, and what was compared does not hold for the new one."""
+    if not scanned_at:
+        return ""
+    files = "filen som registrerades" if len(scanned_at) == 1 else "filerna som var registrerade"
+    return f" Det gäller {files} {format_datetime(max(scanned_at))}, inte en fil som har bytts in senare."
 
 
 def _build_signature_fields(signer: Signer, attestation: Attestation) -> dict[str, str]:

@@ -13,7 +13,13 @@ from app.documents.pdf.paper_text import PaperPage
 from app.documents.signed_papers.domain import Comparison, Difference, Outcome
 from app.documents.signed_papers.services.gaps import Gap, list_gaps
 from app.documents.signed_papers.services.locked_text import Block, LockedText, LockedWord, list_signs
-from app.documents.signed_papers.services.pages import E_SIGNING, Page, PaperWord, list_pages, sort_into_copies
+from app.documents.signed_papers.services.pages import (
+    Page,
+    PaperWord,
+    is_from_signing_service,
+    list_pages,
+    sort_into_copies,
+)
 from app.documents.word.marks import CODE_ALPHABET, CODE_LABEL
 
 _MAX_LOST_AT_PAGE_BREAK = 12  # words; more is taken for a page that was not scanned
@@ -36,6 +42,11 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
     """``code`` is None for a text that was locked before there were codes; none is looked for then."""
     differences = list(_find_wrong_marks(paper, code))
     pages = list_pages([*map(_drop_mark, paper)] if differences else paper, locked)
+    differences += [
+        Difference(f"Överstruket på sida {number} i filen", passage, "")
+        for number, page in enumerate(paper, 1)
+        for passage in page.struck
+    ]
     copies = sort_into_copies(pages, locked)
     placed = {page for copy in copies for page in copy}
     foreign = [page for page in pages if page not in placed and (page.words or page.spare)]
@@ -123,7 +134,7 @@ def _is_added(page: Page) -> bool:
     is_legible = page.is_clear and sum(word.is_sure for word in page.words) >= (
         1 if page.is_exact else _MIN_ADDED_WORDS
     )
-    return is_legible and not E_SIGNING.search("".join(word.text for word in page.words))
+    return is_legible and not is_from_signing_service(page)
 
 
 def _list_unknown_in_margins(page: Page, locked: LockedText) -> list[PaperWord]:

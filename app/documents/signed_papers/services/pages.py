@@ -23,6 +23,12 @@ E_SIGNING = re.compile(
     r"(?i)\b(?:e-?)?sign(?:er|ed|ing|atur)|bank-?id|transa[ck]tion|verifi[ck]at|envelope|do[ck]ument.?(?:id|key|nyckel)"
     r"|(?:elektronisk|digital)\w* under(?:skri|teckn)|under(?:skri|teckn)\w* (?:elektroniskt|digitalt)"
 )
+_SERVICE_SIGNS = (
+    re.compile(r"(?i)\b(?:e-?)?sign(?:er|ed|ing|atur)|under(?:skri|teckn)"),
+    re.compile(r"(?i)bank-?id|freja|e-legitimation|\beidas\b|\bpades\b|\bsha-?\d|\bip[- ]?ad+ress"),
+    re.compile(r"(?i)transa[ck]tion|verifi[ck]at|envelope|do[ck]ument.?(?:id|key|nyckel)|audit trail"),
+)
+_DECIDING = re.compile(r"(?i)§\s*\d|\bbeslut(?:ar|ade|at)\b|\bbevilja|\d\s*(?:[tm]?kr|kronor)\b")
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -86,6 +92,12 @@ class Page:
         return all(not self.is_exact and get_close_matches(key, locked.margin_keys, 1, 0.8) for key in unknown)
 
 
+def is_from_signing_service(page: Page) -> bool:
+    """It takes two of: signing, a means of identification, a reference. A §, a decision or an amount rules it out."""
+    text = "".join(word.text for word in page.words)
+    return sum(bool(sign.search(text)) for sign in _SERVICE_SIGNS) > 1 and not _DECIDING.search(text)
+
+
 def _get_shape(line: Line) -> str:
     return re.sub(r"\d+", "0", " ".join(word.text for word in line))
 
@@ -97,6 +109,7 @@ def list_pages(paper: Sequence[PaperPage], locked: LockedText) -> list[Page]:
     stamps = set.intersection(*shapes) if len(shapes) > 1 else set()
     known = {word.key for word in locked.words}
     stamps = {stamp for stamp in stamps if any(key.isalpha() and key not in known for key, _ in split_words(stamp))}
+    stamps = {stamp for stamp in stamps if not _DECIDING.search(stamp)}
     stamps = stamps if any(map(E_SIGNING.search, stamps)) else set()
     return [Page(number, page, locked, stamps) for number, page in enumerate(paper, 1) if page.lines is not None]
 

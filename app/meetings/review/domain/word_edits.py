@@ -253,7 +253,7 @@ class _SectionComparer:
             target = Target.ATTENDANCE
         if target in FIELD_LABELS and (texts := self._find_field_texts(target, pairs, positions)):
             return replace(edit, text=f"Ändring i Word: {FIELD_LABELS[target]}.", old=texts[0], new=texts[1])
-        nearest = self._list_nearest_present(new)
+        nearest = self._list_nearest_present(new) or self._list_present_in_place_of(olds)
         text = self._describe(old, new, has_changed=any(is_gone) or bool(nearest and not olds))
         if len(old) < len(olds) or not olds:
             old = nearest
@@ -270,6 +270,8 @@ class _SectionComparer:
             return f"Ändring i Word av {self._section.label}, som inte längre finns."
         if self._present.is_attested:
             return "Ändring i Word av en paragraf som redan är justerad. Den kan inte föras in."
+        if has_changed and not new:
+            return "Text som har ändrats i Klubba sedan filen hämtades är struken i Word."
         if has_changed:
             return "Ändring i Word av text som har ändrats i Klubba sedan filen hämtades."
         if not old and self._keys.find_label(new[0]):
@@ -284,6 +286,17 @@ class _SectionComparer:
             for line, key in zip(self._present.lines, self._present_keys, strict=True)
             if key not in self._section.keys
             and any(measure_likeness(line.text, each.text) >= _SAME_LINE for each in new)
+        ]
+
+    def _list_present_in_place_of(self, olds: Sequence[int]) -> list[Line]:
+        """Return today's lines that stand where these printed ones stood, whose own text is no longer known."""
+        changes = SequenceMatcher(None, [*self._section.keys], self._present_keys, autojunk=False).get_opcodes()
+        return [
+            line
+            for _, start, end, first, last in changes
+            if any(start <= i < end for i in olds)
+            for line in self._present.lines[first:last]
+            if self._keys.of(line) not in self._section.keys
         ]
 
     def _find_field_texts(

@@ -320,7 +320,9 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
     scans = describe_scans(
         session, [attestation.scan_id for attestation in version.attestations if attestation.scan_id]
     )
-    context = build_attested_context(version, code=file_services.find_code(source), scans=scans)
+    current = (list_scans(session, version, given.person_id)[-1] for given in version.attestations if given.scan_id)
+    scanned_at = {scan.id: scan.created_at for scan in current}.values()
+    context = build_attested_context(version, code=file_services.find_code(source), scans=scans, scanned_at=scanned_at)
     last_signed_at = max(attestation.registered_at for attestation in version.attestations)
     properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)
     source_path = PurePosixPath(source.filename)

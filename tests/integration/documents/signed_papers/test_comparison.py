@@ -132,6 +132,32 @@ def test_every_word_and_sign_of_a_text_layer_is_accounted_for():
     ]
 
 
+def test_struck_words_are_a_difference_but_underlined_ones_are_not():
+    document = docx.Document(BytesIO(write_minutes("")))
+    document.paragraphs[1].add_run("Kansliet får ").underline = True
+    negation = document.paragraphs[1].add_run("inte teckna")
+    document.paragraphs[1].add_run(" avtalet.")
+    document.save(locked := BytesIO())
+    negation.font.strike = True
+    document.save(struck := BytesIO())
+
+    found = compare(print_out(struck.getvalue()), locked=locked.getvalue())
+
+    assert found == (Outcome.DIFFERS, [("Överstruket på sida 1 i filen", "inte teckna", "")])
+
+
+@pytest.mark.parametrize(
+    ("page", "outcome"),
+    [
+        ("Förbundschefen får signera hyresavtalet.", Outcome.DIFFERS),
+        ("Hon får signera avtalet på 700 000 kr med BankID.", Outcome.DIFFERS),
+        ("Transaktion 0922 1155. Signerat med BankID av Karin Ek.", Outcome.PARTLY),
+    ],
+)
+def test_an_added_page_is_shown_unless_it_is_clearly_a_signing_services(page, outcome):
+    assert compare(print_out(write_minutes(page=page)), locked=write_minutes())[0] is outcome
+
+
 def test_another_version_or_a_draft_is_found_by_its_mark_but_no_code_is_asked_of_older_files():
     earlier = pick_pages(print_out(lock(marks.mark_locked("Låst version 1", "3TTC-H4EY"))), [0])
 

@@ -191,6 +191,26 @@ def test_a_line_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db
     assert get_paragraph(db_session, "Webbplatsen").background == today
 
 
+def test_a_deleted_line_that_klubba_has_reworded_is_shown_as_it_reads_today(db_session, meeting, office):
+    paragraph = get_paragraph(db_session, "Webbplatsen")
+    paragraph.background = "Revisorn kommer i mars.\nKansliet tar in tre offerter.\nSista stycket."
+    file = fetch(office).delete("Kansliet tar in")
+    today = "Revisorn kommer i mars.\nKansliet tar in fyra offerter.\nSista stycket."
+    get_paragraph(db_session, "Webbplatsen").background = today
+
+    upload(office, file.save())
+    apply_all(office, db_session, meeting)
+
+    conflict = list_comments(db_session, meeting)[-1]
+    assert "är struken i Word" in conflict.text
+    assert (conflict.open, conflict.edit.old_text, conflict.edit.new_text) == (
+        True,
+        "Kansliet tar in fyra offerter.",
+        "",
+    )
+    assert get_paragraph(db_session, "Webbplatsen").background == today
+
+
 def use_own_template(session, world):
     """Print the number on a line of its own, words around the fields, no styles, and the list of §§ last."""
     template = docx.Document(BytesIO(read_delivered_template(PROTOKOLL)))
