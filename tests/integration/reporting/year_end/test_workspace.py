@@ -120,7 +120,7 @@ def test_the_auditor_reads_balances_and_payments_and_gets_them_as_excel(client, 
         len(load_workbook(io.BytesIO(client.get(f"/aret/2016/{path}").data)).sheetnames)
         for path in ("revision/saldon.xlsx", "bokslut.xlsx?del=notes", "bokslut.xlsx")
     ]
-    assert sheets == [1, 5, 13]
+    assert sheets == [1, 5, 14]
 
 
 @pytest.mark.both_databases
