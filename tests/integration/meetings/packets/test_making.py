@@ -81,18 +81,17 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
     assert (packet.state, packet.done_papers, packet.total_papers) == (JobState.DONE, 5, 5)
     assert (packet.tries, packet.left_out, packet.of_draft) == (1, 0, False)
     assert packet.file_version.filename == "Handlingar 2017-02-24.pdf"
-    front, summons, summons_end, *annexes = list_page_texts(packet)
-    assert packet.pages == 3 + len(annexes)
+    front, summons, *annexes = list_page_texts(packet)
+    assert packet.pages == 2 + len(annexes)
     assert "Bilaga 2, Tjänsteskrivelse" in front
     assert "Utkast" not in front
     assert "Kallelse till styrelsens sammanträde" in summons
     assert f"2 ({packet.pages})" in summons
-    assert "6. Övriga frågor" in summons_end
     expected = ["Innehållet i Ansökan.pdf", "Skrivet i Word", "", "2016;12"]
     for number, (text, words) in enumerate(zip(annexes, expected, strict=True), 1):
         assert words in text
         assert f"Bilaga {number}" in text
-        assert f"{number + 3} ({packet.pages})" in text
+        assert f"{number + 2} ({packet.pages})" in text
     outline = pypdf.PdfReader(BytesIO(files.read_content(packet.file_version))).outline
     assert [mark.title for mark in outline if not isinstance(mark, list)][:3] == [
         "Innehåll",
