@@ -85,6 +85,7 @@ class _Source:
     text: str
     headers: tuple[etree._Element, ...]
     charts: tuple[str, ...]  # the alt text of each
+    has_borders: bool  # whether a paragraph in the body has its own
 
 
 def to_archival_pdf(content: bytes, *, suffix: str = ".docx", title: str = "", timeout: float = 120) -> bytes:
@@ -149,6 +150,7 @@ def _read_source(content: bytes) -> _Source:
         text="".join(part.text or "" for part in document.iter(f"{_W}t")),
         headers=tuple(map(_parse_xml, headers)),
         charts=_chart_alt_texts(document),
+        has_borders=document.find(f".//{_W}pBdr") is not None,
     )
 
 
@@ -182,12 +184,15 @@ def postprocess(raw_pdf: bytes, content: bytes) -> bytes:
     import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
 
     from app.documents.pdf.annotations import repair_links  # noqa: PLC0415 -- loads pikepdf
+    from app.documents.pdf.borders import mark_borders  # noqa: PLC0415 -- loads pikepdf
 
     source, identifier = _read_source(content), hashlib.sha256(content).digest()[:16]
     with pikepdf.open(BytesIO(raw_pdf)) as pdf:
         _set_metadata(pdf, source)
         _tag_logo(pdf, source.headers)
         _set_chart_alt_texts(pdf, source.charts)
+        if source.has_borders:
+            mark_borders(pdf)
         repair_links(pdf, raw_pdf)
         for page in (candidate for candidate in pdf.pages if "/Annots" in candidate.obj):
             page.obj.Tabs = pikepdf.Name.S  # tab in reading order; LibreOffice 7.4 misspells it

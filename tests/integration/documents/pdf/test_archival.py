@@ -14,6 +14,8 @@ import docx
 import page
 import pikepdf
 import pytest
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls
 
 from app.documents import letterhead as branding
 from app.documents.files import services as files
@@ -156,6 +158,16 @@ def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
 
     assert refused.value.code == "documents.pdf_not_whole"
     assert "inte innehåller dokumentets rubrik" in format_error(refused.value)
+
+
+def test_a_paragraph_with_a_border_conforms_to_pdfua(app):
+    document = docx.Document(BytesIO(render_word(ANSLAGSBEVIS)))
+    border = f'<w:pBdr {nsdecls("w")}><w:bottom w:val="single" w:sz="4" w:space="0" w:color="000000"/></w:pBdr>'
+    document.add_paragraph("Inramat")._p.get_or_add_pPr().append(parse_xml(border))
+    stream = BytesIO()
+    document.save(stream)
+
+    assert list_conformance_failures(to_archival_pdf(stream.getvalue())) == []
 
 
 def test_a_plain_word_file_without_dates_or_text_can_be_made(app):
