@@ -181,6 +181,7 @@ def schema_of_models(copy: Path, engine: Engine, tmp_path: Path) -> list[str]:
     return models_schema
 
 
+@pytest.mark.thorough(reason="tries the developer's generator, on a stored year")
 def test_a_generated_migration_keeps_rows_triggers_and_children(changed: Path, filled: Engine, tmp_path: Path):
     config = alembic_config(filled.url.render_as_string(hide_password=False))
     config.set_main_option("script_location", str(changed / "migrations"))
@@ -217,6 +218,7 @@ def upgrade():
 """
 
 
+@pytest.mark.thorough(reason="rebuilds every table of a stored year")
 @pytest.mark.parametrize("filled", ["sqlite"], indirect=True)
 def test_every_table_with_rows_can_be_rebuilt(filled: Engine, tmp_path: Path):
     shutil.copytree(ROOT / "migrations", tmp_path / "migrations")

@@ -28,7 +28,7 @@ def collapse_whitespace(text: str) -> str:
 
 
 @pytest.mark.libreoffice
-@pytest.mark.slow
+@pytest.mark.thorough(reason="loads a demonstration of its own")
 def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
     clock.stop("2026-10-14T09:30")
     loading.load(db_session)

@@ -5,7 +5,7 @@ import pytest
 from tests.crowd import compute_expected_counts, crowd
 
 
-@pytest.mark.slow
+@pytest.mark.thorough(reason="a load test")
 def test_no_answer_is_lost_or_counted_twice_when_they_come_at_once(app, database_kind):
     counts, _ = crowd(app, 80, concurrency=16)
 
