@@ -153,10 +153,11 @@ class Journey:
         for task in worker.periodic_tasks:
             worker.run_in_transaction(task)
         skipped = _CHECKS if self.with_pdfs else _CHECKS + _CONVERSIONS
-        for job in (*worker.awaited_jobs, *worker.long_jobs):
-            while not job.__module__.startswith(skipped) and job():
-                pass
-        worker.deliver_due_mail(settings(), self.outside)
+        for _ in range(2 if self.with_pdfs else 1):  # a delivery orders the PDFs that the next one sends
+            for job in (*worker.awaited_jobs, *worker.long_jobs):
+                while not job.__module__.startswith(skipped) and job():
+                    pass
+            worker.deliver_due_mail(settings(), self.outside)
         self.desk.session.expire_all()
 
     def go_to(self, moment: str) -> None:

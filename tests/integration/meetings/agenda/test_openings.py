@@ -218,7 +218,7 @@ class TestReminder:
         first = reminders()[0]
         assert first.heading == "Påminnelse: kallelse till styrelsens sammanträde 2017-02-24"
         assert "fredag den 24 februari 2017 kl. 09.00–15.00 finns att läsa" in first.body
-        assert "/sammantraden/2017-02-24\n" in first.body
+        assert "/sammantraden/2017-02-24/las-handlingar/kallelse\n" in first.body
         sentences = db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).all()
         (sentence,) = sentences
         named = {row.email for row in sending.list_deliveries(db_session, summons.id) if row.name in sentence}
