@@ -128,9 +128,10 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
     comparison = ruling_queries.build_comparison(session, application)
     blank_row = dict.fromkeys(("ar", "kostnad", "dag"), "–")
     no_funds_row = blank_row | {"belopp": "Inga medel" if comparison else "Inga nya medel"}
-    remark = ruling_queries.get_correction(session, application.id) or ruling_queries.find_delegate(
-        session, application.decision_record_id
-    )
+    delegate = ruling_queries.find_delegate(session, application.decision_record_id)
+    remark = ruling_queries.get_correction(session, application.id) or delegate
+    in_effect = None if delegate else ruling_queries.find_decision_with_paragraph(session, application.id)
+    body = f"{in_effect[1].body_name}, " if in_effect and in_effect[1].body_name else ""
     is_cancellation = application.topic is Topic.CANCEL
     return {
         **header,
@@ -143,7 +144,7 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
         "insats": application.name,
         "inriktning": application.direction_words,
         "period": "Genomförs inte" if is_cancellation else format_period_in_words(application),
-        "beslutet": drafts.cite_decision(application) + (f" ({remark})" if remark else ""),
+        "beslutet": body + drafts.cite_decision(application) + (f" ({remark})" if remark else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
         "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),

@@ -207,7 +207,7 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert application.granted_ore == 600_000 * KR
     assert agreement.state is AgreementState.DRAFT
     context = get_agreement_context(db_session, application, agreement)
-    assert collapse_whitespace(context["beslutet"]) == "§ 12 den 24 mars 2017"
+    assert collapse_whitespace(context["beslutet"]) == "Arbetsutskottet, § 12 den 24 mars 2017"
     opening = letters.get_decision_and_letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
     assert [row.body_name for row in open_data.list_public_grants(db_session)] == ["Arbetsutskottet"]

@@ -212,7 +212,7 @@ ORIGINS = {
             r"med de bilagor som hör till den\."
         ),
         "period": follows(f"{DAY_IN_WORDS} – {DAY_IN_WORDS}"),
-        "beslutet": follows(f"§ 5 den {MEETING_DAY}"),
+        "beslutet": follows(f"Styrelsen, § 5 den {MEETING_DAY}"),
         **each("beviljat utbetalningar_summa", follows(AMOUNT)),
         **under("beviljat_per_ar", BY_YEAR),
         "budgeten_visar_aren": follows("Ja"),
