@@ -325,7 +325,7 @@ soffice = shutil.which("soffice")
 def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
     phrases_by_kind = {
         KALLELSE: ["Vägen vidare", "600 000 kr", "1 (5)", "Bilaga 5"],
-        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "9 (9)", "Justering (sign)", "att"],
+        PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "10 (10)", "Justering (sign)", "att"],
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
