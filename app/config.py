@@ -9,7 +9,7 @@ import stat
 import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from pathlib import Path
 
@@ -71,11 +71,12 @@ class OAuthSettings:
     client_secret: str = field(default="", repr=False)
     token_url: str = ""
     scope: str = "https://outlook.office365.com/.default"
+    prefix: str = "SMTP_OAUTH"  # of the variables that advice should name
 
 
 @dataclass(frozen=True, slots=True)
 class ImapSettings:
-    """The mailbox that the worker reads. Without a password it logs in with the OAuth application that sends."""
+    """The mailbox that the worker reads. Without a password it logs in with OAuth."""
 
     host: str
     username: str
@@ -85,6 +86,7 @@ class ImapSettings:
     ca_file: str = ""
     folder: str = "INBOX"
     since: date | None = None  # None: the day that the mailbox was connected
+    oauth: OAuthSettings | None = None  # None: the application that sends
 
     @property
     def identity(self) -> tuple[str, str, str]:
@@ -332,28 +334,52 @@ def _read_password(env: Mapping[str, str], name: str) -> str:
         raise SettingsError(f"{name}_FILE={file}: filen är ingen text i UTF-8. Spara om den som UTF-8.") from None
 
 
-def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
-    """Read the mail server's OAuth settings; they are empty without a client id."""
+def _read_oauth_variables(env: Mapping[str, str], prefix: str, default: OAuthSettings) -> OAuthSettings:
+    """Fill in what is not set from ``default``, whose secret only goes with its own client id."""
     # Read every variable unconditionally: that is how the program learns their names.
-    tenant = env.get("SMTP_OAUTH_TENANT", "")
-    oauth = OAuthSettings(
-        client_id=env.get("SMTP_OAUTH_CLIENT_ID", ""),
-        client_secret=_read_password(env, "SMTP_OAUTH_CLIENT_SECRET"),
-        token_url=env.get("SMTP_OAUTH_TOKEN_URL") or _MICROSOFT_OAUTH_URL.format(tenant=tenant) * bool(tenant),
-        scope=env.get("SMTP_OAUTH_SCOPE", OAuthSettings().scope),
+    tenant = env.get(f"{prefix}_TENANT", "")
+    tenant_url = _MICROSOFT_OAUTH_URL.format(tenant=tenant) if tenant else ""
+    client_id = env.get(f"{prefix}_CLIENT_ID") or default.client_id
+    default_secret = default.client_secret if client_id == default.client_id else ""
+    return OAuthSettings(
+        client_id=client_id,
+        client_secret=_read_password(env, f"{prefix}_CLIENT_SECRET") or default_secret,
+        token_url=env.get(f"{prefix}_TOKEN_URL") or tenant_url or default.token_url,
+        scope=env.get(f"{prefix}_SCOPE", default.scope),
+        prefix=prefix,
     )
-    if not oauth.client_id:
-        return OAuthSettings()
+
+
+def _check_oauth_settings(oauth: OAuthSettings) -> None:
+    prefix = oauth.prefix
     if not oauth.token_url.startswith("https://"):
         raise SettingsError(
-            "SMTP_OAUTH_CLIENT_ID kräver SMTP_OAUTH_TENANT. Skriv katalogens namn eller id där, "
-            "eller en adress som börjar med https:// i SMTP_OAUTH_TOKEN_URL."
+            f"{prefix}_CLIENT_ID kräver {prefix}_TENANT. Skriv katalogens namn eller id där, "
+            f"eller en adress som börjar med https:// i {prefix}_TOKEN_URL."
         )
     if not oauth.client_secret:
         raise SettingsError(
-            "SMTP_OAUTH_CLIENT_ID kräver SMTP_OAUTH_CLIENT_SECRET. Skriv hemligheten där, eller i "
-            "den fil som SMTP_OAUTH_CLIENT_SECRET_FILE anger."
+            f"{prefix}_CLIENT_ID kräver {prefix}_CLIENT_SECRET. Skriv hemligheten där, eller i "
+            f"den fil som {prefix}_CLIENT_SECRET_FILE anger."
         )
+
+
+def _read_mailbox_oauth_settings(env: Mapping[str, str]) -> OAuthSettings | None:
+    """Return None unless the mailbox has an application that differs from the sender's."""
+    sender = _read_oauth_settings(env)
+    oauth = _read_oauth_variables(env, "KLUBBA_IMAP_OAUTH", sender)
+    if not oauth.client_id or oauth == replace(sender, prefix=oauth.prefix):
+        return None
+    _check_oauth_settings(oauth)
+    return oauth
+
+
+def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
+    """Read the sender's OAuth settings; they are empty without a client id."""
+    oauth = _read_oauth_variables(env, "SMTP_OAUTH", OAuthSettings())
+    if not oauth.client_id:
+        return OAuthSettings()
+    _check_oauth_settings(oauth)
     if not env.get("SMTP_USERNAME"):
         raise SettingsError(
             "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som meddelandena skickas från."
@@ -362,7 +388,7 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
 
 
 def _read_imap_settings(env: Mapping[str, str]) -> ImapSettings | None:
-    """Return the mailbox's settings, or None if no server, user or password is set."""
+    """Return the mailbox's settings, or None if no server, user or login is set."""
     # Read every variable unconditionally: that is how the program learns their names.
     security = _SMTP_SECURITY.get(re.sub(r"[-_ ]", "", env.get("KLUBBA_IMAP_SECURITY", "").lower()) or "tls")
     if security not in {"tls", "starttls"}:
@@ -379,13 +405,15 @@ def _read_imap_settings(env: Mapping[str, str]) -> ImapSettings | None:
         ca_file=env.get("KLUBBA_IMAP_CA_FILE", ""),
         folder=env.get("KLUBBA_IMAP_FOLDER") or "INBOX",
         since=_read_date(env, "KLUBBA_IMAP_SINCE"),
+        oauth=_read_mailbox_oauth_settings(env),
     )
-    if not (mailbox.host or mailbox.username or mailbox.password):
+    if not (mailbox.host or mailbox.username or mailbox.password or mailbox.oauth):
         return None
+    login = mailbox.password or mailbox.oauth or env.get("SMTP_OAUTH_CLIENT_ID")
     required = {
         "KLUBBA_IMAP_HOST": mailbox.host,
         "KLUBBA_IMAP_USERNAME": mailbox.username,
-        "KLUBBA_IMAP_PASSWORD (eller SMTP_OAUTH_CLIENT_ID)": mailbox.password or env.get("SMTP_OAUTH_CLIENT_ID"),
+        "KLUBBA_IMAP_PASSWORD (eller KLUBBA_IMAP_OAUTH_CLIENT_ID)": login,
     }
     if missing := [name for name, value in required.items() if not value]:
         raise SettingsError(

@@ -1,4 +1,4 @@
-"""An IMAP server on 127.0.0.1 that hands out other bytes than it has announced, which Dovecot cannot be made to."""
+"""An IMAP server on 127.0.0.1 that does what Dovecot cannot be made to: announce a wrong size, or refuse as told."""
 
 import re
 import socket
@@ -28,8 +28,13 @@ def _answer(command: bytes, announced_size: int, content: bytes) -> bytes:
 
 
 @contextmanager
-def serving_once(certificates: Path, *, announced_size: int, content: bytes) -> Iterator[ImapSettings]:
-    """Serve one message to one client, with the certificates in a Dovecot's folder."""
+def serving_once(
+    certificates: Path, *, announced_size: int, content: bytes, refusal: tuple[bytes, bytes] | None = None
+) -> Iterator[ImapSettings]:
+    """Serve one message to one client, with the certificates in a Dovecot's folder.
+
+    ``refusal`` is the start of a command, and the reply that it gets.
+    """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificates / "server.pem")
 
@@ -38,7 +43,10 @@ def serving_once(certificates: Path, *, announced_size: int, content: bytes) -> 
             client.sendall(b"* OK\r\n")
             for line in lines:
                 tag, _, command = line.partition(b" ")
-                client.sendall(_answer(command, announced_size, content) + tag + b" OK Done\r\n")
+                if refusal and command.startswith(refusal[0]):
+                    client.sendall(b"%s %s\r\n" % (tag, refusal[1]))
+                else:
+                    client.sendall(_answer(command, announced_size, content) + tag + b" OK Done\r\n")
 
     with socket.create_server((dovecot.HOST, 0)) as listener:
         thread = threading.Thread(target=serve, daemon=True)

@@ -27,6 +27,9 @@ class MailboxCursor(Base):
     failures: Mapped[int] = mapped_column(default=0)  # in a row, of that message
     trouble: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     trouble_since: Mapped[datetime | None]
+    paused_until: Mapped[datetime | None]  # at the server's request
+    # 1.0.0 kept no UID of what it gave up on. Up to this one, the folder is still to be searched for those.
+    last_unsearched_uid: Mapped[int | None] = mapped_column(BigInteger)
 
 
 class TakenMessage(Base):
@@ -40,6 +43,11 @@ class TakenMessage(Base):
     arrival_hash: Mapped[str | None] = mapped_column(index=True, info=holds.NO_TEXT)
     pass_number: Mapped[int]
     outcome: Mapped[Outcome | None]
+    is_withheld: Mapped[bool] = mapped_column(default=False)  # the server has yet to hand it out
+    # While it is withheld and its place in this pass is known:
+    uid: Mapped[int | None] = mapped_column(BigInteger)
+    retry_at: Mapped[datetime | None] = mapped_column(index=True)
+    retries: Mapped[int] = mapped_column(default=0)
 
 
 class InboxMessage(Base):
@@ -52,8 +60,10 @@ class InboxMessage(Base):
     dismissed_at: Mapped[datetime | None]
     size: Mapped[int]  # of the stored bytes
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT | {FILE_REFERENCE: True})
-    message_id_hash: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    message_id_hash: Mapped[str | None] = mapped_column(index=True, info=holds.NO_TEXT)
     is_whole: Mapped[bool]  # otherwise at most its headers are stored
+    was_registered: Mapped[bool] = mapped_column(default=False)  # without a file, while it was withheld
+    newer_id: Mapped[int | None]  # a later message with the same Message-ID, sender and subject
     file_count: Mapped[int]
     scan_attempts: Mapped[int] = mapped_column(default=0)  # begun and not finished
     problem: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # why it is unreadable

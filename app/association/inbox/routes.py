@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.inbox import domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
+from app.association.inbox.services.refetching import request_refetch
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.register.routes import build_filing_form
@@ -162,3 +163,14 @@ def list_post_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     due = compute_registration_deadline(clock.local_date(counts.oldest_waiting_at))
     text = f"Gå igenom {pluralize(counts.waiting, 'ett meddelande', 'meddelanden')} i Inkommet"
     return [Task(text, url_for("inbox.index"), due, rule="diarieförs senast nästa arbetsdag")]
+
+
+@pages.post(f"{_MESSAGE}/hamta-igen")
+@requires(HANDLE_POST)
+def refetch(message_id: int) -> ViewResponse:
+    """Ask for a new attempt at a message that the server has withheld."""
+    form = Form()
+    if form.run_on_submit(request_refetch, message_id=message_id):
+        flash("Klubba gör ett nytt försök nästa gång brevlådan läses, oftast inom en minut.", "success")
+    form.flash_errors()
+    return redirect_to("inbox.message", message_id=message_id)

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.inbox import domain, routes, services
-from app.association.inbox.services import checking, fetching, screening
+from app.association.inbox.services import checking, fetching, refetching, screening
 from app.kernel.core import errors, hooks
 from app.kernel.health import conditions
 from app.kernel.http import menu
@@ -14,6 +14,7 @@ _SWEEP_INTERVAL = 3600  # seconds
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
+    errors.register_messages(refetching.SENTENCES)
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_post_tasks)
     worker.long_jobs.subscribe(fetching.fetch_post)

@@ -6,36 +6,34 @@ import socket
 import ssl
 import threading
 import unicodedata
-from base64 import b64encode
+from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from email.utils import parsedate_to_datetime
 from typing import Any
 
-from app.config import ImapSettings, Settings
+from app.config import ImapSettings
 from app.kernel.core import clock, tls
+from app.kernel.mail.imap_errors import (
+    LOGIN_RETRY_DELAY,
+    MailboxError,
+    explain_refused_folder,
+    explain_refused_login,
+    recognise_reply,
+)
 from app.kernel.mail.smtp import TokenSource, explain_cert_error
 from app.kernel.mail.smtp_errors import HaltedError
 from app.kernel.text.cleaning import clean_line
 
-_RETRY_DELAY = timedelta(minutes=5)
-_LOGIN_RETRY_DELAY = timedelta(minutes=30)  # repeating a wrong password can lock the account
 _CONNECTION_ERRORS = (OSError, ValueError, imaplib.IMAP4.error)
 _MAX_LITERAL = 64 * 1024 * 1024  # bytes; more than is ever asked for
 _MAX_REPLY = 300  # characters of a server's reply in a message
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _SIZE = re.compile(rb"RFC822\.SIZE (\d+)")
 _ARRIVAL = re.compile(rb'INTERNALDATE "([^"]+)"')
-
-
-class MailboxError(Exception):
-    """The mailbox cannot be read now. The message is Swedish, and says why and what to do."""
-
-    def __init__(self, reason: str, retry_after: timedelta = _RETRY_DELAY) -> None:
-        super().__init__(reason)
-        self.retry_after = retry_after
+_LISTED_FOLDER = re.compile(rb'\([^)]*\) \S+ "?(.*?)"?')
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,10 +73,8 @@ class Folder:
         self._client, self._mailbox = client, mailbox
         status, reply = client.select(_quote_folder(mailbox.folder), readonly=True)
         if status != "OK":
-            raise MailboxError(
-                f"Mappen {mailbox.folder} går inte att öppna i brevlådan {mailbox.username}. "
-                f"Kontrollera KLUBBA_IMAP_FOLDER. Svaret var: {_format_reply(reply)}"
-            )
+            refusal = _format_reply(reply)
+            raise recognise_reply(refusal, mailbox) or explain_refused_folder(refusal, mailbox, _list_folders(client))
         self.uid_validity = int(client.response("UIDVALIDITY")[1][-1] or 0)
         self._next_uid = int(client.response("UIDNEXT")[1][-1] or 0)  # an old server does not tell
         self._is_empty = reply[-1] in {None, b"0"}
@@ -129,22 +125,27 @@ class Folder:
         try:
             status, reply = self._client.uid(command, *arguments)
         except _CONNECTION_ERRORS as error:
-            raise MailboxError(f"{host} avbröt hämtningen eller slutade svara. ({_format_reply([error])})") from error
+            refusal = _format_reply([error])
+            reason = f"{host} avbröt hämtningen eller slutade svara. ({refusal})"
+            raise recognise_reply(refusal, self._mailbox) or MailboxError(reason) from error
         if status != "OK":
-            raise MailboxError(f"{host} lämnar inte ut meddelandena. Svaret var: {_format_reply(reply)}")
+            refusal = _format_reply(reply)
+            reason = f"{host} lämnar inte ut meddelandena. Svaret var: {refusal}"
+            raise recognise_reply(refusal, self._mailbox) or MailboxError(reason)
         return reply
 
 
 @contextmanager
-def open_folder(settings: Settings, mailbox: ImapSettings, tokens: TokenSource, timeouts: Timeouts) -> Iterator[Folder]:
+def open_folder(mailbox: ImapSettings, tokens: TokenSource, timeouts: Timeouts) -> Iterator[Folder]:
     """Connect, log in and open the folder; raises MailboxError."""
     with ExitStack() as stack:
         try:
             client = _connect(mailbox, timeouts, stack)
-            _log_in(client, settings, mailbox, tokens)
+            _log_in(client, mailbox, tokens)
             folder = Folder(client, mailbox)
         except _CONNECTION_ERRORS as error:
-            raise MailboxError(_explain_connection_error(error, mailbox)) from error
+            recognised = recognise_reply(_format_reply([error]), mailbox)  # imaplib raises on BAD and BYE
+            raise recognised or MailboxError(_explain_connection_error(error, mailbox)) from error
         yield folder
         with suppress(*_CONNECTION_ERRORS):
             client.logout()
@@ -185,28 +186,20 @@ def _close(client: imaplib.IMAP4) -> None:
         client.shutdown()
 
 
-def _log_in(client: imaplib.IMAP4, settings: Settings, mailbox: ImapSettings, tokens: TokenSource) -> None:
+def _log_in(client: imaplib.IMAP4, mailbox: ImapSettings, tokens: TokenSource) -> None:
     try:
         if mailbox.password:
             _log_in_with_password(client, mailbox)
         else:
             _log_in_with_token(client, mailbox, tokens)
     except HaltedError as error:  # no token
-        raise MailboxError(str(error), _LOGIN_RETRY_DELAY) from error
+        raise MailboxError(str(error), LOGIN_RETRY_DELAY) from error
     except imaplib.IMAP4.abort:
         raise
     except imaplib.IMAP4.error as error:
-        advice = (
-            "Kontrollera KLUBBA_IMAP_USERNAME och KLUBBA_IMAP_PASSWORD."
-            if mailbox.password
-            else f"Kontrollera att appen {settings.smtp_oauth.client_id} har behörigheten IMAP.AccessAsApp "
-            "och rätt till brevlådan."
-        )
-        raise MailboxError(
-            f"{mailbox.host} tog inte emot inloggningen för {mailbox.username}. {advice} "
-            f"Svaret var: {_format_reply(list(error.args))}",
-            _LOGIN_RETRY_DELAY,
-        ) from error
+        refusal = _format_reply(list(error.args))
+        recognised = recognise_reply(refusal, mailbox)
+        raise recognised or explain_refused_login(refusal, mailbox, tokens.oauth.client_id) from error
 
 
 def _log_in_with_password(client: imaplib.IMAP4, mailbox: ImapSettings) -> None:
@@ -223,7 +216,9 @@ def _log_in_with_token(client: imaplib.IMAP4, mailbox: ImapSettings, tokens: Tok
         _authenticate(client, "XOAUTH2", f"user={mailbox.username}\x01auth=Bearer {tokens.get_token()}\x01\x01")
     except imaplib.IMAP4.abort:
         raise
-    except imaplib.IMAP4.error:
+    except imaplib.IMAP4.error as error:
+        if recognise_reply(str(error), mailbox):  # no fault of the token
+            raise
         _authenticate(client, "XOAUTH2", f"user={mailbox.username}\x01auth=Bearer {tokens.renew_token()}\x01\x01")
 
 
@@ -264,6 +259,26 @@ def _parse_moment(text: bytes) -> datetime:
     with suppress(ValueError, TypeError, OverflowError):
         return min(parsedate_to_datetime(text.decode().replace("-", " ", 2).replace("-0000", "+0000")), now)
     return now
+
+
+def _list_folders(client: imaplib.IMAP4) -> list[str]:
+    """Return the folders' names, as far as the server tells them."""
+    names = []
+    with suppress(*_CONNECTION_ERRORS):
+        for line in client.list()[1]:
+            if isinstance(line, tuple):
+                names.append(_decode_folder(line[1]))
+            elif listed := _LISTED_FOLDER.fullmatch(line or b""):
+                names.append(_decode_folder(re.sub(rb"\\(.)", rb"\1", listed[1])))
+    return names
+
+
+def _decode_folder(name: bytes) -> str:
+    def decode(run: re.Match[str]) -> str:
+        padded = run[1] + "=" * (-len(run[1]) % 4)
+        return b64decode(padded, b"+,").decode("utf-16-be") or "&"
+
+    return _format_reply([re.sub(r"&([\w+,]*)-", decode, name.decode(errors="replace"))])
 
 
 def _quote(text: str) -> str:

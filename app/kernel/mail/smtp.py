@@ -147,8 +147,9 @@ _RENEWAL_MARGIN = timedelta(minutes=5)  # renew a token this long before it expi
 class TokenSource:
     """Fetch and cache an OAuth access token (client credentials), renewing it before expiry."""
 
-    def __init__(self, settings: Settings) -> None:
-        self._settings = settings
+    def __init__(self, oauth: OAuthSettings, *ca_files: str) -> None:
+        self.oauth = oauth
+        self._ca_files = ca_files  # trusted besides the system's
         self._token = ""
         self._renew_at: datetime | None = None
 
@@ -165,7 +166,7 @@ class TokenSource:
         return self._token
 
     def _fetch_token(self) -> tuple[str, timedelta]:
-        oauth = self._settings.smtp_oauth
+        oauth = self.oauth
         form = {
             "grant_type": "client_credentials",
             "client_id": oauth.client_id,
@@ -175,8 +176,8 @@ class TokenSource:
         request = Request(oauth.token_url, urlencode(form).encode())  # noqa: S310 -- https, says Settings
         try:
             ssl_context = tls.create_client_context()
-            if self._settings.smtp_ca_file:
-                ssl_context.load_verify_locations(self._settings.smtp_ca_file)
+            for ca_file in filter(None, self._ca_files):
+                ssl_context.load_verify_locations(ca_file)
             opener = build_opener(HTTPSHandler(context=ssl_context))
             with opener.open(request, timeout=_TOKEN_TIMEOUT) as response:
                 payload = json.loads(response.read(_MAX_RESPONSE_BYTES))
@@ -188,7 +189,7 @@ class TokenSource:
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
-                f"SMTP_OAUTH_TOKEN_URL, och att maskinen når adressen. ({error})"
+                f"{oauth.prefix}_TOKEN_URL, och att maskinen når adressen. ({error})"
             ) from error
 
 
@@ -199,14 +200,15 @@ def _explain_oauth_error(error: HTTPError, oauth: OAuthSettings) -> str:
         detail = f"{payload['error']}: {payload.get('error_description', '')}".splitlines()[0][:300]
     except (OSError, ValueError, KeyError, TypeError):
         detail = str(error)
+    prefix = oauth.prefix
     if "AADSTS7000222" in detail:
-        explanation = "Appens hemlighet har gått ut. Skapa en ny och ange den i SMTP_OAUTH_CLIENT_SECRET."
+        explanation = f"Appens hemlighet har gått ut. Skapa en ny och ange den i {prefix}_CLIENT_SECRET."
     elif "invalid_client" in detail:
-        explanation = "Appens hemlighet godtas inte. Ange hemlighetens värde, inte dess id, i SMTP_OAUTH_CLIENT_SECRET."
+        explanation = f"Appens hemlighet godtas inte. Ange hemlighetens värde, inte dess id, i {prefix}_CLIENT_SECRET."
     else:
         explanation = (
-            f"Inloggningen för appen {oauth.client_id} nekades. Kontrollera SMTP_OAUTH_TENANT, "
-            "SMTP_OAUTH_CLIENT_ID och SMTP_OAUTH_SCOPE."
+            f"Inloggningen för appen {oauth.client_id} nekades. Kontrollera {prefix}_TENANT, "
+            f"{prefix}_CLIENT_ID och {prefix}_SCOPE."
         )
     return f"{explanation} Svaret var: {detail}"
 
@@ -314,6 +316,8 @@ def _send_line(server: smtplib.SMTP, line: str) -> Reply:
 def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method: str) -> NoReturn:
     mechanism_names = ", ".join(mechanisms)
     hint = f"Den erbjuder: {mechanism_names}." if mechanism_names else "Den erbjuder ingen inloggning alls."
+    if settings.smtp_oauth.client_id and settings.imap:
+        hint += " Om appen bara ska läsa brevlådan: skriv KLUBBA_IMAP_OAUTH_ i stället för SMTP_OAUTH_."
     raise HaltedError(
         f"{settings.smtp_host} tar inte emot inloggning med {login_method}. {hint}", retry_after=_AUTH_RETRY_DELAY
     )
@@ -380,7 +384,8 @@ class SmtpMailer(Mailer):
     def __init__(self, settings: Settings, timeouts: Timeouts | None = None) -> None:
         self._settings = settings
         self._timeouts = timeouts or Timeouts()
-        self._tokens = TokenSource(settings) if settings.smtp_oauth.client_id else None
+        oauth = settings.smtp_oauth
+        self._tokens = TokenSource(oauth, settings.smtp_ca_file) if oauth.client_id else None
         self._server: smtplib.SMTP | None = None
         self._disconnect_count = 0  # consecutive messages during which the connection broke
         self._stopped = False

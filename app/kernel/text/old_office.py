@@ -43,7 +43,9 @@ def _open(content: bytes) -> Any:
     if sum(counts) << shift > len(content):
         raise ValueError("more sectors than the file has")
     container = olefile.OleFileIO(BytesIO(content))
-    if any(entry and entry.size > len(content) for entry in container.direntries):
+    # A storage has no content of its own, and Word 2000 may leave rubbish in its size.
+    streams = [entry for entry in container.direntries if entry and entry.entry_type != olefile.STGTY_STORAGE]
+    if any(entry.size > len(content) for entry in (container.root, *streams)):
         raise ValueError("a stream that is larger than the file")
     return container
 

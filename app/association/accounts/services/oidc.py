@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from http import HTTPStatus
 from typing import Any, TypeVar
 
 import requests
@@ -194,11 +195,19 @@ class Client:
             default_timeout=TIME_LIMIT,
             trust_env=False,
         )
+        session.register_compliance_hook("access_token_response", _raise_if_refused)
+        # Optional beside a signed assertion (RFC 7521, 4.2), but some providers demand it.
+        client: dict[str, Any] = {} if isinstance(self._credential, str) else {"client_id": self.provider.client}
 
         def fetch_token() -> Any:
             with session:
                 return session.fetch_token(
-                    endpoint, grant_type="authorization_code", code=code, code_verifier=verifier, allow_redirects=False
+                    endpoint,
+                    grant_type="authorization_code",
+                    code=code,
+                    code_verifier=verifier,
+                    allow_redirects=False,
+                    **client,
                 )
 
         try:
@@ -301,6 +310,16 @@ class Client:
         """Log the cause, and return the UnavailableError to raise."""
         log.warning("[%s] %s", self.provider.id, cause)
         return UnavailableError(self.provider, cause)
+
+
+def _raise_if_refused(response: requests.Response) -> requests.Response:
+    """A refusal is no outage, even if it lacks the JSON that should explain it."""
+    if response.status_code in {HTTPStatus.BAD_REQUEST, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
+        try:
+            response.json()["error"]
+        except (ValueError, LookupError, TypeError):
+            raise AuthlibBaseError(error=f"HTTP {response.status_code}") from None
+    return response
 
 
 def _build_lifetime_claims() -> dict[str, int]:

@@ -3,29 +3,26 @@
 A message and the cursor's step past it are committed together, and no transaction is open while the server is asked.
 """
 
-import hashlib
 import logging
 import time
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from sqlalchemy.orm import Session
-
 from app.association.inbox import domain, queries
-from app.association.inbox.models import InboxMessage, MailboxCursor, TakenMessage
+from app.association.inbox.models import MailboxCursor
+from app.association.inbox.services import downloading, listing, refetching
+from app.association.inbox.services.cursor import OvertakenError, changing, count_failures, counting_failure
+from app.association.inbox.services.downloading import Fetched, build_row
 from app.association.personal_links.services import replace_returned_links
 from app.config import ImapSettings
 from app.kernel.core import clock
 from app.kernel.core.app_state import get_state
 from app.kernel.core.settings import settings
 from app.kernel.database import db
-from app.kernel.database.storage import get_storage
 from app.kernel.mail import imap
-from app.kernel.mail.imap import MailboxError
+from app.kernel.mail.imap_errors import MailboxError, ThrottledError
 from app.kernel.mail.smtp import TokenSource
-from app.kernel.text import emails
 
 log = logging.getLogger(__name__)
 
@@ -33,24 +30,11 @@ POLL_INTERVAL = 60  # seconds
 BATCH_SIZE = 200
 _BATCH_SECONDS = 20  # then another association of a fleet gets its turn
 MAX_FAILURES = 3  # of one message; then only its headers are asked for, once
-_MAX_SHOWN_LENGTH = 300  # characters of a sender or a subject
-
-
-class _OvertakenError(Exception):
-    """Another worker has moved the cursor, and goes on from there."""
 
 
 @dataclass(slots=True)
 class _Schedule:
     due_at: float = 0  # by the monotonic clock
-
-
-@dataclass(frozen=True, slots=True)
-class Fetched:
-    arrived_at: datetime
-    content: bytes
-    content_hash: str
-    shortfall: str = ""  # why ``content`` is not the whole message
 
 
 def fetch_post() -> bool:
@@ -70,18 +54,25 @@ def fetch_post() -> bool:
 
 
 def open_mailbox(mailbox: ImapSettings, timeouts: imap.Timeouts) -> AbstractContextManager[imap.Folder]:
-    tokens = get_state((TokenSource, mailbox), lambda: TokenSource(settings()))
-    return imap.open_folder(settings(), mailbox, tokens, timeouts)
+    oauth = mailbox.oauth or settings().smtp_oauth
+    tokens = get_state((TokenSource, mailbox), lambda: TokenSource(oauth, mailbox.ca_file, settings().smtp_ca_file))
+    return imap.open_folder(mailbox, tokens, timeouts)
 
 
 def fetch_batch(mailbox: ImapSettings, timeouts: imap.Timeouts | None = None) -> bool:
     """Take the next messages, and return whether there are more. A MailboxError is recorded and raised."""
     cursor = _load_cursor(mailbox)
+    now = clock.now()
+    if cursor.paused_until and now < cursor.paused_until:
+        raise ThrottledError(cursor.trouble, cursor.paused_until - now)
     try:
         with open_mailbox(mailbox, timeouts or imap.Timeouts()) as folder:
             has_more = _take_messages(folder, _begin_pass_if_needed(folder, mailbox, cursor))
-    except _OvertakenError:
+    except OvertakenError:
         return False
+    except ThrottledError as error:
+        _note_trouble(cursor, str(error), paused_until=clock.now() + error.retry_after)
+        raise
     except MailboxError as error:
         _note_trouble(cursor, str(error))
         raise
@@ -101,25 +92,16 @@ def _load_cursor(mailbox: ImapSettings) -> MailboxCursor:
     return cursor
 
 
-@contextmanager
-def _changing(seen: MailboxCursor) -> Iterator[tuple[Session, MailboxCursor]]:
-    """Lock the cursor in a new transaction, provided that it still stands where it was seen."""
-    with db.new_transaction() as session:
-        cursor = db.require(queries.find_cursor(session, lock=True))
-        if (cursor.pass_number, cursor.last_uid) != (seen.pass_number, seen.last_uid):
-            raise _OvertakenError
-        yield session, cursor
-
-
-def _note_trouble(seen: MailboxCursor, trouble: str) -> None:
+def _note_trouble(seen: MailboxCursor, trouble: str, *, paused_until: datetime | None = None) -> None:
     """Write only a change: in a fleet, every write makes the worker look for all kinds of work."""
-    if trouble == seen.trouble:
+    if trouble == seen.trouble and paused_until == seen.paused_until:
         return
     if trouble:
         log.warning("Brevlådan kan inte läsas. %s", trouble)
     with db.new_transaction() as session:
         cursor = db.require(queries.find_cursor(session, lock=True))
         cursor.trouble = trouble
+        cursor.paused_until = paused_until
         cursor.trouble_since = (cursor.trouble_since or clock.now()) if trouble else None
 
 
@@ -130,7 +112,10 @@ def _begin_pass_if_needed(folder: imap.Folder, mailbox: ImapSettings, seen: Mail
     if source == seen.source and not folder.will_reuse(seen.last_uid):
         return seen
     last_old_uid = folder.find_last_uid()
-    with _changing(seen) as (_, cursor):
+    with changing(seen) as (session, cursor):
+        refetching.forget_uids(session)
+        if cursor.last_unsearched_uid:
+            cursor.last_unsearched_uid = last_old_uid
         cursor.pass_number += 1
         cursor.source, cursor.since = source, since
         cursor.last_old_uid = last_old_uid
@@ -138,14 +123,18 @@ def _begin_pass_if_needed(folder: imap.Folder, mailbox: ImapSettings, seen: Mail
     return cursor
 
 
-def _take_messages(folder: imap.Folder, cursor: MailboxCursor) -> bool:
+def _list_old_uids(folder: imap.Folder, cursor: MailboxCursor, *, first_uid: int) -> list[int]:
     day_before = cursor.since - timedelta(days=1)  # the server's days may begin at another hour
-    old_uids = folder.list_uids_since(day_before, first_uid=cursor.last_uid + 1, last_uid=cursor.last_old_uid)
+    return folder.list_uids_since(day_before, first_uid=first_uid, last_uid=cursor.last_old_uid)
+
+
+def _take_messages(folder: imap.Folder, cursor: MailboxCursor) -> bool:
+    old_uids = _list_old_uids(folder, cursor, first_uid=cursor.last_uid + 1)
     if not old_uids and cursor.last_uid < cursor.last_old_uid:
         cursor = _advance(cursor, cursor.last_old_uid, None)
     uids = [*old_uids, *folder.list_uids_after(max(cursor.last_uid, cursor.last_old_uid))]
     if not uids:
-        return False
+        return _catch_up(folder, cursor)
     with db.new_session(read_only=True) as session:
         room = domain.MAX_WAITING_SIZE - queries.sum_waiting_sizes(session)
     deadline = time.monotonic() + _BATCH_SECONDS
@@ -157,76 +146,41 @@ def _take_messages(folder: imap.Folder, cursor: MailboxCursor) -> bool:
         fetched = _fetch_counting_failures(folder, cursor, uid)
         cursor = _advance(cursor, uid, fetched)
         room -= len(fetched.content) if fetched else 0
-    return False
+    return _catch_up(folder, cursor)
+
+
+def _catch_up(folder: imap.Folder, cursor: MailboxCursor) -> bool:
+    """Go back to the messages that have been stepped past, and return whether to go on at once."""
+    deadline = time.monotonic() + _BATCH_SECONDS
+    if last_uid := cursor.last_unsearched_uid:
+        uids = [*_list_old_uids(folder, cursor, first_uid=1), *folder.list_uids_after(cursor.last_old_uid)]
+        refetching.search_for_abandoned(folder, cursor, [uid for uid in uids if uid <= last_uid], deadline)
+    return refetching.retry_due(folder, cursor, deadline)
 
 
 def _fetch_counting_failures(folder: imap.Folder, seen: MailboxCursor, uid: int) -> Fetched | None:
-    """A message that the server keeps failing on is listed without content, so that it holds up no other."""
-    failures = seen.failures if seen.failed_uid == uid else 0
+    """Return None for a message that is gone, or is from before the first day.
+
+    One that the server keeps failing on is listed without content for now, so that it holds up no other.
+    """
+    failures = count_failures(seen, uid)
     if failures > MAX_FAILURES:
-        return Fetched(clock.now(), b"", domain.hash_parts(seen.source, uid), domain.WITHHELD)
-    try:
-        return _fetch(folder, seen, uid, shortfall=domain.WITHHELD if failures == MAX_FAILURES else "")
-    except MailboxError:
-        with _changing(seen) as (_, cursor):
-            cursor.failed_uid, cursor.failures = uid, failures + 1
-        raise
-
-
-def _fetch(folder: imap.Folder, cursor: MailboxCursor, uid: int, *, shortfall: str) -> Fetched | None:
-    """Return None for a message that is gone, or is from before the first day."""
-    arrival = folder.find_arrival(uid)
-    if arrival is None or (uid <= cursor.last_old_uid and clock.local_date(arrival.at) < cursor.since):
-        return None
-    if not shortfall and arrival.size <= emails.MAX_SIZE:
-        content = folder.fetch(uid, limit=emails.MAX_SIZE + 1)
-        if arrival.size and not content:
-            raise MailboxError(domain.WITHHELD)
-        if len(content) <= emails.MAX_SIZE:
-            return Fetched(arrival.at, content, hashlib.sha256(content).hexdigest())
-    headers = folder.fetch(uid, limit=emails.MAX_HEADERS_SIZE, only_headers=True)
-    shortfall = shortfall or str(emails.UnreadableMessage(emails.Cause.TOO_LARGE))
-    return Fetched(arrival.at, headers, domain.hash_parts(headers.hex(), arrival.size), shortfall)
+        return downloading.build_blank(seen.source, uid)
+    with counting_failure(seen, uid):
+        arrival = folder.find_arrival(uid)
+        if arrival is None or (uid <= seen.last_old_uid and clock.local_date(arrival.at) < seen.since):
+            return None
+        if failures == MAX_FAILURES:
+            return downloading.download_headers(folder, uid, arrival)
+        return downloading.download_message(folder, uid, arrival)
 
 
 def _advance(seen: MailboxCursor, uid: int, fetched: Fetched | None) -> MailboxCursor:
-    """Step past a UID, and list its message unless that has been taken before."""
+    """Step past a UID, and list its message."""
     row = build_row(fetched, seen.pass_number) if fetched else None
-    with _changing(seen) as (session, cursor):
+    with changing(seen) as (session, cursor):
         cursor.last_uid = uid
-        if fetched:
+        if fetched and row:
             replace_returned_links(session, fetched.content, actor=None)
-        if fetched and row and not queries.is_taken(session, row.taken):
-            session.add(row)
-            session.flush()
-            # If the commit fails, the next attempt stores the same bytes and gives them their row.
-            get_storage().put(fetched.content)
+            listing.list_message(session, row, fetched.content, uid)
     return cursor
-
-
-def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
-    message, problem = _read(fetched)
-    arrival_hash = domain.hash_arrival(message, fetched.arrived_at)
-    return InboxMessage(
-        taken=TakenMessage(content_hash=fetched.content_hash, arrival_hash=arrival_hash, pass_number=pass_number),
-        arrived_at=fetched.arrived_at,
-        size=len(fetched.content),
-        sha256=hashlib.sha256(fetched.content).hexdigest(),
-        message_id_hash=emails.hash_message_id(message.message_id),
-        is_whole=not fetched.shortfall,
-        file_count=len(message.files),
-        problem=problem,
-        sender=str(message.sender)[:_MAX_SHOWN_LENGTH],
-        subject=message.subject[:_MAX_SHOWN_LENGTH],
-        text=message.full_text,
-    )
-
-
-def _read(fetched: Fetched) -> tuple[emails.Message, str]:
-    """Return the message, or else its headers and why it is unreadable."""
-    try:
-        if not fetched.shortfall:
-            return emails.read_message(fetched.content), ""
-    except emails.UnreadableMessage as refusal:
-        return emails.read_headers(fetched.content), str(refusal)
-    return emails.read_headers(fetched.content), fetched.shortfall

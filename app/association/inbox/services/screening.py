@@ -25,7 +25,8 @@ def screen_next_message() -> bool:
     with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
         for row in queries.lock_messages(session, [waiting.id]):  # nothing is kept of one that was erased meanwhile
             row.scan_attempts = 0
-            save_scan(session, row.sha256, *scan)
+            if row.sha256 == waiting.sha256:  # otherwise it was fetched again meanwhile
+                save_scan(session, row.sha256, *scan)
     return True
 
 

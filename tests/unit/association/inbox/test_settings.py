@@ -31,3 +31,13 @@ def test_the_settings_are_read_with_tls_as_the_default():
 def test_a_wrong_or_missing_setting_is_named(name, value):
     with pytest.raises(SettingsError, match=f"KLUBBA_IMAP_{name}"):
         read(MAILBOX | {f"KLUBBA_IMAP_{name}": value})
+
+
+def test_the_mailbox_takes_what_it_lacks_from_the_sender_but_not_another_applications_secret():
+    assert read(MAILBOX | OAUTH).oauth is None
+    elsewhere = read(MAILBOX | OAUTH | {"KLUBBA_IMAP_OAUTH_TENANT": "e"}).oauth
+    assert (elsewhere.client_id, elsewhere.client_secret, elsewhere.token_url.split("/")[3]) == ("a", "b", "e")
+    with pytest.raises(SettingsError, match="kräver KLUBBA_IMAP_OAUTH_CLIENT_SECRET"):
+        read(MAILBOX | OAUTH | {"KLUBBA_IMAP_OAUTH_CLIENT_ID": "f"})
+    with pytest.raises(SettingsError, match="kräver KLUBBA_IMAP_OAUTH_TENANT"):
+        read(MAILBOX | {"KLUBBA_IMAP_OAUTH_CLIENT_ID": "f"})

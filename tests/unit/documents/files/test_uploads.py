@@ -186,3 +186,13 @@ def test_a_received_archive_that_is_broken_is_not_said_to_have_macros():
     with_macros = files.archive({"word/vbaProject.bin": b"x"})
 
     assert [domain.has_macros(content) for content in (with_macros, with_macros[:20])] == [True, False]
+
+
+def test_rubbish_in_the_size_of_a_storage_is_no_damage_but_in_a_stream_it_is():
+    entry = "\x01CompObj".encode("utf-16-le")
+    oversized_stream = patch(other.DOC, entry, 120, b"\xff\xff\xff\x7f")
+    oversized_storage = patch(oversized_stream, entry, 66, b"\x01")
+
+    assert validate_upload("brev.doc", oversized_storage) == domain.DOC
+    with pytest.raises(DomainError):
+        validate_upload("brev.doc", oversized_stream)

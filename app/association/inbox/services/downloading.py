@@ -1,0 +1,81 @@
+"""Gets one message from the server, and turns its bytes into a row."""
+
+import hashlib
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from app.association.inbox import domain
+from app.association.inbox.models import InboxMessage, TakenMessage
+from app.kernel.core import clock
+from app.kernel.mail import imap
+from app.kernel.mail.imap_errors import MailboxError
+from app.kernel.text import emails
+
+_MAX_SHOWN_LENGTH = 300  # characters of a sender or a subject
+_MAX_ANNOUNCED_SIZE = 4 * emails.MAX_SIZE  # Exchange only estimates, often far too high
+
+
+@dataclass(frozen=True, slots=True)
+class Fetched:
+    arrived_at: datetime
+    content: bytes
+    content_hash: str
+    shortfall: str = ""  # why ``content`` is not the whole message
+    is_withheld: bool = False  # the rest may come at another attempt
+
+
+def download_message(folder: imap.Folder, uid: int, arrival: imap.Arrival) -> Fetched:
+    """Return the whole message, or the headers of one that is too large."""
+    if arrival.size <= _MAX_ANNOUNCED_SIZE:
+        content = folder.fetch(uid, limit=emails.MAX_SIZE + 1)
+        if arrival.size and not content:
+            raise MailboxError(domain.WITHHELD)
+        if len(content) <= emails.MAX_SIZE:
+            return Fetched(arrival.at, content, hashlib.sha256(content).hexdigest())
+    too_large = str(emails.UnreadableMessage(emails.Cause.TOO_LARGE))
+    return replace(download_headers(folder, uid, arrival), shortfall=too_large, is_withheld=False)
+
+
+def download_headers(folder: imap.Folder, uid: int, arrival: imap.Arrival) -> Fetched:
+    headers = folder.fetch(uid, limit=emails.MAX_HEADERS_SIZE, only_headers=True)
+    content_hash = domain.hash_parts(headers.hex(), arrival.size)
+    return Fetched(arrival.at, headers, content_hash, domain.WITHHELD, is_withheld=True)
+
+
+def build_blank(source: str, uid: int) -> Fetched:
+    """Stand in for a message of which the server tells nothing."""
+    return Fetched(clock.now(), b"", domain.hash_parts(source, uid), domain.WITHHELD, is_withheld=True)
+
+
+def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
+    """Derive all that is stored about a message, at the first attempt and at a later one."""
+    message, problem = _read(fetched)
+    arrival_hash = domain.hash_arrival(message, fetched.arrived_at)
+    return InboxMessage(
+        taken=TakenMessage(
+            content_hash=fetched.content_hash,
+            arrival_hash=arrival_hash,
+            pass_number=pass_number,
+            is_withheld=fetched.is_withheld,
+        ),
+        arrived_at=fetched.arrived_at,
+        size=len(fetched.content),
+        sha256=hashlib.sha256(fetched.content).hexdigest(),
+        message_id_hash=emails.hash_message_id(message.message_id),
+        is_whole=not fetched.shortfall,
+        file_count=len(message.files),
+        problem=problem,
+        sender=str(message.sender)[:_MAX_SHOWN_LENGTH],
+        subject=message.subject[:_MAX_SHOWN_LENGTH],
+        text=message.full_text,
+    )
+
+
+def _read(fetched: Fetched) -> tuple[emails.Message, str]:
+    """Return the message, or else its headers and why it is unreadable."""
+    try:
+        if not fetched.shortfall:
+            return emails.read_message(fetched.content), ""
+    except emails.UnreadableMessage as refusal:
+        return emails.read_headers(fetched.content), str(refusal)
+    return emails.read_headers(fetched.content), fetched.shortfall

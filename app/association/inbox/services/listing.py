@@ -1,0 +1,98 @@
+"""Puts a downloaded message in the list: as a new row, or in place of the one that stood for it."""
+
+from datetime import timedelta
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from app.association.inbox import queries
+from app.association.inbox.domain import Outcome
+from app.association.inbox.models import InboxMessage, TakenMessage
+from app.documents.screening.services import delete_scan_unless_filed
+from app.kernel.core import clock
+from app.kernel.database import audit_log, erasure
+from app.kernel.database.storage import get_storage
+
+_RETRY_DELAYS = (timedelta(minutes=5), timedelta(minutes=15), timedelta(hours=1), timedelta(hours=6))
+IS_NOT_ERASED = TakenMessage.outcome.is_distinct_from(Outcome.ERASED)
+
+_record_audit = audit_log.Recorder("inbox")
+
+
+def list_message(session: Session, row: InboxMessage, content: bytes, uid: int) -> None:
+    """List a message unless it has been taken before."""
+    if misplaced := _find_misplaced(session, row.taken):
+        if row.taken.is_withheld:
+            misplaced.pass_number = row.taken.pass_number
+            schedule_retry(misplaced, uid)
+        else:
+            complete_message(session, misplaced.id, row, content)
+    elif not queries.is_taken(session, row.taken):
+        if row.taken.is_withheld:
+            schedule_retry(row.taken, uid)
+        _store(session, row, content)
+
+
+def schedule_retry(taken: TakenMessage, uid: int) -> None:
+    taken.uid = uid
+    taken.retry_at = clock.now() + _RETRY_DELAYS[min(taken.retries or 0, len(_RETRY_DELAYS) - 1)]
+
+
+def complete_message(session: Session, message_id: int, row: InboxMessage, content: bytes) -> None:
+    """Give a withheld message the values of ``row``. It keeps its id, and what has been erased stays erased."""
+    stand_in = next(iter(queries.lock_messages(session, [message_id])), None)
+    taken = session.get_one(TakenMessage, message_id, populate_existing=True)
+    if not taken.is_withheld or taken.outcome is Outcome.ERASED:
+        return
+    taken.is_withheld = False
+    taken.uid = taken.retry_at = None
+    taken.pass_number = row.taken.pass_number
+    if stand_in:
+        # Nobody can have judged a message that had neither sender nor subject.
+        row.dismissed_at = stand_in.dismissed_at if stand_in.size else None
+        erasure.release_file(session, stand_in.sha256)
+        delete_scan_unless_filed(session, stand_in.sha256)
+        session.delete(stand_in)
+    session.flush()
+    if taken.content_hash != row.taken.content_hash and queries.is_taken(session, row.taken):
+        taken.outcome = taken.outcome or Outcome.ERASED
+        _record_audit(session, None, taken, "merged", f"fann att meddelande {taken.id} redan var hämtat")
+        return
+    taken.content_hash = row.taken.content_hash
+    taken.arrival_hash = row.taken.arrival_hash
+    if stand_in or row.is_whole:
+        row.was_registered = taken.outcome is Outcome.REGISTERED
+        taken.outcome = None
+        row.taken = taken
+        _store(session, row, content)
+        _record_audit(session, None, taken, "refetched", f"hämtade meddelande {taken.id} på nytt till Inkommet")
+
+
+def _find_misplaced(session: Session, new: TakenMessage) -> TakenMessage | None:
+    """Find the same message among the withheld ones that have been renumbered or have been out of the folder."""
+    is_same = TakenMessage.content_hash == new.content_hash
+    if new.arrival_hash is not None:
+        is_same |= TakenMessage.arrival_hash == new.arrival_hash
+    statement = select(TakenMessage).where(is_same, TakenMessage.is_withheld, TakenMessage.uid.is_(None), IS_NOT_ERASED)
+    return session.scalar(statement.order_by(TakenMessage.id).limit(1))
+
+
+def _store(session: Session, row: InboxMessage, content: bytes) -> None:
+    session.add(row)
+    session.flush()
+    if row.message_id_hash:
+        _point_earlier_versions_at(session, row)
+    # If the commit fails, the next attempt stores the same bytes and gives them their row.
+    get_storage().put(content)
+
+
+def _point_earlier_versions_at(session: Session, row: InboxMessage) -> None:
+    """A virus scanner may deliver a message twice. Anybody can copy headers, so the first is never replaced."""
+    earlier = update(InboxMessage).where(
+        InboxMessage.message_id_hash == row.message_id_hash,
+        InboxMessage.sender == row.sender,
+        InboxMessage.subject == row.subject,
+        InboxMessage.id < row.id,
+        InboxMessage.newer_id.is_(None),
+    )
+    session.execute(earlier.values(newer_id=row.id).execution_options(synchronize_session=False))
