@@ -43,6 +43,11 @@ VARIABLES = {
     "KLUBBA_IMAP_CA_FILE": ("/etc/ssl/egen.pem", "imap.ca_file", "/etc/ssl/egen.pem"),
     "KLUBBA_IMAP_FOLDER": ("Diarium", "imap.folder", "Diarium"),
     "KLUBBA_IMAP_HOST": ("post.example", "imap.host", "post.example"),
+    "KLUBBA_IMAP_OAUTH_CLIENT_ID": ("klubba", "imap.oauth.client_id", "klubba"),
+    "KLUBBA_IMAP_OAUTH_CLIENT_SECRET": ("hemligt", "imap.oauth.client_secret", "hemligt"),
+    "KLUBBA_IMAP_OAUTH_SCOPE": ("post", "imap.oauth.scope", "post"),
+    "KLUBBA_IMAP_OAUTH_TENANT": ("a.example", "imap.oauth.token_url", "https://login.microsoftonline.com/a.example/oauth2/v2.0/token"),
+    "KLUBBA_IMAP_OAUTH_TOKEN_URL": ("https://post.example/token", "imap.oauth.token_url", "https://post.example/token"),
     "KLUBBA_IMAP_PASSWORD": ("lösen", "imap.password", "lösen"),
     "KLUBBA_IMAP_PORT": ("1993", "imap.port", 1993),
     "KLUBBA_IMAP_SECURITY": ("starttls", "imap.uses_starttls", True),
@@ -82,6 +87,7 @@ VARIABLES = {
 SERVER = {"PORT": "bind", "WEB_WORKERS": "workers", "LOG_LEVEL": "loglevel", "KLUBBA_BIND": "bind"}
 FLEET = {"KLUBBA_FLEET"}  # tests/server/test_fleet.py
 IN_FILES = {  # and where the secret in the file that is named ends up
+    "KLUBBA_IMAP_OAUTH_CLIENT_SECRET_FILE": "imap.oauth.client_secret",
     "KLUBBA_IMAP_PASSWORD_FILE": "imap.password",
     "KLUBBA_SEAL_PASSWORD_FILE": "seal.password",
     "KLUBBA_S3_SECRET_KEY_FILE": "s3.secret_key",
@@ -91,6 +97,7 @@ IN_FILES = {  # and where the secret in the file that is named ends up
 # Tokens for mail, a mailbox and a bucket are read when all of this is there.
 TOKENS = {
     "KLUBBA_IMAP_HOST": "b.example",
+    "KLUBBA_IMAP_OAUTH_CLIENT_SECRET": "x",
     "KLUBBA_IMAP_USERNAME": "post@b.example",
     "KLUBBA_S3_ACCESS_KEY": "id",
     "KLUBBA_S3_BUCKET": "bucket",
