@@ -8,6 +8,7 @@ from sqlalchemy import Text, cast, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import LoginSession, Person, User
+from app.documents.file_text.domain.uploads import ScannedText
 from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
 from app.kernel.core.hooks import Hook
@@ -16,7 +17,6 @@ from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
-from app.meetings.reader.domain.uploads import ScannedText
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 

@@ -16,6 +16,7 @@ from flask import current_app
 from jinja2 import Template
 from markupsafe import Markup
 
+from app.documents.file_text.domain.uploads import ScannedText
 from app.documents.files import domain as files
 from app.documents.files.services.rendering import render_delivered
 from app.documents.kinds import KINDS
@@ -27,7 +28,6 @@ from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.reader import queries
 from app.meetings.reader.domain import reports, texts
-from app.meetings.reader.domain.uploads import ScannedText
 from app.meetings.reader.routes import file_texts
 
 if TYPE_CHECKING:
@@ -125,7 +125,7 @@ def _find_document(annex: AnnexRow, file: queries.AnnexFile, level: int) -> Mark
 @lru_cache(maxsize=_DOCUMENT_CACHE_SIZE)
 def _prints_everything(sha256: str, kind: str, data_json: str) -> bool:
     """Compare the stored file with what the delivered template prints, which is what the partials show."""
-    from app.meetings.reader import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
+    from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
     content, data = get_storage().get(sha256), json.loads(data_json)
     try:

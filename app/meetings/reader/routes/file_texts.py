@@ -9,11 +9,11 @@ from flask import current_app
 from jinja2 import Template
 from markupsafe import Markup
 
+from app.documents.file_text.domain.uploads import NOT_READ_YET, FileText, ScannedText
 from app.documents.files import domain as files
 from app.kernel.database.storage import get_storage
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.queries import AnnexRow
-from app.meetings.reader.domain.uploads import NOT_READ_YET, FileText, ScannedText
 
 _CACHE_SIZE = 256  # files
 _SECONDS_PER_PAGE = 4  # of reading files; the rest are read when the page is loaded again
@@ -44,13 +44,13 @@ def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileT
 def _read(source: _Source) -> FileText | None:
     if time.thread_time() > source.deadline:
         raise TimeoutError
-    from app.meetings.reader import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
+    from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
     return documents.read_file(get_storage().get(source.sha256), source.media_type)
 
 
 def get_template() -> Template:
-    return current_app.jinja_env.get_template("meetings/reader/_file_text.html")
+    return current_app.jinja_env.get_template("documents/file_text/_blocks.html")
 
 
 @lru_cache(maxsize=_CACHE_SIZE)

@@ -10,12 +10,12 @@ from sqlalchemy import CompoundSelect, Select, and_, func, select, union
 from sqlalchemy.orm import Session
 
 from app.association.register.models import Case, Record, RecordFile
+from app.documents.file_text.domain.uploads import MAX_PASSAGES, Passage, ScannedText
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.models import Annex
-from app.meetings.reader.domain.uploads import MAX_PASSAGES, Passage, ScannedText
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile, SearchPassage
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
-from app.meetings.reader.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
+from app.documents.file_text.domain.uploads import Block, Cell, build_cell, is_list_item, join_lines
 
 _CELL_GAP = 1.0  # of a word's height; a space is a third of that
 _PARAGRAPH_GAP = 0.7

@@ -4,14 +4,14 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
+from app.documents.file_text.documents.pdf import read_pdf
+from app.documents.file_text.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
 from app.documents.files import domain as files
 from app.kernel.text import emails, word_reader
 from app.kernel.text.number_formats import display_rounded
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.table_reader import read_sheets
 from app.kernel.text.workbook_reader import FileSheet, SheetCell
-from app.meetings.reader.documents.pdf import read_pdf
-from app.meetings.reader.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
 
 _MAX_XML_SIZE = 4 * 1024**2  # bytes, unpacked: somebody waits for the page
 _DURATION = re.compile(r"\[[hms]+\]|^m+:s", re.IGNORECASE)

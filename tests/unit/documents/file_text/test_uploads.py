@@ -13,11 +13,11 @@ from docx.oxml.ns import nsdecls
 from openpyxl.styles import Font
 from reportlab.pdfgen.canvas import Canvas
 
+from app.documents.file_text.documents import read_file
+from app.documents.file_text.domain import uploads
+from app.documents.file_text.domain.uploads import Block, Passage, ScannedText, build_cell, collect
 from app.documents.files.domain import CSV, DOCX, PDF, XLSX
 from app.kernel.text.number_formats import display_rounded
-from app.meetings.reader.documents import read_file
-from app.meetings.reader.domain import uploads
-from app.meetings.reader.domain.uploads import Block, Passage, ScannedText, build_cell, collect
 
 TABLE = [["Post", "2027", "2028", "2029"], ["Hyra", "120 000", "", "130 000"], ["Flytt", "", "45 000", ""]]
 LINE = "Styrelsen föreslås besluta att hyra de lokaler på Storgatan 1 som"

@@ -8,12 +8,12 @@ from typing import Any
 
 import pypdfium2
 
+from app.documents.file_text.domain.layout import Piece, iter_blocks
+from app.documents.file_text.domain.uploads import MAX_PAGES, Block, FileText, collect
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_picture, is_scan
 from app.kernel.text.word_reader import set_apart
-from app.meetings.reader.domain.layout import Piece, iter_blocks
-from app.meetings.reader.domain.uploads import MAX_PAGES, Block, FileText, collect
 
 Box = tuple[float, float, float, float]  # left, bottom, right and top, as PDFium gives them
 

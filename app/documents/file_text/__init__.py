@@ -1,0 +1,1 @@
+"""The text of an uploaded or received file, as paragraphs and tables for a page."""
