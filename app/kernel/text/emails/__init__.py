@@ -1,12 +1,15 @@
 """Read a saved e-mail, in Internet format (.eml) or Outlook's (.msg). Pure: nothing is fetched or verified."""
 
 from app.kernel.text.emails.message import (
+    ACCEPTED,
+    DECLINED,
     MAX_ATTACHMENTS,
     MAX_FORWARDS,
     MAX_SIZE,
     Address,
     Attachment,
     Cause,
+    Kind,
     Message,
     UnreadableMessage,
     hash_message_id,
@@ -14,6 +17,8 @@ from app.kernel.text.emails.message import (
 from app.kernel.text.emails.reading import MAX_HEADERS_SIZE, read_headers, read_message
 
 __all__ = [
+    "ACCEPTED",
+    "DECLINED",
     "EML",
     "MAX_ATTACHMENTS",
     "MAX_FORWARDS",
@@ -24,6 +29,7 @@ __all__ = [
     "Address",
     "Attachment",
     "Cause",
+    "Kind",
     "Message",
     "UnreadableMessage",
     "hash_message_id",

@@ -5,12 +5,13 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from posixpath import splitext
 
 from app.kernel.core import clock
 from app.kernel.text.parsing import ParseError
+from app.kernel.text.swedish import format_datetime, format_time
 
 MAX_SIZE = 25 * 1024 * 1024  # bytes, as for any upload
 MAX_ATTACHMENTS = 100  # with pictures in the text and those of forwarded messages
@@ -28,6 +29,7 @@ class Cause(StrEnum):
     TOO_LARGE = "too_large"
     TOO_MUCH_TEXT = "too_much_text"
     TOO_MANY_ATTACHMENTS = "too_many_attachments"
+    TOO_MANY_PARTS = "too_many_parts"
     TOO_DEEP = "too_deep"
 
 
@@ -36,7 +38,8 @@ _SENTENCES = {
     Cause.BROKEN: "Meddelandet är skadat och går inte att läsa.",
     Cause.TOO_LARGE: f"Meddelandet är större än {MAX_SIZE // 1024**2} MB.",
     Cause.TOO_MUCH_TEXT: "Meddelandets text är för lång för att läsas.",
-    Cause.TOO_MANY_ATTACHMENTS: f"Meddelandet har fler än {MAX_ATTACHMENTS} bilagor eller delar.",
+    Cause.TOO_MANY_ATTACHMENTS: f"Meddelandet har fler än {MAX_ATTACHMENTS} bilagor.",
+    Cause.TOO_MANY_PARTS: f"Meddelandet består av fler än {MAX_PARTS} delar.",
     Cause.TOO_DEEP: "Meddelandet har för många nivåer av bifogade meddelanden eller delar.",
 }
 
@@ -69,6 +72,62 @@ class Attachment:
     is_inline: bool = False  # a picture that the text shows
 
 
+class Kind(StrEnum):
+    """What a message's headers and parts say that it is."""
+
+    LETTER = "letter"
+    AUTOMATIC = "automatic"  # out of office, a receipt, or word of a delay
+    BOUNCE = "bounce"
+    CALENDAR_ANSWER = "calendar_answer"
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    """An address, in lower case, that a server could not deliver to. ``status`` is as in RFC 3463, or empty."""
+
+    address: str
+    status: str = ""
+
+
+ACCEPTED, DECLINED, TENTATIVE = "ACCEPTED", "DECLINED", "TENTATIVE"
+_ANSWER_WORDS = {ACCEPTED: "Tackar ja", DECLINED: "Tackar nej", TENTATIVE: "Preliminärt ja"}
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """A meeting in a calendar. Its times have a zone; whole days end with the day after the last."""
+
+    start: date | None = None
+    end: date | None = None
+    place: str = ""
+    uid: str = ""
+    answer: str = ""
+    is_cancelled: bool = False
+    is_recurring: bool = False
+
+    @property
+    def rows(self) -> list[tuple[str, str]]:
+        when = self._format_time() + (", återkommande" if self.is_recurring and self.start else "")
+        return [
+            ("Inställt möte" if self.is_cancelled else "Mötets tid", when),
+            ("Mötets plats", self.place),
+            ("Svar på inbjudan", _ANSWER_WORDS.get(self.answer, "")),
+        ]
+
+    def _format_time(self) -> str:
+        if self.start is None:
+            return ""
+        if not isinstance(self.start, datetime):
+            has_more_days = self.end and self.end.toordinal() > self.start.toordinal() + 1
+            return f"{self.start} – {self.end - timedelta(days=1)}" if self.end and has_more_days else str(self.start)
+        start = format_datetime(self.start)
+        if not isinstance(self.end, datetime) or self.end <= self.start:
+            return start
+        if clock.local_date(self.end) != clock.local_date(self.start):
+            return f"{start} – {format_datetime(self.end)}"
+        return f"{start}–{format_time(self.end.astimezone(clock.STOCKHOLM).time())}"
+
+
 @dataclass(frozen=True, slots=True)
 class Message:
     """Identifiers have their angle brackets. An encrypted message has its headers, but no text."""
@@ -87,6 +146,22 @@ class Message:
     other_versions: str = ""  # the text of the alternatives whose words differ
     is_signed: bool = False  # the signature is not checked
     is_encrypted: bool = False
+    reply_to: tuple[Address, ...] = ()
+    received_at: datetime | None = None  # by the last server on its way
+    event: Event | None = None
+    failures: tuple[Failure, ...] = ()
+    is_report: bool = False  # on the delivery or reading of another message
+    is_automatic_reply: bool = False
+
+    @property
+    def kind(self) -> Kind:
+        """An automatic reply that brings a file is a letter, since somebody has to look at it."""
+        if self.failures:
+            return Kind.BOUNCE
+        if self.event and self.event.answer:
+            return Kind.CALENDAR_ANSWER
+        brings_more = self.forwarded or any(not file.is_inline for file in self.attachments)
+        return Kind.AUTOMATIC if self.is_report or (self.is_automatic_reply and not brings_more) else Kind.LETTER
 
     def walk(self) -> Iterator[Message]:
         """Yield this message and every message within it."""
@@ -121,6 +196,7 @@ class Message:
             ("Kopia", ", ".join(map(str, self.cc))),
             ("Skickat", f"{self.sent_at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M}" if self.sent_at else ""),
             ("Ämne", self.subject),
+            *(self.event.rows if self.event else ()),
         )
         return [(label, value) for label, value in rows if value]
 
@@ -156,7 +232,7 @@ class Budget:
         self._spend("attachments", 1, Cause.TOO_MANY_ATTACHMENTS)
 
     def spend_part(self) -> None:
-        self._spend("parts", 1, Cause.TOO_MANY_ATTACHMENTS)
+        self._spend("parts", 1, Cause.TOO_MANY_PARTS)
 
     def spend_lines(self, count: int) -> None:
         self._spend("lines", count, Cause.TOO_MUCH_TEXT)

@@ -11,9 +11,20 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
-from app.kernel.text.emails import decoding
+from app.kernel.text.emails import decoding, reports
+from app.kernel.text.emails.events import read_event
 from app.kernel.text.emails.markup import html_to_text
-from app.kernel.text.emails.message import MAX_DEPTH, Address, Attachment, Budget, Cause, Message, UnreadableMessage
+from app.kernel.text.emails.message import (
+    MAX_DEPTH,
+    Address,
+    Attachment,
+    Budget,
+    Cause,
+    Event,
+    Failure,
+    Message,
+    UnreadableMessage,
+)
 
 _MAX_HEADER_LENGTH = 50_000
 _MAX_CONTENT_HEADER_LENGTH, _MAX_PARAMETERS = 2000, 40  # the standard library's time for them is quadratic
@@ -50,6 +61,9 @@ class Part(email.message.Message):
             return _ATTACHED_MESSAGE
         return "text/plain" if content_type.startswith("message/") else content_type
 
+    def get_declared_type(self) -> str:
+        return super().get_content_type()
+
     def get_raw(self, name: str) -> bytes:
         return _FOLD.sub(b"", str(self.get(name, "")).encode("latin-1"))
 
@@ -61,7 +75,8 @@ class Part(email.message.Message):
 
 
 _MESSAGE_HEADERS = {"from", "to", "cc", "date", "subject", "message-id", "in-reply-to", "references"}
-_HEADERS = {*_MESSAGE_HEADERS, "content-type", "content-disposition", "content-transfer-encoding", "content-id"}
+_CONTENT_HEADERS = {"content-type", "content-disposition", "content-transfer-encoding", "content-id"}
+_HEADERS = {*_MESSAGE_HEADERS, *_CONTENT_HEADERS, *reports.HEADERS, "reply-to", "received"}
 
 
 def parse(content: bytes, budget: Budget, depth: int = 0) -> Part:
@@ -91,6 +106,9 @@ class Body:
     forwarded: list[Message] = field(default_factory=list)
     is_signed: bool = False
     is_encrypted: bool = False
+    event: Event | None = None
+    failures: list[Failure] = field(default_factory=list)
+    is_report: bool = False
 
     def complete(self, headers: Message) -> Message:
         text = decoding.clean_body("\n\n".join(self.texts))
@@ -100,6 +118,9 @@ class Body:
             other_versions=decoding.clean_body("\n\n".join(self.other_versions)),
             attachments=tuple(self.attachments),
             forwarded=tuple(self.forwarded),
+            event=self.event or headers.event,
+            failures=tuple(dict.fromkeys(self.failures)) or headers.failures,
+            is_report=self.is_report or headers.is_report,
             is_signed=self.is_signed,
             is_encrypted=self.is_encrypted or text.startswith("-----BEGIN PGP MESSAGE-----"),
         )
@@ -140,6 +161,9 @@ class Body:
         content = cast("bytes", part.get_payload(decode=True) or b"")
         filename = part.get_text_param("filename", "content-disposition") or part.get_text_param("name")
         is_attached = part.get_content_disposition() == "attachment"
+        self._note_report(part.get_declared_type(), content)
+        if content_type == "text/calendar":
+            self.event = self.event or read_event(content)
         if content_type in _PKCS7 or filename.lower() == "smime.p7m":
             self.add_pkcs7(content, part.depth)
         elif content_type in {"text/plain", "text/html"} and not (filename or is_attached):
@@ -150,6 +174,13 @@ class Body:
             is_inline = content_type.startswith("image/") and "content-id" in part and not is_attached
             extension = mimetypes.guess_extension(content_type) or ""
             self.add_file(filename or f"bilaga{extension}", content, is_inline=is_inline)
+
+    def _note_report(self, declared_type: str, content: bytes) -> None:
+        if declared_type in reports.STATUS_TYPES:
+            status = decoding.decode(content)
+            self.failures += reports.iter_failures(status)
+            self.is_report |= "failed" not in status.lower()  # a failure that was not understood must be read
+        self.is_report |= declared_type == "message/disposition-notification"
 
     def _add_text(self, part: Part, content: bytes) -> None:
         charset = part.get_text_param("charset")
@@ -172,6 +203,8 @@ class Body:
         """Add an attachment. A message among them is read, or stays a file if it is broken."""
         self.budget.spend_attachment()
         self.is_encrypted |= filename.lower().endswith(".rpmsg")  # Microsoft's rights management
+        if filename.lower().endswith(".ics"):
+            self.event = self.event or read_event(content)
         if is_message or filename.lower().endswith((".eml", ".msg")):
             try:
                 self.forwarded.append(self.read_attached(content))
@@ -199,7 +232,11 @@ def read_headers(part: Part) -> Message:
     def list_identifiers(name: str) -> tuple[str, ...]:
         return decoding.parse_identifiers(str(part.get(name, "")))
 
-    return Message(
+    def get_header(name: str) -> str:
+        return part.get_raw(name).decode("latin-1").strip().lower()
+
+    failed = decoding.parse_addresses(part.get_raw("x-failed-recipients"))
+    message = Message(
         sender=next(iter(decoding.parse_addresses(part.get_raw("from"))), Address()),
         to=decoding.parse_addresses(part.get_raw("to")),
         cc=decoding.parse_addresses(part.get_raw("cc")),
@@ -208,7 +245,11 @@ def read_headers(part: Part) -> Message:
         message_id=next(iter(list_identifiers("message-id")), ""),
         in_reply_to=next(iter(list_identifiers("in-reply-to")), ""),
         references=list_identifiers("references"),
+        reply_to=decoding.parse_addresses(part.get_raw("reply-to")),
+        received_at=decoding.parse_date(str(part.get("received", "")).rpartition(";")[2].strip()),
+        failures=tuple(Failure(address.email.lower()) for address in failed if address.email),
     )
+    return replace(message, is_automatic_reply=reports.is_automatic_reply(get_header, message))
 
 
 def read(content: bytes, body: Body) -> Message:

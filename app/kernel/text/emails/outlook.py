@@ -7,13 +7,26 @@ from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from typing import Any
+from uuid import UUID
 
 import compressed_rtf
 import olefile
 
 from app.kernel.text.emails import decoding, mime
 from app.kernel.text.emails.markup import rtf_to_text
-from app.kernel.text.emails.message import MAX_SIZE, Address, Budget, Cause, Message, UnreadableMessage
+from app.kernel.text.emails.message import (
+    ACCEPTED,
+    DECLINED,
+    MAX_SIZE,
+    TENTATIVE,
+    Address,
+    Budget,
+    Cause,
+    Event,
+    Failure,
+    Message,
+    UnreadableMessage,
+)
 
 _MAX_ENTRIES = 30_000  # in the file's directory; a recipient or an attachment has about twenty
 _MAX_RTF_SIZE = 512 * 1024  # bytes, compressed; unpacked it can be eight times as large
@@ -36,6 +49,16 @@ _RECIPIENT_TYPE, _DISPLAY_NAME, _RECIPIENT_ADDRESSES = 0x0C15, 0x3001, (0x39FE, 
 _TO, _CC = 1, 2
 _ATTACHMENT_DATA, _ATTACHMENT_NAMES, _ATTACHMENT_FLAGS = 0x3701, (0x3707, 0x3704, _DISPLAY_NAME), 0x3714
 _SHOWN_IN_HTML = 4
+_CREATOR_NAME, _CREATOR_ADDRESS = 0x3FF8, 0x5D0A
+_START, _END = 0x0060, 0x0061
+
+# A meeting's properties have names, which each file maps to ids of its own.
+_NAME_MAP = "__nameid_version1.0"
+_NAME_SETS, _NAME_ENTRIES = 0x0002, 0x0003
+_FIRST_LISTED_SET, _FIRST_NAMED_ID = 3, 0x8000
+_APPOINTMENT_SET = UUID("00062002-0000-0000-c000-000000000046").bytes_le
+_NAMED_PLACE, _NAMED_START, _NAMED_END, _NAMED_RECURRING = 0x8208, 0x820D, 0x820E, 0x8223
+_ANSWERS = {"pos": ACCEPTED, "neg": DECLINED, "tent": TENTATIVE}  # by the end of the message's class
 
 
 def _check_header(content: bytes) -> None:
@@ -62,7 +85,7 @@ class _CompoundFile(olefile.OleFileIO):  # type: ignore[misc]
     def _check_duplicate_stream(self, *_args: Any, **_kwargs: Any) -> None:
         self.entries_seen += 1
         if self.entries_seen > _MAX_ENTRIES:
-            raise UnreadableMessage(Cause.TOO_MANY_ATTACHMENTS)
+            raise UnreadableMessage(Cause.TOO_MANY_PARTS)
 
     def read_entry(self, entry: Any) -> bytes:
         self.bytes_left -= entry.size
@@ -121,6 +144,17 @@ class _Storage:
             if name.startswith(prefix):
                 yield _Storage(self._file, self._children[name], _CHILD_HEADER, self.charset)
 
+    def map_appointment_ids(self) -> dict[int, int]:
+        """Return the ids that the file has given to a meeting's properties, by their names."""
+        if _NAME_MAP not in self._file.root.kids_dict:
+            return {}
+        names = _Storage(self._file, self._file.root.kids_dict[_NAME_MAP], 0)
+        position = names.get_bytes(_NAME_SETS).find(_APPOINTMENT_SET)
+        entries = names.get_bytes(_NAME_ENTRIES) if position >= 0 else b""
+        numbered_in_set = (_FIRST_LISTED_SET + position // 16) << 1
+        rows = struct.iter_unpack("<IHH", entries[: len(entries) // 8 * 8])
+        return {name: _FIRST_NAMED_ID + index for name, kind, index in rows if kind == numbered_in_set}
+
     def find_embedded_message(self) -> _Storage | None:
         entry = self._children.get(_EMBEDDED_MESSAGE)
         if entry is None or _PROPERTIES not in entry.kids_dict:  # or an OLE object, such as a pasted picture
@@ -157,7 +191,7 @@ def _read_message(storage: _Storage, build_body: Callable[[int], mime.Body], lev
             is_inline = bool(attachment.get_number(_ATTACHMENT_FLAGS) & _SHOWN_IN_HTML)
             filename = attachment.get_line(*_ATTACHMENT_NAMES) or "bilaga"
             body.add_file(filename, attachment.get_bytes(_ATTACHMENT_DATA), is_inline=is_inline)
-    return body.complete(_read_headers(storage, body.budget))
+    return body.complete(_read_headers(storage, body.budget, message_class))
 
 
 def _add_text(storage: _Storage, body: mime.Body) -> None:
@@ -176,16 +210,39 @@ def _add_text(storage: _Storage, body: mime.Body) -> None:
     body.choose_version(first)
 
 
-def _read_headers(storage: _Storage, budget: Budget) -> Message:
+def _read_event(storage: _Storage, message_class: str) -> Event | None:
+    if not message_class.startswith(("ipm.appointment", "ipm.schedule.meeting")):
+        return None
+    ids = storage.map_appointment_ids()
+    return Event(
+        start=storage.get_time(ids.get(_NAMED_START, 0)) or storage.get_time(_START),
+        end=storage.get_time(ids.get(_NAMED_END, 0)) or storage.get_time(_END),
+        place=storage.get_line(ids.get(_NAMED_PLACE, 0)),
+        answer=_ANSWERS.get(message_class.rpartition(".")[2], ""),
+        is_cancelled=message_class.endswith(".canceled"),
+        is_recurring=bool(storage.get_number(ids.get(_NAMED_RECURRING, 0)) & 1),
+    )
+
+
+def _read_sender(storage: _Storage, arrived: Message) -> Address:
+    """A message that never left Exchange may have its sender's address only as that of its creator."""
+    sender = storage.get_address(_SENDER_NAMES, _SENDER_ADDRESSES)
+    creator = storage.get_address((_CREATOR_NAME,), (_CREATOR_ADDRESS,))
+    own_address = creator.email if creator.name in {"", sender.name} else ""
+    return Address(sender.name or arrived.sender.name, sender.email or arrived.sender.email or own_address)
+
+
+def _read_headers(storage: _Storage, budget: Budget, message_class: str) -> Message:
     """Read the properties; the headers that the message arrived with fill what they lack."""
     arrived = mime.read_headers(mime.parse(storage.get_text(_TRANSPORT_HEADERS).encode(), budget))
     recipients = [
         (recipient.get_number(_RECIPIENT_TYPE) & 0xF, recipient.get_address((_DISPLAY_NAME,), _RECIPIENT_ADDRESSES))
         for recipient in storage.list_children("__recip_version1.0_")
     ]
-    sender = storage.get_address(_SENDER_NAMES, _SENDER_ADDRESSES)
+    is_bounce = message_class.endswith(".ndr")  # its recipients are those that were not reached
+    failures = tuple(Failure(address.email.lower()) for _, address in recipients if is_bounce and address.email)
     return Message(
-        sender=Address(sender.name or arrived.sender.name, sender.email or arrived.sender.email),
+        sender=_read_sender(storage, arrived),
         to=tuple(address for kind, address in recipients if kind == _TO) or arrived.to,
         cc=tuple(address for kind, address in recipients if kind == _CC) or arrived.cc,
         sent_at=storage.get_time(_SUBMIT_TIME) or arrived.sent_at or storage.get_time(_DELIVERY_TIME),
@@ -193,4 +250,10 @@ def _read_headers(storage: _Storage, budget: Budget) -> Message:
         message_id=next(iter(decoding.parse_identifiers(storage.get_line(_MESSAGE_ID))), arrived.message_id),
         in_reply_to=next(iter(decoding.parse_identifiers(storage.get_line(_IN_REPLY_TO))), arrived.in_reply_to),
         references=decoding.parse_identifiers(storage.get_text(_REFERENCES)) or arrived.references,
+        reply_to=arrived.reply_to,
+        received_at=arrived.received_at or storage.get_time(_DELIVERY_TIME),
+        event=_read_event(storage, message_class),
+        failures=failures or arrived.failures,
+        is_report=message_class.startswith("report.") and not is_bounce,
+        is_automatic_reply=arrived.is_automatic_reply or ".rules.ooftemplate" in message_class,
     )

@@ -287,7 +287,7 @@ def test_a_message_at_the_limits_is_read():
         (lambda: HEAD + bytes(emails.MAX_SIZE), Cause.TOO_LARGE),
         (lambda: HEAD + b"\n" * 2_000_000, Cause.TOO_MUCH_TEXT),
         (lambda: with_files(101), Cause.TOO_MANY_ATTACHMENTS),
-        (lambda: HEAD + multipart("mixed", *[b"\r\n"] * 5000), Cause.TOO_MANY_ATTACHMENTS),
+        (lambda: HEAD + multipart("mixed", *[b"\r\n"] * 5000), Cause.TOO_MANY_PARTS),
         (lambda: forward(6), Cause.TOO_DEEP),
         (lambda: HEAD + nest(21), Cause.TOO_DEEP),
         (lambda: HEAD + b"Content-Type: text/html\r\n\r\n" + b"<b>" * 1001, Cause.TOO_DEEP),
