@@ -372,6 +372,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "handbook.chapter": lambda _session: [{"name": "protokoll"}],
     "handbook.picture": lambda _session: [{"name": "protokoll"}],
     "letters.word_file": lambda _session: [],  # a download for one recipient
+    "messages.answer": lambda _session: [],  # test_inbox looks at it
     "messages.from_meeting": lambda _session: [{"day": date(2016, 11, 18)}],
     "minutes.add_file": lambda session: [next(_sample_paragraph_positions(session))],
     "minutes.call": _sample_roll_call_attendances,
@@ -384,7 +385,9 @@ BY_ENDPOINT: dict[str, Maker] = {
     # A file only exists once the worker has made one; the page that leads to it is always there.
     "packets.packet_file": lambda _session: [],
     # The demonstration has no mailbox; test_inbox looks at these.
-    **dict.fromkeys(("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original"), lambda _session: []),
+    **dict.fromkeys(
+        ("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original", "inbox.attachment"), lambda _session: []
+    ),
     "review.open_field": lambda _session: [],  # only leads to another page
 }
 # Query strings that give other variants of the same page.

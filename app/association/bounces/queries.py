@@ -14,8 +14,10 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import outbox
 from app.kernel.mail.attachments import Form, Part, get_form, iter_parts
+from app.kernel.mail.message import format_addresses
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import STOPPED_NOTE, DeliveryStatus
+from app.kernel.text.emails import Message, reports
 
 
 def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
@@ -72,6 +74,24 @@ def find_word_file(session: Session, *, key: str, number: int, user_id: int) -> 
     if attachment is None or outbox.has_become_secret(session, message):
         return None
     return find_word_original(session, attachment)
+
+
+class Bounced(NamedTuple):
+    message: OutboxMessage
+    status: str
+
+
+def find_bounced(session: Session, bounce: Message) -> Bounced | None:
+    """Return the e-mail of Klubba's that a bounce names, by both its Message-ID, which is random, and its recipient."""
+    if not bounce.failures:
+        return None
+    status_by_address = {failure.address: failure.status for failure in bounce.failures}
+    statement = select(OutboxMessage).where(OutboxMessage.message_id.in_(reports.list_returned_ids(bounce)))
+    for message in session.scalars(statement.order_by(OutboxMessage.id.desc())):
+        for address in format_addresses(message.recipient).lower().split(", "):
+            if address in status_by_address:
+                return Bounced(message, status_by_address[address])
+    return None
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

@@ -37,7 +37,16 @@ def index() -> ViewResponse:
         person = people.get(message.recipient.lower())
         status = get_status(message)
         is_secret = status.is_stopped and has_become_secret(session, message)
-        rows.append({"letter": message, "told": status, "person": person, "at": address_url, "is_secret": is_secret})
+        rows.append(
+            {
+                "letter": message,
+                "told": status,
+                "person": person,
+                "at": address_url,
+                "is_secret": is_secret,
+                "is_written_anew": services.is_written_anew(session, message),
+            }
+        )
     total, _ = queries.count_undelivered(session)
     return render_template("association/bounces/index.html", rows=rows, number=total)
 

@@ -1,4 +1,4 @@
-"""Resending and dismissing undelivered e-mails."""
+"""Noting bounces, and resending and dismissing undelivered e-mails."""
 
 from sqlalchemy.orm import Session
 
@@ -8,12 +8,31 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.mail import outbox
+from app.kernel.text.emails import Message
 
 addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
 """Answers with the page where a letter's address is chosen, when that is not the register, or
 where a stopped one is sent anew."""
 
+written_anew: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
+"""Answers whether a bounced letter is written anew on that page, since its links and files may no longer hold."""
+
+SENTENCES = {"letters.written_anew": "Meddelandet kom i retur och skickas på nytt från utskickets sida."}
+
 _record_audit = audit_log.Recorder("letters")
+
+
+def note_bounce(session: Session, actor: Actor | None, received: Message) -> None:
+    """Mark an e-mail as not delivered, if the received message is its bounce. Twice changes nothing."""
+    if bounced := queries.find_bounced(session, received):
+        message = bounced.message
+        session.refresh(message, with_for_update=True)
+        if outbox.mark_bounced(message, received.sent_at or received.received_at or message.created_at, bounced.status):
+            _record_audit(session, actor, message, "bounced", f"registrerade att meddelande {message.id} kom i retur")
+
+
+def is_written_anew(session: Session, message: outbox.OutboxMessage) -> bool:
+    return message.bounced_at is not None and any(written_anew(session, message))
 
 
 def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> str:
@@ -27,6 +46,8 @@ def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> s
     if message.failed_at is not None:
         if outbox.has_become_secret(session, message):
             raise DomainError("outbox.secret_text")
+        if is_written_anew(session, message):
+            raise DomainError("letters.written_anew")
         outbox.resend(message)
         sentence = f"skickade meddelandet ”{message.heading}” igen till {message.recipient}"
         _record_audit(session, actor, message, "sent_again", sentence)

@@ -9,6 +9,7 @@ from app.association.inbox.domain import Outcome
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.storage import FILE_REFERENCE
+from app.kernel.text.emails import Kind
 
 
 class MailboxCursor(Base):
@@ -54,6 +55,7 @@ class InboxMessage(Base):
     """A message that waits or has been dismissed. The row goes when it is registered or erased."""
 
     __tablename__ = "inbox_message"
+    __table_args__ = (enum_check("kind", Kind),)
 
     id: Mapped[int] = mapped_column(ForeignKey("taken_message.id"), primary_key=True)
     arrived_at: Mapped[datetime] = mapped_column(index=True)  # at the server
@@ -67,6 +69,7 @@ class InboxMessage(Base):
     file_count: Mapped[int]
     scan_attempts: Mapped[int] = mapped_column(default=0)  # begun and not finished
     problem: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # why it is unreadable
+    kind: Mapped[Kind] = mapped_column(default=Kind.LETTER)
     sender: Mapped[str] = mapped_column(info=holds.received("Avsändare av e-post som inte är diarieförd"))
     subject: Mapped[str] = mapped_column(info=holds.received("Ämne i e-post som inte är diarieförd"))
     text: Mapped[str] = mapped_column(deferred=True, info=holds.received("Text i e-post som inte är diarieförd"))

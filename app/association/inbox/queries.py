@@ -9,16 +9,20 @@ from sqlalchemy.orm import Session
 
 from app.association.inbox.models import InboxMessage, MailboxCursor, TakenMessage
 from app.documents.screening.queries.numbers import awaits_scan
+from app.kernel.text.emails import Kind
 
 PAGE = 50
 CURSOR_ID = 1
 _IS_WAITING = InboxMessage.dismissed_at.is_(None)
+_IS_AUTOMATIC = InboxMessage.kind == Kind.AUTOMATIC
+_OLDEST_FIRST = (InboxMessage.arrived_at, InboxMessage.id)
 
 
 class Counts(NamedTuple):
     waiting: int
     dismissed: int
     oldest_waiting_at: datetime | None
+    automatic: int  # of those that wait
 
 
 def find_cursor(session: Session, *, lock: bool = False) -> MailboxCursor | None:
@@ -39,15 +43,40 @@ def sum_waiting_sizes(session: Session) -> int:
 
 def count_messages(session: Session) -> Counts:
     oldest = func.min(InboxMessage.arrived_at).filter(_IS_WAITING)
-    statement = select(func.count().filter(_IS_WAITING), func.count(InboxMessage.dismissed_at), oldest)
+    statement = select(
+        func.count().filter(_IS_WAITING),
+        func.count(InboxMessage.dismissed_at),
+        oldest,
+        func.count().filter(_IS_WAITING, _IS_AUTOMATIC),
+    )
     return Counts(*session.execute(statement).one())
 
 
 def list_messages(session: Session, *, dismissed: bool, page: int) -> Sequence[InboxMessage]:
-    """List one page, newest first."""
-    statement = select(InboxMessage).where(~_IS_WAITING if dismissed else _IS_WAITING)
-    newest_first = statement.order_by(InboxMessage.arrived_at.desc(), InboxMessage.id.desc())
-    return session.scalars(newest_first.offset((page - 1) * PAGE).limit(PAGE)).all()
+    """List one page. Waiting messages come oldest first, so that an answer finds its thread in the register."""
+    if dismissed:
+        statement = select(InboxMessage).where(~_IS_WAITING).order_by(*(column.desc() for column in _OLDEST_FIRST))
+    else:
+        statement = select(InboxMessage).where(_IS_WAITING, ~_IS_AUTOMATIC).order_by(*_OLDEST_FIRST)
+    return session.scalars(statement.offset((page - 1) * PAGE).limit(PAGE)).all()
+
+
+def list_automatic_replies(session: Session) -> Sequence[InboxMessage]:
+    statement = select(InboxMessage).where(_IS_WAITING, _IS_AUTOMATIC)
+    return session.scalars(statement.order_by(*_OLDEST_FIRST).limit(PAGE)).all()
+
+
+def find_next_id(session: Session, row: InboxMessage) -> int | None:
+    """Return the waiting message that follows this one in the list."""
+    is_later = (InboxMessage.arrived_at >= row.arrived_at) & (
+        (InboxMessage.arrived_at > row.arrived_at) | (InboxMessage.id > row.id)
+    )
+    statement = select(InboxMessage.id).where(_IS_WAITING, ~_IS_AUTOMATIC, is_later)
+    return session.scalar(statement.order_by(*_OLDEST_FIRST).limit(1))
+
+
+def find_waiting_message(session: Session, message_id: int | None) -> InboxMessage | None:
+    return session.scalar(select(InboxMessage).filter_by(id=message_id).where(_IS_WAITING)) if message_id else None
 
 
 def find_message(session: Session, message_id: int) -> InboxMessage | None:

@@ -1,19 +1,22 @@
-"""The list Inkommet, the page of one message, and the office's task about them."""
+"""The page Inkommet, and the office's task about it."""
 
+from __future__ import annotations
+
+from contextlib import suppress
 from datetime import date
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.inbox import domain, queries, services
+from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.refetching import request_refetch
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
-from app.association.register.routes import build_filing_form
 from app.association.saved_mail.queries import screen_message
-from app.association.saved_mail.queries.kinship import find_kinship
-from app.documents.files.domain import format_size
+from app.association.saved_mail.routes.filing import Filing, redirect_to_answer
+from app.documents.files.domain import clean_filename, detect_incoming_type, format_size
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
@@ -23,9 +26,12 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, download, redirect_to, show_inline
 from app.kernel.text import emails
 from app.kernel.text.swedish import pluralize
+
+if TYPE_CHECKING:
+    from app.association.inbox.models import InboxMessage
 
 pages = Blueprint("inbox", __name__, url_prefix="/diarium/inkommet")
 
@@ -36,41 +42,57 @@ _MAX_ID = 2**31
 @pages.get("")
 @requires(HANDLE_POST)
 def index() -> ViewResponse:
-    """List the messages that wait to be registered."""
-    return _render_list(is_dismissed=False)
+    """Show the messages that wait, with ``nasta`` open if it is among them, or else the oldest."""
+    session = db.session()
+    listing = _load_list(is_dismissed=False)
+    row = queries.find_waiting_message(session, _get_id("nasta")) or next(iter(listing["rows"]), None)
+    content = None
+    with suppress(OSError, ValueError):  # a stored file that is missing or changed must not hide the list
+        content = services.read_message(row) if row else None
+    if row is None or content is None:
+        return render_template("association/inbox/index.html", **listing)
+    return _render_message(row, content, Filing(content, row.sha256, arrived_at=row.arrived_at), listing)
 
 
 @pages.get("/bortsorterat")
 @requires(HANDLE_POST)
 def dismissed() -> ViewResponse:
     """List the dismissed messages that are still kept."""
-    return _render_list(is_dismissed=True)
+    return render_template("association/inbox/index.html", **_load_list(is_dismissed=True))
 
 
-def _render_list(*, is_dismissed: bool) -> ViewResponse:
+def _get_id(name: str) -> int | None:
+    number = request.args.get(name, 0, type=int)
+    return number if 0 < number < _MAX_ID else None
+
+
+def _load_list(*, is_dismissed: bool) -> dict[str, Any]:
     session, mailbox = db.session(), settings().imap
     if mailbox is None and not queries.has_taken_any(session):
         raise NotFound
     counts = queries.count_messages(session)
-    last_page = max(1, -(-(counts.dismissed if is_dismissed else counts.waiting) // queries.PAGE))
+    total = counts.dismissed if is_dismissed else counts.waiting - counts.automatic
+    last_page = max(1, -(-total // queries.PAGE))
     page = min(max(1, request.args.get("sida", 1, type=int)), last_page)
-    return render_template(
-        "association/inbox/index.html",
-        rows=queries.list_messages(session, dismissed=is_dismissed, page=page),
-        is_dismissed=is_dismissed,
-        counts=counts,
-        page=page,
-        last_page=last_page,
-        address=mailbox and mailbox.username,
-        cursor=queries.find_cursor(session) if mailbox else None,
-        kept_days=domain.KEPT_AFTER_DISMISSAL.days,
-    )
+    record_id = _get_id("handling")
+    return {
+        "rows": queries.list_messages(session, dismissed=is_dismissed, page=page),
+        "automatic": [] if is_dismissed else queries.list_automatic_replies(session),
+        "registered": register.list_records_by_ids(session, [record_id]) if record_id else [],
+        "is_dismissed": is_dismissed,
+        "counts": counts,
+        "page": page,
+        "last_page": last_page,
+        "address": mailbox and mailbox.username,
+        "cursor": queries.find_cursor(session) if mailbox else None,
+        "kept_days": domain.KEPT_AFTER_DISMISSAL.days,
+    }
 
 
 @pages.route(_MESSAGE, methods=GET_POST)
 @requires(HANDLE_POST)
 def message(message_id: int) -> ViewResponse:
-    """Show a message beside its proposed record, and register it."""
+    """Show Inkommet with this message open. Register it, and go on to the next."""
     session = db.session()
     row = queries.find_message(session, message_id)
     if row is None:
@@ -79,32 +101,43 @@ def message(message_id: int) -> ViewResponse:
         flash(domain.SENTENCES["inbox.handled"], "info")
         return redirect_to("inbox.index")
     content = services.read_message(row)
-    kinship = find_kinship(session, row.sha256, content)
-    case_id = kinship.case_id or register.find_case_id_in_text(session, content.subject)
-    form = build_filing_form(services.propose_record(session, row, content), case_id)
-    if form.validate_on_submit() and (
-        record := form.run_for_result(
-            services.register_message,
-            actor=require_actor(),
-            message_id=message_id,
-            case_id=form.case_id.data,
-            facts=form.to_facts(),
-            without_mark=form.without_mark.data,
-            provision=form.provision.data or "",
+    filing = Filing(content, row.sha256, arrived_at=row.arrived_at)
+    next_id = queries.find_next_id(session, row)
+    if record := filing.register(services.register_message, message_id=message_id):
+        return redirect_to_answer(record, nasta=next_id or "") or redirect_to(
+            "inbox.index", nasta=next_id, handling=record.id
         )
-    ):
-        return flash_and_redirect(
-            f"Meddelandet är diariefört som handling {record.number}.", "registry.case", case_id=record.case_id
-        )
-    return form.render(
+    return _render_message(row, content, filing, _load_list(is_dismissed=False))
+
+
+def _render_message(
+    row: InboxMessage, content: emails.Message, filing: Filing, listing: dict[str, Any]
+) -> ViewResponse:
+    return filing.form.render(
         "association/inbox/message.html",
         row=row,
         message=content,
-        kinship=kinship,
-        screening=screen_message(session, content, sha256=row.sha256, size=row.size),
+        filing=filing,
+        next_id=queries.find_next_id(db.session(), row),
+        previews=documents.list_previews(content.files, request.args.get("visa", type=int)),
+        max_pages=documents.MAX_PAGES,
+        screening=screen_message(db.session(), content, sha256=row.sha256, size=row.size),
         format_size=format_size,
-        kept_days=domain.KEPT_AFTER_DISMISSAL.days,
+        **listing,
     )
+
+
+@pages.get(f"{_MESSAGE}/bilaga/<int:number>")
+@requires(HANDLE_POST)
+def attachment(message_id: int, number: int) -> ViewResponse:
+    """Download an attachment, or with ``sida`` show one of its pages as a picture."""
+    row = db.or_404(queries.find_message(db.session(), message_id))
+    file = db.or_404(dict(enumerate(services.read_message(row).files, start=1)).get(number))
+    filename = clean_filename(file.filename)
+    if page := request.args.get("sida", type=int):
+        image, media_type = db.or_404(documents.render_page(file, page))
+        return show_inline(download(image, filename=filename, media_type=media_type))
+    return download(file.content, filename=filename, media_type=detect_incoming_type(filename, file.content))
 
 
 @pages.get(f"{_MESSAGE}/original")
@@ -128,7 +161,7 @@ def dismiss() -> ViewResponse:
         flash(pluralize(count, "Meddelandet är bortsorterat.", "meddelanden är bortsorterade."), "success")
     elif not chosen:
         flash("Markera de meddelanden som ska sorteras bort.", "warning")
-    return redirect_to("inbox.index")
+    return redirect_to("inbox.index", nasta=_get_id("nasta"))
 
 
 @pages.post(f"{_MESSAGE}/flytta-tillbaka")
@@ -151,6 +184,10 @@ def erase(message_id: int) -> ViewResponse:
         flash("Klubbas kopia är gallrad. Originalet i brevlådan påverkas inte.", "success")
     form.flash_errors()
     return redirect_to("inbox.index")
+
+
+def count_waiting_post(session: Session, actor: Actor) -> int:
+    return queries.count_messages(session).waiting if settings().imap and actor.may(HANDLE_POST) else 0
 
 
 def list_post_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

@@ -51,7 +51,11 @@ class Receipt:
 blanked_receipts: Hook[[Session, Rows], list[Receipt]] = Hook()
 """Subscribers return the receipts of e-mail that has been blanked, from rows that keep the recipients longer."""
 
-MAY_ARRIVE = or_(OutboxMessage.failed_at.is_(None), OutboxMessage.last_error.endswith(UNCERTAIN_NOTE))
+MAY_ARRIVE = or_(
+    OutboxMessage.failed_at.is_(None),
+    OutboxMessage.last_error.endswith(UNCERTAIN_NOTE),
+    OutboxMessage.bounced_at.is_not(None),  # it has left, and a bounce can be false
+)
 
 
 def find_author(session: Session) -> Author | None:
@@ -93,6 +97,12 @@ def find_case_id_of_sent(session: Session, message_ids: Sequence[str]) -> int | 
     return None
 
 
+def list_recipients_of_sent(session: Session, message_id: str) -> list[str]:
+    """Return, in lower case, where Klubba sent the e-mail with this Message-ID."""
+    statement = select(OutboxMessage.recipient).filter_by(message_id=message_id)
+    return [address.lower() for address in session.scalars(statement)] if message_id else []
+
+
 def find_case_number(session: Session, table_name: str, row_id: int) -> str:
     """Return the number of the case that a row belongs to, or ""."""
     key = next(iter(db.Base.metadata.tables[table_name].primary_key))
@@ -106,7 +116,8 @@ def _find_case_id(session: Session, key: Column[int], row_id: int) -> int | None
         (column, foreign_key.column)
         for column in key.table.c
         for foreign_key in column.foreign_keys
-        if not column.nullable and foreign_key.column.primary_key and foreign_key.column.table is not key.table
+        if not column.nullable and foreign_key.column.table is not key.table
+        if foreign_key.column.primary_key or foreign_key.column.unique
     ]
     own_case = [key.table.c.case_id] if "case_id" in key.table.c else []
     row = session.execute(select(key, *own_case, *(column for column, _ in parents)).where(key == row_id)).first()

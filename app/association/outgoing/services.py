@@ -60,6 +60,7 @@ def register_typed_text(
     counterpart: str,
     sources: Sequence[files.Source],
     is_public: bool = False,
+    attached_ids: Sequence[int] = (),
 ) -> Record:
     """File the text as a record of its own. Erasing that reaches the e-mail that is filed under the ``sources``."""
     file = files.store_message(
@@ -77,7 +78,7 @@ def register_typed_text(
         content=content,
         direction=RecordDirection.OUT,
         counterpart=counterpart,
-        file_version_ids=[file.id],
+        file_version_ids=[file.id, *attached_ids],
         is_public=is_public,
     )
 

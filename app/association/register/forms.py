@@ -1,11 +1,11 @@
 """Forms of the register."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from textwrap import shorten
 from typing import Any, Self
 
 from wtforms import BooleanField, RadioField, SearchField, SelectField
-from wtforms.validators import DataRequired
+from wtforms.validators import DataRequired, ValidationError
 
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection
@@ -18,6 +18,7 @@ from app.kernel.http.widgets import LongSelect
 from app.kernel.text import cleaning
 
 _LABEL_WIDTH = 100
+_UNCHOSEN = 0  # in the place of a case's id
 
 _LATE = "late"
 _NOBODY = {"": "Ingen ännu"}
@@ -157,13 +158,24 @@ class FilingForm(RecordFactsForm):
     case_id = SelectField("Ärende", coerce=_parse_optional_int, widget=LongSelect())
     without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
     provision = TextField("Bestämmelse", description=domain.PROVISION_HELP)
+    deed = RadioField("Är meddelandet ett svar som ska registreras?", default="", validate_choice=False)
 
     @classmethod
-    def proposing(cls, facts: domain.RecordFacts, case_id: int | None, cases: Sequence[CaseChoice]) -> Self:
-        form = cls(obj=facts, case_id=case_id)
-        form.case_id.choices = _group_cases(cases, "Nytt ärende")
+    def proposing(
+        cls, values: Mapping[str, Any], cases: Sequence[CaseChoice], among: Collection[int], deeds: Mapping[str, str]
+    ) -> Self:
+        """With cases to choose ``among``, none is chosen, and they stand first."""
+        form = cls(data={**values, "case_id": _UNCHOSEN} if among else values)
+        likely = {str(case.id): _label_case(case) for case in cases if case.id in among}
+        question = {str(_UNCHOSEN): "Välj ärende", **likely} if among else {}
+        form.case_id.choices = question | _group_cases([case for case in cases if case.id not in among], "Nytt ärende")
         form.case_id.flags.optional = False
+        form.deed.choices = {"": "Nej, bara diarieför", **deeds}
         return form
+
+    def validate_case_id(self, field: SelectField) -> None:
+        if field.data == _UNCHOSEN:
+            raise ValidationError("Välj ett ärende, eller Nytt ärende.")
 
 
 class OtherCaseForm(Form):

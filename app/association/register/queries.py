@@ -430,10 +430,9 @@ def list_case_choices(session: Session) -> list[CaseChoice]:
     return db.fetch_all(session, CaseChoice, statement.order_by(Case.opened_on.desc(), Case.id.desc()))
 
 
-def find_case_id_in_text(session: Session, text: str) -> int | None:
-    """Return the case whose number a text has, if there is exactly one."""
-    cases = find_cases(session, domain.list_possible_numbers(text))
-    return cases[0].id if len(cases) == 1 else None
+def list_cases_in_text(session: Session, text: str) -> list[Case]:
+    """List the cases whose numbers a text has."""
+    return sorted(find_cases(session, domain.list_possible_numbers(text)), key=lambda case: case.id)
 
 
 class LinkedCase(NamedTuple):

@@ -306,3 +306,9 @@ def map_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> dict
     statement = select(Case.number, Application.state).join(Application, Application.case_id == Case.id)
     rows = session.execute(statement.where(Case.number.in_(case_numbers)))
     return {number: state is ApplicationState.WITHDRAWN for number, state in rows}
+
+
+def list_open_completion_requests(session: Session) -> Sequence[models.CompletionRequest]:
+    request = models.CompletionRequest
+    statement = select(request).filter_by(state=application_domain.CompletionState.OPEN).order_by(request.id)
+    return session.scalars(statement.options(joinedload(request.application))).all()

@@ -7,6 +7,7 @@ from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services.readers import exposures
 from app.association.saved_mail import services as saved_mail
+from app.association.saved_mail.services import deeds
 from app.funding.applying import queries
 from app.funding.applying.domain import checks
 from app.funding.applying.domain import completions as completion_rules
@@ -21,7 +22,7 @@ from app.funding.applying.routes import (
     start,
     submissions,
 )
-from app.funding.applying.services import attachments, board_day, declines, detaching, handover
+from app.funding.applying.services import attachments, board_day, completions_by_mail, declines, detaching, handover
 from app.funding.applying.services.completions import on_overtaken
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.funding.preparation.services.taking_up import completion_overtaken
@@ -51,3 +52,4 @@ def init_app(app: Flask) -> None:
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     completion_overtaken.subscribe(on_overtaken)
+    deeds.offered.subscribe(completions_by_mail.list_deeds)

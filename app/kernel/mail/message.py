@@ -17,6 +17,7 @@ from app.kernel.database.storage import Storage
 from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError
+from app.kernel.text.emails.decoding import parse_identifiers
 
 
 class Author(NamedTuple):
@@ -105,6 +106,8 @@ class WholeTextPolicy(EmailPolicy):
     """
 
     def fold(self, name: str, value: Any) -> str:
+        if name.lower() in {"in-reply-to", "references"}:  # the default encodes an id that is longer than a line
+            return f"{name}: {f'{self.linesep} '.join(value.split())}{self.linesep}"
         senders: tuple[Address, ...] = (
             getattr(value, "addresses", ()) if name.lower() == "from" and not self.utf8 else ()
         )
@@ -150,16 +153,21 @@ def build_message(
     message["Subject"] = row.heading
     message["Date"] = format_datetime(row.created_at)
     message["Message-ID"] = row.message_id
-    # Ask for no out-of-office replies: the first is RFC 3834's way, the second Exchange's.
-    message["Auto-Submitted"] = "auto-generated"
-    message["X-Auto-Response-Suppress"] = "OOF, AutoReply"
+    if thread := parse_identifiers(row.thread or ""):
+        message["In-Reply-To"] = thread[-1]
+        message["References"] = " ".join(thread)
+    if row.thread is None:  # a person's answer must not be sorted away as automatic
+        message["Auto-Submitted"] = "auto-generated"  # asks for no out-of-office replies (RFC 3834)
+    message["X-Auto-Response-Suppress"] = "OOF, AutoReply"  # Exchange's way to ask the same
     message.set_content(_add_postscript(row.body, postscript) if postscript else row.body)
     if row.calendar:
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
         calendar_part.set_param("method", row.calendar_method or "REQUEST")
     for part in iter_parts(row.attachments):
-        maintype, _, subtype = part.media_type.partition("/")
+        # A part of the type "message" may not be in base64 (RFC 2046), and any other way could change its bytes.
+        media_type = "application/octet-stream" if part.media_type.startswith("message/") else part.media_type
+        maintype, _, subtype = media_type.partition("/")
         message.add_attachment(storage.get(part.sha256), maintype=maintype, subtype=subtype, filename=part.filename)
     if row.calendar:
         ics_bytes = fold_calendar_lines(row.calendar).encode()

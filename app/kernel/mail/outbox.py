@@ -86,6 +86,9 @@ class OutboxMessage(Base):
     sent_at: Mapped[datetime | None]
     failed_at: Mapped[datetime | None]
     clearance: Mapped[Clearance | None]  # None: queued by 1.0.0 or earlier
+    # Of an answer: the thread's Message-IDs, with spaces between. It answers the last.
+    thread: Mapped[str | None] = mapped_column(info=holds.typed("Id för besvarad e-post"))
+    bounced_at: Mapped[datetime | None]  # as the latest bounce is dated
 
 
 attaching: Hook[[str, str, str], None] = Hook()
@@ -220,6 +223,16 @@ def mark_refused(message: OutboxMessage, error: str) -> None:
     """Give up on the message: it will not be delivered unless a user intervenes."""
     message.last_error = error
     message.failed_at = clock.now()
+
+
+def mark_bounced(message: OutboxMessage, at: datetime, status: str) -> bool:
+    """Note that a sent message has come back. False for a bounce that is known, since it may have been resent."""
+    if message.sent_at is None or (message.bounced_at and at <= message.bounced_at):
+        return False
+    message.bounced_at = at
+    message.sent_at = None
+    mark_refused(message, statuses.describe_bounce(status))
+    return True
 
 
 def mark_failed(message: OutboxMessage, error: str) -> None:

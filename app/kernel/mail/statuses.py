@@ -26,6 +26,13 @@ WORD_FILE_PREFIX = "Bilagan är en Word-fil, eftersom "
 """Prefix of ``last_error`` on a sent message whose document should have been a PDF."""
 DISMISSED_PREFIX = "Skickas inte igen. "
 """Prefix of ``last_error`` on a refused message that a user has dismissed."""
+BOUNCED_NOTE = "Meddelandet kom i retur."
+"""How ``last_error`` begins on a message that was sent and has bounced. Stored rows are compared with it."""
+_BOUNCE_CAUSES = {  # by the last two parts of the status (RFC 3463)
+    **dict.fromkeys(("1.1", "1.2", "1.10"), "Adressen finns inte"),
+    "2.2": "Brevlådan är full",
+    **dict.fromkeys(("2.3", "3.4"), "Det var för stort"),
+}
 
 _SMTP_REPLY_REPR = re.compile(r"""\((\d{3}), b(['"])(.*?)\2""")
 
@@ -81,9 +88,19 @@ class DeliveryStatus:
         return self.state is MailState.REFUSED and self.why == STOPPED_NOTE
 
     @property
+    def is_bounced(self) -> bool:
+        """Whether it has come back, and nobody has dealt with that."""
+        return self.state is MailState.REFUSED and self.why.startswith(BOUNCED_NOTE)
+
+    @property
     def sentence(self) -> str:
         """The label, followed by the reason if there is one."""
         return f"{self.word}. {self.why}" if self.why else self.word
+
+
+def describe_bounce(status: str) -> str:
+    cause = _BOUNCE_CAUSES.get(status.partition(".")[2], "Mottagarens server tog inte emot det")
+    return f"{BOUNCED_NOTE} {cause} (felkod {status})." if status else BOUNCED_NOTE
 
 
 def derive_status(sent_at: datetime | None, failed_at: datetime | None, error: str | None) -> DeliveryStatus:

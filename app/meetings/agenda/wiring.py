@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.bounces.services import addressed_at
+from app.association.bounces.services import addressed_at, written_anew
 from app.association.organisation.services import seat_used
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
@@ -10,6 +10,7 @@ from app.association.register import services as register
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
 from app.association.saved_mail import services as saved_mail
+from app.association.saved_mail.services import deeds
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.documents.secrecy.queries import in_frozen_text
@@ -19,6 +20,7 @@ from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.addresses import is_summons
 from app.meetings.agenda.queries.by_link import map_frozen_marks, select_annex_file_ids
 from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
 from app.meetings.agenda.routes import (  # add pages
@@ -36,7 +38,16 @@ from app.meetings.agenda.routes import (  # add pages
     workspace,
 )
 from app.meetings.agenda.routes.summons import find_stopped_summons_url
-from app.meetings.agenda.services import attachments, handover, inviting, reminders, replying, returned_links, summoning
+from app.meetings.agenda.services import (
+    attachments,
+    handover,
+    inviting,
+    reminders,
+    replies_by_mail,
+    replying,
+    returned_links,
+    summoning,
+)
 from app.meetings.agenda.services.withdrawing import list_exposures
 
 
@@ -56,6 +67,8 @@ def init_app(app: Flask) -> None:
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
     addressed_at.subscribe(find_stopped_summons_url)
+    written_anew.subscribe(is_summons)
+    deeds.offered.subscribe(replies_by_mail.list_deeds)
     exposures.subscribe(list_exposures)
     saved_mail.destinations.subscribe(attachments.list_items)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)

@@ -1,18 +1,26 @@
 """Who may get a message from the office, and how it is registered (rules O2, K12). Pure."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.core.limits import DAY, Limit
+from app.kernel.text.emails import Message, quoting
+from app.kernel.text.sensitive import SensitiveFinding, list_numbers_and_masks
 from app.kernel.text.swedish import join_words, pluralize
 
 SEND_MESSAGES = permission("messages.send", is_office)
 MESSAGES = Limit("message", 100, DAY, "Du har skickat många meddelanden det senaste dygnet.")
 _MOST_NAMED = 3  # in the register's own line; the record's file names everybody
+MAX_FILES = 20
+MAX_SUBJECT_LENGTH = 150
+_MAX_THREAD_LENGTH = 20
 
 SENTENCES = {
+    "message.files_changed": "Någon av de valda filerna kan inte längre bifogas. Kontrollera filerna och skicka igen.",
+    "message.too_large": "Ett meddelande får ha högst {count} bilagor, på sammanlagt högst {size} MB.",
+    "message.unapproved": "Bilagorna behöver prövas innan de skickas. Ange ett skäl, eller välj andra filer.",
     "message.nobody_chosen": "Välj minst en mottagare.",
     "message.recipients_changed": (
         "Inget har skickats, eftersom någon av mottagarna har ändrats sedan du öppnade sidan. "
@@ -45,6 +53,48 @@ class Group:
 
 
 @dataclass(frozen=True, slots=True)
+class Answered:
+    """The e-mail that a message answers, and the registered file that holds it."""
+
+    file_id: int
+    letter: Message
+
+    @property
+    def subject(self) -> str:
+        """A subject with a personnummer is about a person, and is not repeated."""
+        subject = self.letter.subject
+        if not subject or list_numbers_and_masks(subject):
+            return "Svar på ditt meddelande"
+        return (subject if quoting.is_reply_subject(subject) else f"Sv: {subject}")[:MAX_SUBJECT_LENGTH]
+
+    @property
+    def thread(self) -> str:
+        """As RFC 5322 3.6.4 says. An encoded word could hide a line break."""
+        earlier = self.letter.references or (self.letter.in_reply_to,)
+        safe = [key for key in (*earlier, self.letter.message_id) if key and "=?" not in key]
+        return " ".join(safe[-_MAX_THREAD_LENGTH:])
+
+
+@dataclass(frozen=True, slots=True)
+class Enclosures:
+    """New files by name and content, and files of the case. ``reason`` approves the findings with ``shown_keys``."""
+
+    uploads: Sequence[tuple[str, bytes]] = ()
+    file_ids: Collection[int] = ()
+    reason: str = ""
+    shown_keys: Collection[str] = ()
+
+
+class UnapprovedFindingsError(DomainError):
+    """The findings, by their keys, name a file by its number among ``filenames``."""
+
+    def __init__(self, findings: Mapping[str, SensitiveFinding], filenames: Sequence[str]) -> None:
+        super().__init__("message.unapproved", field="release_reason")
+        self.findings = findings
+        self.filenames = filenames
+
+
+@dataclass(frozen=True, slots=True)
 class Audience:
     """What a message is written from, and the people whom Klubba knows there.
 
@@ -56,6 +106,7 @@ class Audience:
     case_id: int | None = None
     call_id: int | None = None
     body_id: int | None = None
+    answered: Answered | None = None
 
     @property
     def everybody(self) -> list[Addressee]:

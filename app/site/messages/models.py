@@ -1,6 +1,7 @@
 """A message that the office has written and sent."""
 
 from datetime import date
+from typing import Any
 
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -24,8 +25,13 @@ class OfficeMessage(Base):
     sent_on: Mapped[date]
     subject: Mapped[str] = mapped_column(info=holds.typed("Ämne i ett meddelande från kansliet"))
     text: Mapped[str] = mapped_column(info=holds.typed("Meddelande från kansliet"))
+    answered_file_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"), index=True)
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"), index=True)  # None: sent by 1.0.0
+    approval_ids: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)  # erased with the record or its files
 
 
 secrecy.link(OfficeMessage.case_id, OfficeMessage.id)
 secrecy.link(Application.id, OfficeMessage.id, OfficeMessage.case_id == Application.case_id)
 secrecy.link(Initiative.id, OfficeMessage.id, OfficeMessage.case_id == Initiative.case_id)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id)

@@ -1,4 +1,4 @@
-"""The page where the office writes a message, reached from a case, a meeting, a call or a body."""
+"""The page where the office writes a message, reached from a case, a meeting, a call, a body or an e-mail."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -6,7 +6,7 @@ from datetime import date
 from functools import partial
 from typing import cast
 
-from flask import Blueprint, Response, flash, redirect, url_for
+from flask import Blueprint, Response, flash, redirect, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
@@ -19,7 +19,7 @@ from app.kernel.text.swedish import pluralize
 from app.site.messages import queries, services
 from app.site.messages.domain import SEND_MESSAGES, Audience
 from app.site.messages.forms import MessageForm
-from app.site.messages.services import audiences
+from app.site.messages.services import answers, audiences
 
 pages = Blueprint("messages", __name__, url_prefix="/meddelande")
 
@@ -56,11 +56,22 @@ def from_body(body_id: int) -> ViewResponse:
     return _write(partial(audiences.load_for_body, body_id=body_id), "Uppdragen", back)
 
 
+@pages.route("/svar/<int:case_id>/<int:serial>/<int:file_version_id>", methods=GET_POST)
+@requires(SEND_MESSAGES)
+def answer(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Answer a registered e-mail in its thread. With ``nasta``, go on in Inkommet afterwards."""
+    load_audience = partial(answers.load_for_answer, case_id=case_id, serial=serial, file_version_id=file_version_id)
+    if "nasta" in request.args:
+        return _write(load_audience, "Inkommet", url_for("inbox.index", nasta=request.args.get("nasta", type=int)))
+    return _write(load_audience, "Ärendet", url_for("registry.case", case_id=case_id))
+
+
 def _write(load_audience: Callable[[Session], Audience], origin: str, back: str) -> ViewResponse:
     session = db.session()
     audience = load_audience(session)
     groups = audience.list_offered()
-    form = MessageForm.of(groups)
+    case_files = queries.list_case_files(session, audience.case_id) if audience.case_id else []
+    form = MessageForm.of(groups, case_files, audience.answered.subject if audience.answered else "")
     if form.validate_on_submit():
         sent = form.run_for_result(
             services.send_message, actor=require_actor(), load_audience=load_audience, **form.service_kwargs
@@ -76,6 +87,7 @@ def _write(load_audience: Callable[[Session], Audience], origin: str, back: str)
         groups=groups,
         case=case,
         is_secret=case is not None and queries.find_secrecy(session, case) is not None,
+        answers_secret=queries.is_answered_secret(session, audience),
         # The message has no link, so no login is needed.
         send_check=replace(check_before_send(session), without_address=tuple(dict.fromkeys(without_address))),
         origin=origin,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -11,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox import domain, queries
 from app.association.inbox.domain import Outcome
 from app.association.inbox.models import InboxMessage
-from app.association.register.domain import RecordDirection, RecordFacts
+from app.association.register.domain import RecordFacts
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.screening.services import delete_scan_unless_filed
@@ -32,12 +31,6 @@ def read_message(row: InboxMessage) -> emails.Message:
     """Return the message, or only the headers of an unreadable one."""
     content = get_storage().get(row.sha256)
     return emails.read_headers(content) if row.problem else emails.read_message(content)
-
-
-def propose_record(session: Session, row: InboxMessage, message: emails.Message) -> RecordFacts:
-    """What has come in is dated when the server received it, whatever its sender's clock said."""
-    facts = saved_mail.propose_record(session, message)
-    return replace(facts, dated=clock.local_date(row.arrived_at)) if facts.direction is RecordDirection.IN else facts
 
 
 def register_message(

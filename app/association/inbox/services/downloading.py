@@ -65,6 +65,7 @@ def build_row(fetched: Fetched, pass_number: int) -> InboxMessage:
         is_whole=not fetched.shortfall,
         file_count=len(message.files),
         problem=problem,
+        kind=emails.Kind.LETTER if problem else message.kind,
         sender=str(message.sender)[:_MAX_SHOWN_LENGTH],
         subject=message.subject[:_MAX_SHOWN_LENGTH],
         text=message.full_text,

@@ -5,6 +5,7 @@ from datetime import timedelta
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
+from app.association.bounces.services import note_bounce
 from app.association.inbox import queries
 from app.association.inbox.domain import Outcome
 from app.association.inbox.models import InboxMessage, TakenMessage
@@ -12,6 +13,7 @@ from app.documents.screening.services import delete_scan_unless_filed
 from app.kernel.core import clock
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.storage import get_storage
+from app.kernel.text import emails
 
 _RETRY_DELAYS = (timedelta(minutes=5), timedelta(minutes=15), timedelta(hours=1), timedelta(hours=6))
 IS_NOT_ERASED = TakenMessage.outcome.is_distinct_from(Outcome.ERASED)
@@ -82,6 +84,8 @@ def _store(session: Session, row: InboxMessage, content: bytes) -> None:
     session.flush()
     if row.message_id_hash:
         _point_earlier_versions_at(session, row)
+    if row.kind is emails.Kind.BOUNCE:
+        note_bounce(session, None, emails.read_message(content))
     # If the commit fails, the next attempt stores the same bytes and gives them their row.
     get_storage().put(content)
 

@@ -1,6 +1,6 @@
 """Pages of the register, for the office and the auditors."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Any
 
@@ -94,7 +94,8 @@ def _render_case_list(
     conditions = [tabs[tab]] if tab else []
     page = max(1, request.args.get("sida", 1, type=int))
     rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
-    counts = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
+    ongoing_count, unregistered_count = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
+    waiting_post = sum(services.waiting_post(session, require_actor()))
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
@@ -102,7 +103,8 @@ def _render_case_list(
         cases=rows[: queries.PAGE],
         deadlines=deadlines,
         directions=domain.DIRECTION_WORDS,
-        place_counts=tuple(zip(_COUNTED, counts, strict=True)),
+        place_counts=tuple(zip(_COUNTED, (ongoing_count, unregistered_count + waiting_post), strict=True)),
+        waiting_post=waiting_post,
         more=len(rows) > queries.PAGE,
         page=page,
         today=clock.today(),
@@ -246,9 +248,9 @@ def _store_and_register(
     return record
 
 
-def build_filing_form(facts: domain.RecordFacts, case_id: int | None) -> FilingForm:
+def build_filing_form(values: Mapping[str, Any], among: Sequence[int], deeds: Mapping[str, str]) -> FilingForm:
     """Return the form for a record that another page proposes. Its ``case_id`` is None for a new case."""
-    return FilingForm.proposing(facts, case_id, queries.list_case_choices(db.session()))
+    return FilingForm.proposing(values, queries.list_case_choices(db.session()), among, deeds)
 
 
 @pages.route(f"{_RECORD}/ratta", methods=GET_POST)

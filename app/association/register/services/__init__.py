@@ -47,6 +47,9 @@ case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook()
 meeting_cases: Hook[[], Select[int]] = Hook()
 unregistered_cases: Hook[[], Select[int | None]] = Hook()
 
+waiting_post: Hook[[Session, Actor], int] = Hook()
+"""Answers with how many messages wait for a person in Inkommet."""
+
 case_deadlines: Hook[[Session], dict[int, domain.CaseDeadline]] = Hook()
 """Answers with what open cases wait for, by their ids."""
 
@@ -443,6 +446,11 @@ def _add_record(
     details = {"serial": record.serial, "direction": record.direction, "dated": record.dated.isoformat()}
     _record_audit(session, actor, case, "register_record", sentence, **details)
     return record
+
+
+def add_file(record: Record, file: FileVersion) -> None:
+    """Add a file that has been taken out of one which the record holds."""
+    record.files.append(RecordFile(file_version=file))
 
 
 def correct_record(

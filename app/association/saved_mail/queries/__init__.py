@@ -1,17 +1,20 @@
 """Stored messages, their attachments and the records that hold them."""
 
 from collections.abc import Collection, Sequence
+from email.utils import parseaddr
 
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.models import Record, RecordFile
+from app.association.saved_mail.domain.proposals import Office
 from app.documents.files.domain import EMAIL_KIND
 from app.documents.files.models import AttachedFile, Document, FileVersion
 from app.documents.screening.domain import MessageFinding, MessageScreening
 from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
+from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.text.emails import Message
 from app.kernel.text.sensitive import list_numbers_and_masks, truncated_personal_numbers
@@ -63,7 +66,13 @@ def list_attachments(session: Session, original: FileVersion) -> Sequence[FileVe
     return session.scalars(statement.where(AttachedFile.message_id == original.id).order_by(AttachedFile.id)).all()
 
 
-def list_own_addresses(session: Session) -> set[str]:
-    """Return the addresses of the association and of today's office, in lower case."""
-    office = (seat.email for seat in organisation.list_office_seats(session, clock.today()))
-    return {address.lower() for address in (organisation.get_association(session).email, *office) if address}
+def load_office(session: Session) -> Office:
+    """Return the association, its mailbox, Klubba's sender and today's office."""
+    association = organisation.get_association(session)
+    seats = organisation.list_office_seats(session, clock.today())
+    mailbox = settings().imap
+    _, sender = parseaddr(settings().mail_from)
+    addresses = (association.email, sender, mailbox.username if mailbox else "", *(seat.email for seat in seats))
+    return Office(
+        {address.lower() for address in addresses if address}, [association.name, *(seat.name for seat in seats)]
+    )

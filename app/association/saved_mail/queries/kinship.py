@@ -14,7 +14,7 @@ from app.association.register import queries as register_queries
 from app.association.register.models import Case, Record
 from app.association.saved_mail import queries
 from app.kernel.database import secrecy
-from app.kernel.text.emails import Message, hash_message_id
+from app.kernel.text.emails import Message, hash_message_id, reports
 
 _MAX_REFERENCES = 100  # earlier messages of a thread that are looked up
 
@@ -53,8 +53,14 @@ class Kinship:
 
 
 def find_kinship(session: Session, sha256: str, message: Message) -> Kinship:
-    forwarded = [inner.message_id for inner in message.walk() if inner is not message]
-    thread = list(filter(None, [message.in_reply_to, *forwarded, *reversed(message.references)]))[:_MAX_REFERENCES]
+    _, *forwarded = message.walk()
+    earlier = [
+        *(reports.list_returned_ids(message) if message.failures else ()),
+        message.in_reply_to,
+        *(inner.message_id for inner in forwarded),
+        *(reference for inner in message.walk() for reference in (inner.in_reply_to, *reversed(inner.references))),
+    ]
+    thread = list(dict.fromkeys(filter(None, earlier)))[:_MAX_REFERENCES]
     holders = {
         Tie.SAME_FILE: queries.list_holders_by_bytes(session, sha256),
         Tie.SAME_ID: queries.list_holders_by_id(session, [hash_message_id(message.message_id)]),

@@ -39,6 +39,12 @@ SENTENCES = {
         "varför ansökan redan är som den ska vara."
     ),
     "completion.no_idea": ("Det här är redan en ansökan. Begär komplettering om något saknas i den."),
+    "completion.other_case": "En komplettering måste vara diarieförd i ansökans ärende.",
+    "completion.nothing_to_attach": "Meddelandet har varken text eller någon fil som kan läggas i ansökan.",
+    "completion.half_changed": (
+        "Något saknas i de delar av ansökan som skulle kompletteras. Registrera kompletteringen utan ändringarna, "
+        "eller be sökanden göra dem färdiga."
+    ),
     "completion.not_answered": "Kompletteringen har inte kommit ännu.",
     "question.empty": "Skriv något innan du skickar.",
     "question.no_more_time": ("Datumet {day} innebär ingen förlängning. Välj en senare dag, eller lämna tomt."),

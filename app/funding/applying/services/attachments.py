@@ -42,6 +42,12 @@ def on_attachment_sent(session: Session, actor: Actor, key: str, record: Record,
     if not key.startswith(_PREFIX):
         return
     application = queries.get_application_for_update(session, int(key.removeprefix(_PREFIX)))
+    attach_from_record(session, actor, application, record, file)
+
+
+def attach_from_record(
+    session: Session, actor: Actor, application: Application, record: Record, file: FileVersion
+) -> None:
     grounds = {*secrecy.list_grounds(session, record), *secrecy.list_grounds(session, file)}
     if grounds - {*secrecy.list_grounds(session, application)}:  # its readers know what makes it secret itself
         raise DomainError("saved_mail.marked")

@@ -14,7 +14,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import CompletionEvent, CompletionState, tailoring
 from app.funding.applications.domain.differences import compare_answers
 from app.funding.applications.domain.refusals import FormProblem
-from app.funding.applications.models import Application, CompletionPoint, CompletionRequest
+from app.funding.applications.models import Application, CompletionPoint, CompletionRequest, Submission
 from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (
     advance_request,
@@ -290,6 +290,18 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
     if not changed_pages and not text:
         raise DomainError("completion.nothing_changed")
     require_no_personal_numbers(session, get_screening_place(application), services.IN_ANSWERS, text=text)
+    submission = close_with_answer(session, actor, completion, text)
+    content = f"Komplettering av ansökan, version {submission.number}"
+    title, sources = "Svar på begäran om komplettering", [(completion, "answer_text")]
+    reply_file_ids = [services.store_text_file(session, actor, title, text, sources).id] if text else []
+    register_submission(session, actor, application, submission, content, extra_file_ids=reply_file_ids)
+    tell_of_answer(session, actor, application, submission)
+    return completion
+
+
+def close_with_answer(session: Session, actor: Actor, completion: CompletionRequest, text: str) -> Submission:
+    """Make the application as it stands the next version, and the answer to the request."""
+    application = completion.application
     submission = create_submission(session, actor=actor, application=application)
     for point in completion.points:
         sync_summary_columns(session, application, point.key, submission.content["sections"].get(point.key) or {})
@@ -297,10 +309,10 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
     completion.answer_text = text
     log_text = f"kompletterade ansökan, version {submission.number}"
     advance_request(session, actor, completion, CompletionEvent.ANSWER, log_text)
-    content = f"Komplettering av ansökan, version {submission.number}"
-    title, sources = "Svar på begäran om komplettering", [(completion, "answer_text")]
-    reply_file_ids = [services.store_text_file(session, actor, title, text, sources).id] if text else []
-    register_submission(session, actor, application, submission, content, extra_file_ids=reply_file_ids)
+    return submission
+
+
+def tell_of_answer(session: Session, actor: Actor, application: Application, submission: Submission) -> None:
     email = render_email(
         "funding/applying/email/completion_receipt.txt", application=application, submission=submission
     )
@@ -308,7 +320,6 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
     tell_of_completion(session, application)
     log_text = f"Komplettering av ansökan {application.name}"
     services.notify_office(session, actor, application, log_text, f"/skillnad/{submission.number}")
-    return completion
 
 
 def list_remaining_problems(

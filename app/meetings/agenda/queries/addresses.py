@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import normalize_email
 from app.association.accounts.models import Person
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.statuses import STOPPED_NOTE
+from app.kernel.mail.statuses import BOUNCED_NOTE, STOPPED_NOTE
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 
 SENT_AGAIN = SummonsRecipient.__tablename__  # what a repeated summons is filed under in the outbox
@@ -22,6 +22,7 @@ class Addressee(NamedTuple):
     sent_to: tuple[str, ...]
     last_message_id: int | None
     is_stopped: bool  # the last e-mail, by a later mark
+    is_bounced: bool
 
     @property
     def is_unchanged(self) -> bool:
@@ -59,7 +60,11 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
         if row.address:
             sent_to += (normalize_email(row.address),)
         addressees[row.id] = Addressee(
-            normalize_email(row.email), sent_to, row.message_id, row.last_error == STOPPED_NOTE
+            normalize_email(row.email),
+            sent_to,
+            row.message_id,
+            row.last_error == STOPPED_NOTE,
+            (row.last_error or "").startswith(BOUNCED_NOTE),
         )
     return addressees
 
@@ -71,3 +76,8 @@ def find_summoned_meeting(session: Session, message: OutboxMessage) -> Meeting |
         is_its_recipient = SummonsRecipient.id == message.subject_id
     meeting_ids = select(Summons.meeting_id).join(Summons.recipients).where(is_its_recipient)
     return session.scalar(select(Meeting).where(Meeting.id.in_(meeting_ids)))
+
+
+def is_summons(session: Session, message: OutboxMessage) -> bool:
+    """Word that a meeting is called off does not count: it has no links or files."""
+    return message.calendar_method != "CANCEL" and find_summoned_meeting(session, message) is not None

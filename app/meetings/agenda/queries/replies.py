@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime, time
 from typing import Any, NamedTuple
 
@@ -120,6 +120,14 @@ def find_reply(session: Session, **filters: object) -> Reply | None:
 def get_reply(session: Session, *, meeting_id: int, person_id: int) -> Reply:
     """Return one person's reply; raises NotFound for somebody not asked."""
     return db.or_404(find_reply(session, meeting_id=meeting_id, person_id=person_id))
+
+
+def list_open_replies_by_address(session: Session, addresses: Collection[str], today: date) -> list[Reply]:
+    """List the replies that the holders of these lower-case addresses can still give, the next meeting's first."""
+    is_open = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today, _IS_CURRENT, _is_still_summoned()
+    statement = select(Reply).join(Meeting).where(*is_open).options(joinedload(Reply.person))
+    replies = session.scalars(statement.order_by(Meeting.held_on, Reply.id))
+    return [reply for reply in replies if reply.person.email.lower() in addresses]
 
 
 def is_still_summoned(session: Session, reply: Reply) -> bool:

@@ -7,6 +7,7 @@ from flask import render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
+from app.association.bounces.services import is_written_anew
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.documents.confirmations import queries as confirmations
@@ -65,6 +66,7 @@ def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[d
             "letter": _describe_delivery(row),
             "refused": row.message_id if row.letter.state in statuses.UNDELIVERED_STATES else None,
             "is_stopped": row.letter.is_stopped,
+            "is_bounced": row.letter.is_bounced,
             "opened": _describe_opening(row),
             "answer": (*replying.describe_answer(answers[row.person_id]), "") if row.person_id in answers else None,
         }
@@ -73,8 +75,9 @@ def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[d
 
 
 def find_stopped_summons_url(session: Session, message: OutboxMessage) -> str | None:
-    """Return the page where a summons that a mark has stopped is sent anew. Subscribes to ``addressed_at``."""
-    meeting = find_summoned_meeting(session, message) if get_status(message).is_stopped else None
+    """Return the page where a stopped or bounced summons is sent anew. Subscribes to ``addressed_at``."""
+    is_sent_anew = get_status(message).is_stopped or is_written_anew(session, message)
+    meeting = find_summoned_meeting(session, message) if is_sent_anew else None
     return url_for("meetings.summons", day=meeting.day) if meeting else None
 
 

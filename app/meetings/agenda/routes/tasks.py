@@ -23,7 +23,7 @@ from app.meetings.agenda.queries.holders import map_untold
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
 from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
 from app.meetings.agenda.queries.told import get_present_occasion
-from app.meetings.agenda.services.resending import list_unreached, map_stopped_emails
+from app.meetings.agenda.services.resending import list_unreached, map_bounced_emails, map_stopped_emails
 from app.meetings.agenda.services.revising import plan_revision
 
 SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
@@ -79,9 +79,15 @@ def _list_telling_tasks(session: Session, meeting: Meeting, today: date) -> list
 def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
     unreached = list_unreached(session, meeting)
     stopped = map_stopped_emails(session, meeting) if unreached else {}
-    moved = [person for person in unreached if person.person_id not in stopped]
+    bounced = map_bounced_emails(session, meeting) if unreached else {}
+    moved = [person for person in unreached if person.person_id not in stopped | bounced]
     texts = [f"Skicka kallelsen till {person.name}, som har ny e-postadress" for person in moved]
-    if count := len(unreached) - len(moved):
+    texts += [
+        f"Skicka kallelsen på nytt till {person.name}: den kom i retur"
+        for person in unreached
+        if person.person_id in bounced
+    ]
+    if count := sum(person.person_id in stopped for person in unreached):
         people = pluralize(count, "en person", "personer")
         texts.append(f"Skicka kallelsen på nytt till {people}: en sekretessmarkering stoppade den")
     return [

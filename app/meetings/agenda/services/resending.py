@@ -1,4 +1,4 @@
-"""Resending the summons to people whose e-mail address has changed, or whose e-mail a later mark has stopped."""
+"""Resending the summons to people whose e-mail address has changed, or whose e-mail was stopped or has bounced."""
 
 from dataclasses import replace
 
@@ -50,9 +50,17 @@ def map_stopped_emails(session: Session, meeting: Meeting) -> dict[int, int]:
     }
 
 
+def map_bounced_emails(session: Session, meeting: Meeting) -> dict[int, int]:
+    return {
+        person_id: addressee.last_message_id
+        for person_id, addressee in list_addressees(session, meeting.id).items()
+        if addressee.is_bounced and addressee.last_message_id
+    }
+
+
 def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: Addressee) -> bool:
     """Return whether an e-mail with working links went to the person's current address."""
-    if addressee.is_stopped:
+    if addressee.is_stopped or addressee.is_bounced:
         return False
     if addressee.is_unchanged:
         return True
@@ -84,6 +92,7 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
     summons_email = replace(summons_email, own_lines=own_lines)
     own_links = by_link.map_personal_links(session, meeting)
     stopped = map_stopped_emails(session, meeting)
+    bounced = map_bounced_emails(session, meeting)
     for person in people:
         person_id = person.person_id
         is_asked = find_reply(session, meeting_id=meeting.id, person_id=person_id) is not None
@@ -101,5 +110,8 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
         if person_id in stopped:
             outbox.dismiss(session.get_one(OutboxMessage, stopped[person_id]))
             sentence = f"skickade den stoppade kallelsen på nytt till {person.name}"
+        if person_id in bounced:
+            outbox.dismiss(session.get_one(OutboxMessage, bounced[person_id]))
+            sentence = f"skickade kallelsen på nytt till {person.name}, sedan den kommit i retur"
         _record_audit(session, actor, meeting, "summons_resent", sentence, email=person.email)
     return people

@@ -23,6 +23,7 @@ from app.records.erasure import domain
 from app.records.erasure.queries.links import Ref, find_row, map_owners
 from app.records.erasure.queries.traces import find_report
 from app.records.record_requests import queries as requests
+from app.site.messages import queries as messages
 
 _SENT, _RETURNED, _WAIVED = "report.send", "report.return", "report.waive"
 
@@ -115,6 +116,9 @@ def list_release_approvals(
     session: Session, *, record_id: int | None = None, file_version_id: int | None = None
 ) -> Sequence[FindingApproval]:
     """List the reasons for e-mailing the answers that had a record or a file in them."""
-    approval_ids = requests.list_approval_ids(session, record_id, file_version_id)
+    approval_ids = [
+        *requests.list_approval_ids(session, record_id, file_version_id),
+        *messages.list_approval_ids(session, record_id, file_version_id),
+    ]
     statement = select(FindingApproval).where(FindingApproval.id.in_(approval_ids))
     return session.scalars(statement).all()

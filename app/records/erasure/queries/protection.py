@@ -23,6 +23,7 @@ _ALLOWING_TABLES = {
     "record_file",
     "file_source",
     "attached_file",
+    "office_message",
     "annex",
     "withdrawn_annex",
     "summons",

@@ -61,6 +61,7 @@ def blank_email(session: Session, act: Erasure, message: outbox.OutboxMessage) -
         erasure.release_file(session, attachment["sha256"])
     message.recipient = message.heading = ERASED_TEXT
     message.body, message.attachments, message.calendar = "", [], None
+    message.thread = None
     if reminder := find_reminder_sent_as(session, message.id):
         reminder.people = reminder.heading = ERASED_TEXT
         reminder.text = ""

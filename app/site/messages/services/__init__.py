@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -16,9 +17,12 @@ from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.site.messages import domain, queries
 from app.site.messages.models import OfficeMessage
+from app.site.messages.services import enclosing
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
+
+_NO_FILES = domain.Enclosures()
 
 
 class Sent(NamedTuple):
@@ -34,32 +38,48 @@ def send_message(
     addresses: Collection[str],
     subject: str,
     text: str,
+    enclosures: domain.Enclosures = _NO_FILES,
 ) -> Sent | None:
     """Send each chosen person an e-mail of their own, and register the message.
 
-    Nobody gets the same words twice in a day, so a double press returns None and sends nothing.
+    Nobody gets the same words and files twice in a day, so a double press returns None and sends nothing.
     """
     queries.lock_writer(session, actor.person_id)
     audience, today = load_audience(session), clock.today()
     chosen = audience.choose(addresses)
     case = queries.find_case(session, audience, today)
-    reached = queries.list_reached(session, case_id=case.id, day=today, subject=subject, text=text) if case else set()
+    message = OfficeMessage(
+        case_id=case.id if case else None,
+        call_id=audience.call_id,
+        body_id=audience.body_id,
+        sent_on=today,
+        subject=subject,
+        text=text,
+        answered_file_id=audience.answered.file_id if audience.answered else None,
+    )
+    enclosed = enclosing.choose_case_files(session, audience.case_id, enclosures)
+    checksums = {file.sha256 for file in enclosed} | {
+        hashlib.sha256(content).hexdigest() for _, content in enclosures.uploads
+    }
+    reached = queries.list_reached(session, message, checksums)
     chosen = [(group, person) for group, person in chosen if person.key not in reached]
     if not chosen:
         return None
     quotas.spend(session, domain.MESSAGES, actor.person_id)
     case = case or register.open_case(session, actor=actor, heading=audience.title, responsible_id=actor.person_id)
     session.flush()
-    message = OfficeMessage(
-        case_id=case.id, call_id=audience.call_id, body_id=audience.body_id, sent_on=today, subject=subject, text=text
-    )
+    message.case_id = case.id
     session.add(message)
     session.flush()
     outgoing.check_typed_text(session, text, field="text", about=[message])
     outgoing.check_typed_text(session, subject, field="subject", about=())
+    enclosed += enclosing.store_uploads(session, actor, enclosures)
+    for file in enclosed:
+        outgoing.check_typed_text(session, file.filename, field="file", about=())
+    attachments, message.approval_ids = enclosing.attach_screened(session, actor, enclosed, enclosures, addresses)
     sender = f"{actor.name}\n{get_sender_name(session)}"
     for group, person in chosen:
-        queue_rendered(
+        queued = queue_rendered(
             session,
             render_email("site/messages/email/message.txt", message=message, why=group.reason),
             sender=sender,
@@ -67,7 +87,9 @@ def send_message(
             name=person.name,
             subject_type=message.__tablename__,
             subject_id=message.id,
+            attachments=attachments,
         )
+        queued.thread = audience.answered.thread if audience.answered else None
     people = [person for _, person in chosen]
     record = outgoing.register_typed_text(
         session,
@@ -77,5 +99,8 @@ def send_message(
         content=subject,
         counterpart=domain.describe_counterpart(people),
         sources=[(message, "text"), (message, "subject")],
+        attached_ids=[file.id for file in enclosed],
     )
+    session.flush()
+    message.record_id = record.id
     return Sent(record, len(people))

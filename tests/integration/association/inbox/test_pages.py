@@ -164,7 +164,7 @@ def test_a_dismissed_message_can_be_put_back_for_thirty_days(office, db_session,
     office.post(f"{INBOX}/sortera-bort", data={"message": [first.id, second.id, 10**30]})
     assert list_subjects(office.get(f"{INBOX}/bortsorterat")) == ["Två", "Ett"]
     office.post(f"{INBOX}/{second.id}/flytta-tillbaka")
-    assert list_subjects(office.get(INBOX)) == ["Tre", "Två"]
+    assert list_subjects(office.get(INBOX)) == ["Två", "Tre"]
 
     for days, subjects in ((30, {"Ett", "Två", "Tre"}), (1, {"Två", "Tre"})):
         clock.move(days=days)

@@ -94,7 +94,7 @@ def test_the_headers_propose_direction_and_counterpart_but_no_personnummer(db_se
 
     direction, counterpart = facts
     expected = RecordFacts(RecordDirection(direction), date(2017, 2, 15), counterpart, "Om [maskat: personnummer]")
-    assert services.propose_record(db_session, message) == expected
+    assert services.propose_record(db_session, message).facts == expected
 
 
 def test_a_file_that_is_no_readable_message_is_refused_with_its_cause_and_not_kept(db_session, office):
@@ -136,7 +136,7 @@ def test_a_message_that_was_cancelled_or_registered_meanwhile_opens_no_case(db_s
     cancelled = services.store_original(db_session, actor=director, content=build_eml("Rabarber"))
     services.discard_message(db_session, actor=director, file_version_id=cancelled.id)
     record = saved_mail.register(db_session, director, MESSAGE)
-    facts = services.propose_record(db_session, emails.read_message(MESSAGE))
+    facts = services.propose_record(db_session, emails.read_message(MESSAGE)).facts
 
     for file_id, code in ((cancelled.id, "gone"), (record.files[0].file_version_id, "registered")):
         with pytest.raises(DomainError, match=f"saved_mail.{code}"):

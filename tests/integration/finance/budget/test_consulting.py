@@ -7,6 +7,7 @@ import docx
 import pytest
 from sqlalchemy import select
 
+from app.association.outgoing.queries import find_case_id_of_sent
 from app.finance.budget import queries
 from app.finance.budget.domain import SENTENCES
 from app.finance.budget.services import consulting
@@ -66,6 +67,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(desk,
     assert "Samrådet är avslutat" in member.post(link, data=late).words
     desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
     case_id = queries.find_budget_year(desk.session, 2018).case_id
+    assert find_case_id_of_sent(desk.session, [mail.message_id]) == case_id
     item = agenda_queries.find_item_about_case(desk.session, meeting_id=meeting.id, case_id=case_id)
     titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
     assert [title[:13] for title in titles] == ["Förslag till ", "Medlemssamråd"]

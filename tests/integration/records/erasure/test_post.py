@@ -123,7 +123,7 @@ def test_a_number_that_is_blanked_in_the_files_name_is_still_found_in_the_messag
     original = saved_mail_services.store_original(
         db_session, actor=director, content=content, filename=f"Om {NUMBER}.eml"
     )
-    facts = saved_mail_services.propose_record(db_session, read_message(content))
+    facts = saved_mail_services.propose_record(db_session, read_message(content)).facts
     saved_mail_services.register_message(
         db_session, actor=director, file_version_id=original.id, case_id=None, facts=facts
     )

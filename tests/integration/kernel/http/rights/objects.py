@@ -152,7 +152,7 @@ def add_appeal(session, director):
 def add_saved_mail(session, director):
     messages.register(session, director, build_eml(files={"Bilaga.txt": b"Bilaga"}))
     saved_mail.store_original(session, actor=director, content=build_eml())
-    create_inbox_message(session, build_eml(subject="Fråga om lokal"))
+    create_inbox_message(session, build_eml(subject="Fråga om lokal", files={"Skiss.txt": b"Skiss"}))
 
 
 def store_pdf(session, actor, data=None):
@@ -239,6 +239,7 @@ _COMMENTS = query(
 )
 _MESSAGES = query("SELECT id AS message_id FROM outbox_message LIMIT 1")
 _POST = query("SELECT id AS message_id FROM inbox_message")
+_SAVED_MAIL = query(f"SELECT f.* FROM ({_RECORD_FILES}) f JOIN attached_file ON message_id = f.file_version_id")
 _STAGES = query(f"SELECT {YEAR} AS year, 'plan' AS stage")
 _YEARS = query(f"SELECT {YEAR - 1} AS year")
 _SUBMISSIONS = query("SELECT application_id, number FROM application_submission ORDER BY id DESC")
@@ -308,6 +309,7 @@ BY_ENDPOINT = {
     ),
     "earlier.correct": query("SELECT minutes_id, number FROM earlier_paragraph"),
     "earlier.read": query("SELECT id AS minutes_id FROM earlier_minutes"),
+    "inbox.attachment": query("SELECT id AS message_id, 1 AS number FROM inbox_message"),
     "inbox.dismissed": query("SELECT 1 AS page"),
     "inbox.erase": _POST,
     "inbox.index": query("SELECT 1 AS page"),
@@ -369,9 +371,9 @@ BY_ENDPOINT = {
         "SELECT id AS file_version_id FROM file_version WHERE media_type = 'message/rfc822' "
         "AND id NOT IN (SELECT file_version_id FROM record_file)"
     ),
-    "saved_mail.show": query(
-        f"SELECT f.* FROM ({_RECORD_FILES}) f JOIN attached_file ON message_id = f.file_version_id"
-    ),
+    "saved_mail.show": _SAVED_MAIL,
+    "saved_mail.record_answer": _SAVED_MAIL,
+    "messages.answer": _SAVED_MAIL,
     "signing.accept_signed": _RETURNED,
     "signing.go_to_remote": _REQUESTS,
     "signing.signed_file": _RETURNED,

@@ -8,9 +8,9 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.association.register import queries as register
 from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
-from app.association.register.routes import build_filing_form
 from app.association.saved_mail import queries, services
-from app.association.saved_mail.queries.kinship import find_kinship
+from app.association.saved_mail.routes.filing import Filing, choose_deed, redirect_to_answer
+from app.association.saved_mail.services.deeds import Deed, list_deeds
 from app.documents.files import services as files
 from app.documents.files.domain import KINDS_BY_EXTENSION, format_size, get_extension
 from app.kernel.core.errors import DomainError, NotFound
@@ -75,26 +75,12 @@ def propose(file_version_id: int) -> ViewResponse:
         flash("Meddelandet är borttaget. Släpp det på sidan igen.", "warning")
         return _redirect_to_origin()
     context = _describe(original)
-    facts = services.propose_record(session, context["message"])
-    kinship = find_kinship(session, original.sha256, context["message"])
-    case_id = origin or kinship.case_id or register.find_case_id_in_text(session, context["message"].subject)
-    form = build_filing_form(facts, case_id)
-    if form.validate_on_submit() and (
-        record := form.run_for_result(
-            services.register_message,
-            actor=require_actor(),
-            file_version_id=file_version_id,
-            case_id=form.case_id.data,
-            facts=form.to_facts(),
-            without_mark=form.without_mark.data,
-            provision=form.provision.data or "",
-        )
-    ):
-        message = f"Meddelandet är diariefört som handling {record.number}."
-        return flash_and_redirect(message, "registry.case", case_id=record.case_id)
-    return form.render(
+    filing = Filing(context["message"], original.sha256, dropped_on=origin)
+    if record := filing.register(services.register_message, file_version_id=file_version_id):
+        return redirect_to_answer(record) or redirect_to("registry.case", case_id=record.case_id)
+    return filing.form.render(
         "association/saved_mail/propose.html",
-        kinship=kinship,
+        filing=filing,
         discard_url=url_for("saved_mail.discard", file_version_id=file_version_id, arende=origin),
         **context,
     )
@@ -121,8 +107,10 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     usable_ids = {file.id for file in attachments if file.media_type in _ANNEX_TYPES and not file.is_erased}
     may_keep = actor.may(KEEP_REGISTER)
     record = register.get_record(session, case_id=case_id, serial=serial)
+    context = _describe(original)
     return render_template(
         "association/saved_mail/show.html",
+        deeds=_list_deeds(original, context["message"], case_id) if may_keep else [],
         record=record,
         provision=secrecy.find_provision(session, record),
         attachments=attachments,
@@ -130,8 +118,30 @@ def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
         other_type_ids={file.id for file in attachments if get_extension(file.filename) not in KINDS_BY_EXTENSION},
         destinations=services.list_destinations(session, actor, case_id) if may_keep and usable_ids else [],
         may_keep=may_keep,
-        **_describe(original),
+        **context,
     )
+
+
+def _list_deeds(original: FileVersion, message: emails.Message, case_id: int) -> list[Deed]:
+    session = db.session()
+    return list_deeds(session, require_actor(), services.propose_record(session, message), original.sha256, case_id)
+
+
+@pages.post(f"{_FILE}/registrera-svar")
+@requires(KEEP_REGISTER)
+def record_answer(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Record a registered message as a reply to a summons, or as a completion."""
+    form = Form()
+    record = register.get_record(db.session(), case_id=case_id, serial=serial)
+    original = register.get_record_file(db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id)
+    if form.validate_on_submit():
+        with form.catch_domain_errors():
+            deeds = _list_deeds(original, services.read_leniently(files.read_content(original)), case_id)
+            with db.transaction() as session:
+                sentence = choose_deed(deeds, request.form.get("deed", "")).run(session, require_actor(), record)
+            flash(sentence, "success")
+    form.flash_errors()
+    return redirect_to("saved_mail.show", case_id=case_id, serial=serial, file_version_id=file_version_id)
 
 
 @pages.post(f"{_FILE}/bifoga")

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Sequence
+from datetime import datetime
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.bounces import services as bounces
 from app.association.organisation import queries as organisation
 from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record
 from app.association.saved_mail import domain, queries
+from app.association.saved_mail.domain import proposals
+from app.association.saved_mail.domain.pictures import is_signature
 from app.association.saved_mail.queries.kinship import Kinship, find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, check_size, clean_filename, get_extension
@@ -55,8 +60,16 @@ def check_readable(content: bytes) -> None:
         raise DomainError("saved_mail.unreadable", reason=str(refusal)) from None
 
 
-def propose_record(session: Session, message: emails.Message) -> RecordFacts:
-    return domain.propose_record(message, queries.list_own_addresses(session), clock.today())
+def read_leniently(content: bytes) -> emails.Message:
+    """Return the message, or only the headers of an unreadable one."""
+    try:
+        return emails.read_message(content)
+    except emails.UnreadableMessage:
+        return emails.read_headers(content)
+
+
+def propose_record(session: Session, message: emails.Message, arrived_at: datetime | None = None) -> proposals.Proposal:
+    return proposals.propose_record(message, queries.load_office(session), clock.today(), arrived_at)
 
 
 def register_message(
@@ -154,26 +167,48 @@ def _mark(session: Session, actor: Actor | None, record: Record, mark: Confident
 
 def unpack(session: Session, actor: Actor | None, original: FileVersion) -> tuple[list[FileVersion], Kinship]:
     """Note a message's id, store its attachments as files, and find its relatives. An unreadable one has no files."""
-    content = files.read_content(original)
-    try:
-        message = emails.read_message(content)
-    except emails.UnreadableMessage:
-        message = emails.read_headers(content)
+    message = read_leniently(files.read_content(original))
     original.document.message_id_hash = emails.hash_message_id(message.message_id)
-    stored = [
-        files.store(
-            session,
-            actor=actor,
-            kind=EMAIL_ATTACHMENT_KIND,
-            title="Bilaga till e-post",
-            filename=attachment.filename,
-            media_type=files.detect_incoming_type(attachment.filename, attachment.content),
-            content=attachment.content,
-        )
-        for attachment in message.files
-    ]
+    bounces.note_bounce(session, actor, message)
+    stored = [_store_attachment(session, actor, file) for file in message.files if not is_signature(file)]
     files.link_attachments(session, original, stored)
     return stored, find_kinship(session, original.sha256, message)
+
+
+def _store_attachment(session: Session, actor: Actor | None, attachment: emails.Attachment) -> FileVersion:
+    return files.store(
+        session,
+        actor=actor,
+        kind=EMAIL_ATTACHMENT_KIND,
+        title="Bilaga till e-post",
+        filename=attachment.filename,
+        media_type=files.detect_incoming_type(attachment.filename, attachment.content),
+        content=attachment.content,
+    )
+
+
+def unpack_letter(
+    session: Session, actor: Actor, record: Record, original: FileVersion, text: str
+) -> tuple[list[FileVersion], list[FileVersion]]:
+    """Give a registered message's text a file too. Return its files that pass as uploads, and the rest."""
+    attachments = [file for file in queries.list_attachments(session, original) if not file.is_erased]
+    content = f"{text}\n".encode("utf-8-sig")
+    if text and hashlib.sha256(content).hexdigest() not in {file.sha256 for file in attachments}:
+        text_file = _store_attachment(session, actor, emails.Attachment(f"E-post {record.dated}.txt", content))
+        files.link_attachments(session, original, [text_file])
+        register.add_file(record, text_file)
+        session.flush()
+        attachments.insert(0, text_file)
+    usable = list(filter(_is_usable, attachments))
+    return usable, [file for file in attachments if file not in usable]
+
+
+def _is_usable(file: FileVersion) -> bool:
+    try:
+        files.validate_upload(file.filename, files.read_content(file))
+    except DomainError:
+        return False
+    return True
 
 
 def discard_message(session: Session, *, actor: Actor, file_version_id: int) -> None:

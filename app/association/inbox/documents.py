@@ -1,0 +1,97 @@
+"""A waiting message's attachments as a page shows them. Nothing is stored, so nothing more has to be erased."""
+
+import time
+from base64 import b64encode
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from app.association.saved_mail.domain.pictures import is_signature
+from app.documents.file_text.domain.uploads import FileText
+from app.documents.files import domain as files
+from app.documents.pdf import libreoffice, page_images
+from app.documents.pdf.pictures import picture_to_pdf
+from app.kernel.core.errors import format_error
+from app.kernel.text.emails import Attachment
+
+MAX_PAGES = 20
+PICTURES = (files.JPEG, files.PNG)
+_SECONDS_OF_READING = 2  # for one page; the other attachments are opened by a press
+_SECONDS_OF_CONVERTING = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """An attachment as text, a picture or pages. The pages of a converted file are in ``page_sources``."""
+
+    number: int
+    file: Attachment
+    media_type: str = ""  # empty if there was no time to look at it
+    text: FileText | None = None
+    page_sizes: page_images.PageSizes = ()
+    page_sources: tuple[str, ...] = ()
+    problem: str = ""
+
+    @property
+    def is_picture(self) -> bool:
+        return self.media_type in PICTURES
+
+    @property
+    def is_signature(self) -> bool:
+        return is_signature(self.file)
+
+    @property
+    def can_be_opened(self) -> bool:
+        return self.media_type in {"", *files.COPIED_TYPES} and not (self.page_sizes or self.problem)
+
+
+def list_previews(attachments: Sequence[Attachment], opened: int | None) -> list[Preview]:
+    """Only the attachment whose number is ``opened`` is converted, since that takes seconds."""
+    deadline = time.thread_time() + _SECONDS_OF_READING
+    previews = []
+    for number, file in enumerate(attachments, start=1):
+        preview = Preview(number, file)
+        if number == opened or time.thread_time() < deadline:
+            preview = _read(replace(preview, media_type=files.detect_incoming_type(file.filename, file.content)))
+        previews.append(_convert(preview) if number == opened and preview.can_be_opened else preview)
+    return previews
+
+
+def _read(preview: Preview) -> Preview:
+    from app.documents.file_text.documents import read_file  # noqa: PLC0415 -- the parsers are large
+
+    if preview.media_type == files.PDF:
+        sizes = page_images.get_page_sizes(preview.file.content)
+        return replace(preview, page_sizes=sizes, problem="" if sizes else "Filen är skadad eller låst med lösenord.")
+    text = read_file(preview.file.content, preview.media_type)
+    if text and text.blocks:
+        return replace(preview, text=text)
+    if preview.is_picture or preview.can_be_opened:
+        return preview
+    return replace(preview, problem="Filen kan inte visas här. Öppna den bara om du litar på avsändaren.")
+
+
+def _convert(preview: Preview) -> Preview:
+    content = preview.file.content
+    try:
+        if preview.media_type in files.CONVERTED_PICTURES:
+            pdf = picture_to_pdf(content, timeout=_SECONDS_OF_CONVERTING)
+        else:
+            pdf = libreoffice.to_pdf(
+                content, suffix=files.get_suffix(preview.media_type), timeout=_SECONDS_OF_CONVERTING
+            )
+    except libreoffice.ConversionError as error:
+        return replace(preview, problem=format_error(error))
+    sizes = page_images.get_page_sizes(pdf)
+    images = (page_images.render_page(pdf, number) for number in range(1, min(len(sizes), MAX_PAGES) + 1))
+    sources = tuple(f"data:image/webp;base64,{b64encode(image or b'').decode()}" for image in images)
+    return replace(preview, text=None, page_sizes=sizes, page_sources=sources)
+
+
+def render_page(file: Attachment, number: int) -> tuple[bytes, str] | None:
+    """Return a picture as it is, or a page of a PDF as one, with its media type."""
+    media_type = files.detect_incoming_type(file.filename, file.content)
+    if media_type in PICTURES:
+        return file.content, media_type
+    is_readable = media_type == files.PDF and page_images.get_page_sizes(file.content)
+    image = page_images.render_page(file.content, number) if is_readable else None
+    return (image, "image/webp") if image else None

@@ -1,0 +1,20 @@
+"""Which pictures in a message's text are only its signature. Pure."""
+
+from io import BytesIO
+
+from app.kernel.text.emails import Attachment
+
+_LARGEST = ((800, 250), (400, 400))  # pixels, of a banner and of a logotype
+
+
+def is_signature(attachment: Attachment) -> bool:
+    """Such a picture stays in the original, and gets no file of its own. A pasted screenshot or photo is larger."""
+    if not attachment.is_inline:
+        return False
+    from PIL import Image  # noqa: PLC0415 -- slow to import
+
+    try:
+        width, height = Image.open(BytesIO(attachment.content), formats=("PNG", "JPEG", "GIF")).size
+    except Exception:  # noqa: BLE001 -- a corrupt file can make a decoder raise anything
+        return False
+    return any(width <= widest and height <= highest for widest, highest in _LARGEST)

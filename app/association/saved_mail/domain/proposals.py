@@ -1,0 +1,111 @@
+"""The record that a message proposes. What its headers cannot tell is asked. Pure."""
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+
+from app.association.register.domain import RecordDirection, RecordFacts
+from app.kernel.core import clock
+from app.kernel.text.emails import Address, Message, quoting
+from app.kernel.text.sensitive import mask_personal_numbers
+
+_MAX_LENGTH = 300  # characters, as in the form
+_MAX_FORWARDS = 10
+_ALL_FACTS = ("direction", "dated", "counterpart")
+
+
+@dataclass(frozen=True, slots=True)
+class Office:
+    """The addresses, in lower case, and the names of the association and of those who work for it."""
+
+    addresses: Collection[str]
+    names: Collection[str] = ()
+
+    def has(self, address: Address) -> bool:
+        """A name counts only where there is no address, as within Exchange."""
+        if address.email:
+            return address.email.lower() in self.addresses
+        return bool(address.name) and _split_name(address.name) in map(_split_name, self.names)
+
+    def list_outsiders(self, message: Message) -> list[Address]:
+        return [address for address in (*message.to, *message.cc) if not self.has(address)]
+
+    def shares_domain(self, address: Address) -> bool:
+        return address.email.lower().rpartition("@")[2] in {own.rpartition("@")[2] for own in self.addresses}
+
+
+def _split_name(name: str) -> set[str]:
+    return set(name.casefold().replace(",", " ").split())
+
+
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """``letter`` is the message itself, or the one that the office has forwarded. ``unknown`` facts are left empty."""
+
+    facts: RecordFacts
+    letter: Message
+    reason: str = ""
+    unknown: tuple[str, ...] = ()
+
+
+def propose_record(message: Message, office: Office, today: date, arrived_at: datetime | None = None) -> Proposal:
+    """``arrived_at`` is when the mailbox got it, which counts before any header."""
+    message = replace(message, received_at=arrived_at or message.received_at)
+    letter = _find_letter(message, office)
+    facts = _read_facts(letter, office, today)
+    if _is_forward_by(office, letter) and all(map(office.shares_domain, office.list_outsiders(letter))):
+        reason = "Meddelandet är vidarebefordrat av kansliet. Ange själv typ, datum och avsändare eller mottagare."
+        return Proposal(facts, letter, reason, _ALL_FACTS)
+    is_to_office = any(map(office.has, (*letter.to, *letter.cc)))
+    if not (letter.sender.email or office.has(letter.sender) or is_to_office) and letter.to:
+        reason = "Avsändarens adress saknas. Ange själv om meddelandet kom in eller skickades, och från eller till vem."
+        return Proposal(facts, letter, reason, ("direction", "counterpart"))
+    if letter is message:
+        return Proposal(facts, letter)
+    forwarder = message.sender.name or message.sender.email
+    reason = f"Vidarebefordrat av {forwarder}. Uppgifterna är hämtade ur det ursprungliga meddelandet."
+    if letter.sent_at or letter.received_at:
+        return Proposal(facts, letter, reason)
+    return Proposal(facts, letter, f"{reason} Datumet gick inte att läsa.", ("dated",))
+
+
+def _is_forward_by(office: Office, message: Message) -> bool:
+    return office.has(message.sender) and bool(message.forwarded or quoting.is_forward_subject(message.subject))
+
+
+def _find_letter(message: Message, office: Office) -> Message:
+    """Follow the forwards within the office. Post that an outsider forwards has come in from that outsider."""
+    for _ in range(_MAX_FORWARDS):
+        if not _is_forward_by(office, message) or office.list_outsiders(message):
+            break
+        quoted = quoting.read_quoted(message) if quoting.is_forward_subject(message.subject) else None
+        if quoted:  # the attachments were that message's
+            message = replace(quoted, forwarded=message.forwarded, message_id=message.in_reply_to)
+        elif len(message.forwarded) == 1:
+            (message,) = message.forwarded
+        else:
+            break
+    return message
+
+
+def _read_facts(letter: Message, office: Office, today: date) -> RecordFacts:
+    outsiders = office.list_outsiders(letter)
+    moment = letter.sent_at or letter.received_at
+    parties = [letter.sender]
+    if not office.has(letter.sender):
+        direction = RecordDirection.IN
+        moment = letter.received_at or letter.sent_at
+    elif outsiders or not (letter.to or letter.cc):
+        direction = RecordDirection.OUT
+        parties = outsiders
+    else:
+        direction = RecordDirection.INTERNAL
+    dated = min(clock.local_date(moment), today) if moment else today
+    counterpart = ", ".join(address.name or address.email for address in parties)
+    return RecordFacts(direction, dated, _shorten(counterpart), _shorten(letter.subject) or "E-post utan ämne")
+
+
+def _shorten(text: str) -> str:
+    """Mask personnummer first, or half of one could be left."""
+    text = mask_personal_numbers(text)
+    return text if len(text) <= _MAX_LENGTH else f"{text[: _MAX_LENGTH - 2].rstrip()} …"

@@ -1,0 +1,117 @@
+"""The form that registers a message, whether it was dropped or waits in Inkommet."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import asdict
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+from flask import flash, request
+from sqlalchemy.orm import Session
+
+from app.association.bounces import queries as bounces
+from app.association.register import queries as register
+from app.association.register.routes import build_filing_form
+from app.association.saved_mail import services
+from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lead, propose_case
+from app.association.saved_mail.queries.kinship import Kinship, Tie, find_kinship
+from app.association.saved_mail.services.deeds import Deed, list_deeds
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor
+from app.kernel.http.web import ViewResponse, redirect_to
+from app.kernel.text import emails
+
+if TYPE_CHECKING:
+    from app.association.register.models import Case, Record
+
+_WHY = {
+    Tie.SAME_FILE: "samma meddelande redan är diariefört",
+    Tie.SAME_ID: "ett meddelande med samma id redan är diariefört",
+    Tie.THREAD: "meddelandet besvarar eller vidarebefordrar e-post i ett ärende",
+}
+
+
+class Filing:
+    """A message's proposed record, case and deeds, and the form that holds them."""
+
+    def __init__(
+        self, message: emails.Message, sha256: str, *, arrived_at: datetime | None = None, dropped_on: int | None = None
+    ) -> None:
+        session = db.session()
+        self.proposal = services.propose_record(session, message, arrived_at)
+        self.kinship = find_kinship(session, sha256, message)
+        self.bounced = bounces.find_bounced(session, message)
+        subject = f"{message.subject}\n{self.proposal.letter.subject}"
+        named = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
+        likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, None).case_id
+        self.deeds = list_deeds(session, require_actor(), self.proposal, sha256, likely_id)
+        lead = _find_lead(session, self.kinship, self.deeds)
+        self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead)
+        values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
+        if request.method != "POST":  # a post without the field has chosen nothing
+            values["deed"] = next((deed.key for deed in self.deeds if deed.is_stated), "")
+        self.form = build_filing_form(values, self.case.among, {deed.key: deed.label for deed in self.deeds})
+
+    @property
+    def deed_helps(self) -> dict[str, str]:
+        return {deed.key: deed.help for deed in self.deeds if deed.help}
+
+    def register(self, service: Callable[..., Record], **arguments: Any) -> Record | None:
+        """Register the message and do the chosen deed, both or neither, if the form was posted and is right."""
+        outcome = (
+            self.form.run_for_result(self._register, service, arguments) if self.form.validate_on_submit() else None
+        )
+        if outcome is None:
+            return None
+        record, sentence = outcome
+        flash(f"Meddelandet är diariefört som handling {record.number}. {sentence}".strip(), "success")
+        return record
+
+    def _register(
+        self, session: Session, service: Callable[..., Record], arguments: dict[str, Any]
+    ) -> tuple[Record, str]:
+        form = self.form
+        deed = choose_deed(self.deeds, form.deed.data) if form.deed.data else None
+        record = service(
+            session,
+            actor=require_actor(),
+            case_id=form.case_id.data or (deed.case_id if deed else None),
+            facts=form.to_facts(),
+            without_mark=form.without_mark.data,
+            provision=form.provision.data or "",
+            **arguments,
+        )
+        session.flush()
+        return record, deed.run(session, require_actor(), record) if deed else ""
+
+
+def choose_deed(deeds: Sequence[Deed], key: str) -> Deed:
+    for deed in deeds:
+        if deed.key == key:
+            return deed
+    raise DomainError("saved_mail.no_deed")
+
+
+def redirect_to_answer(record: Record, **query: Any) -> ViewResponse | None:
+    """Lead on to the page for answering, if the button that registered the message asked for it."""
+    if request.form.get("do") != "answer" or not record.files:
+        return None
+    file_id = record.files[0].file_version_id
+    return redirect_to(
+        "messages.answer", case_id=record.case_id, serial=record.serial, file_version_id=file_id, **query
+    )
+
+
+def _to_candidate(case: Case) -> Candidate:
+    return Candidate(case.id, case.number, case.heading)
+
+
+def _find_lead(session: Session, kinship: Kinship, deeds: Sequence[Deed]) -> Lead | None:
+    if kinship.closest:
+        return Lead(_to_candidate(kinship.closest.case), _WHY[kinship.closest.tie])
+    for deed in deeds:
+        if deed.is_stated and deed.case_id:
+            return Lead(_to_candidate(register.get_case(session, deed.case_id)), "meddelandet är ett svar på kallelsen")
+    return None

@@ -1,0 +1,81 @@
+"""An e-mail from somebody who is summoned can be recorded as her reply."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.saved_mail.services.deeds import Deed, Post
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.text import emails
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ANSWER_WORDS, ReplyAnswer
+from app.meetings.agenda.models import Meeting, Reply
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.replies import list_open_replies_by_address
+from app.meetings.agenda.services import replying
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+_CALENDAR_ANSWERS = {emails.ACCEPTED: ReplyAnswer.ATTENDS, emails.DECLINED: ReplyAnswer.ABSENT}
+
+
+def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
+    """Offer the meeting that the post is about, or else each one that its sender is summoned to."""
+    if not actor.may(PLAN_MEETINGS):
+        return []
+    replies = list_open_replies_by_address(session, post.addresses, clock.today())
+    asked = [(queries.get_meeting(session, reply.meeting_id), reply) for reply in replies]
+    uid = post.letter.event and post.letter.event.uid
+    meant = [
+        (meeting, reply) for meeting, reply in asked if post.case_id == meeting.case_id or uid == meeting.calendar_uid
+    ]
+    return [
+        Deed(
+            key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
+            label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
+            help=_explain(reply, answer),
+            case_id=meeting.case_id,
+            run=partial(_record_reply, meeting, reply, answer),
+            is_stated=answer is _find_stated_answer(post.letter, meeting, reply),
+        )
+        for meeting, reply in meant or asked
+        for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE)
+    ]
+
+
+def _explain(reply: Reply, answer: ReplyAnswer) -> str:
+    if reply.answer is answer:
+        return "Det svaret är redan registrerat."
+    return "En ersättare tillfrågas om det behövs." if answer is ReplyAnswer.ABSENT else ""
+
+
+def _find_stated_answer(letter: emails.Message, meeting: Meeting, reply: Reply) -> ReplyAnswer | None:
+    """A calendar's answer counts if it is the person's own, for the present time, and the latest that she has given."""
+    event = letter.event
+    if event is None or (event.uid, event.start) != (meeting.calendar_uid, meeting.hours.begins):
+        return None
+    answer = _CALENDAR_ANSWERS.get(event.answer)
+    is_latest = reply.answered_at is None or (letter.sent_at is not None and letter.sent_at > reply.answered_at)
+    says_less = answer is ReplyAnswer.ATTENDS and reply.answer is ReplyAnswer.DISTANCE
+    is_own = letter.sender.email.lower() == reply.person.email.lower()
+    return answer if is_own and is_latest and not says_less else None
+
+
+def _record_reply(
+    meeting: Meeting, reply: Reply, answer: ReplyAnswer, session: Session, actor: Actor, _record: Record
+) -> str:
+    replying.give_answer(
+        session,
+        actor=actor,
+        meeting=meeting,
+        person_id=reply.person_id,
+        answer=answer,
+        comment=reply.comment if reply.answer is answer else "",
+        build_link=replying.build_reply_url,
+    )
+    return f"Svaret på kallelsen är registrerat: {reply.person.name} {ANSWER_WORDS[answer].lower()}."

@@ -1,0 +1,77 @@
+"""The files of a message from the office: stored, screened and attached."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import secrecy
+from app.kernel.mail import outbox
+from app.kernel.mail.attachments import Attachment
+from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
+from app.site.messages import queries
+from app.site.messages.domain import MAX_FILES, Enclosures, UnapprovedFindingsError
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+
+def choose_case_files(session: Session, case_id: int | None, enclosures: Enclosures) -> list[FileVersion]:
+    """Return the chosen files of the case. Refuses one that is not offered, and too many or too large in all."""
+    offered = queries.list_case_files(session, case_id) if case_id and enclosures.file_ids else []
+    chosen = [row.file for row in offered if row.file.id in enclosures.file_ids]
+    if len(chosen) < len(set(enclosures.file_ids)):
+        raise DomainError("message.files_changed")
+    sizes = [*(file.size for file in chosen), *(len(content) for _, content in enclosures.uploads)]
+    if len(sizes) > MAX_FILES or sum(sizes) > MAX_ATTACHED_BYTES:
+        raise DomainError("message.too_large", field="file", count=MAX_FILES, size=MAX_ATTACHED_BYTES // 1024**2)
+    return chosen
+
+
+def store_uploads(session: Session, actor: Actor, enclosures: Enclosures) -> list[FileVersion]:
+    return [
+        files.store(
+            session,
+            actor=actor,
+            kind="handling",
+            title="Bilaga till e-post",
+            filename=filename,
+            media_type=files.detect_incoming_type(filename, content),
+            content=content,
+        )
+        for filename, content in enclosures.uploads
+    ]
+
+
+def attach_screened(
+    session: Session, actor: Actor, enclosed: Sequence[FileVersion], enclosures: Enclosures, addresses: Collection[str]
+) -> tuple[list[Attachment], list[int]]:
+    """Return the attachments, and the ids of their approvals.
+
+    A reason holds for the findings that the page showed, and for these recipients only. None lets a secret file out.
+    """
+    if not enclosed:
+        return [], []
+    if secrecy.map_file_grounds(session, [file.sha256 for file in enclosed]):
+        raise DomainError("outbox.secret_file", field="file")
+    attachments = [outbox.to_attachment(file) for file in enclosed]
+    names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
+    findings = [
+        replace(finding, place=f"message:{sorted(addresses)}:{finding.place}")
+        for finding in screening_queries.list_file_findings(session, names, scan_all=True)
+    ]
+    shown = [finding for finding in findings if screening_queries.finding_key(finding) in enclosures.shown_keys]
+    unapproved = screening_queries.list_unapproved_findings(session, findings)
+    screening.approve_findings(session, actor=actor, findings=shown, reason=enclosures.reason)
+    if screening_queries.list_unapproved_findings(session, findings):
+        by_key = {screening_queries.finding_key(finding): finding for finding in unapproved}
+        raise UnapprovedFindingsError(by_key, [file.filename for file in enclosed])
+    return attachments, screening_queries.list_approval_ids(session, findings)

@@ -1,0 +1,192 @@
+"""Post leads to its deed, but only by a person's choice. A bounce is noted by itself."""
+
+from datetime import UTC, date
+
+import pytest
+from sqlalchemy import select
+
+from app.association.outgoing.queries import list_receipts
+from app.association.register.models import Record
+from app.documents.files import services as files
+from app.funding.applications import queries as applications
+from app.funding.applications.domain import ApplicationState
+from app.funding.applying.queries import get_submission
+from app.funding.applying.services.completions import request_completion, withdraw_request
+from app.kernel.core import clock as time
+from app.kernel.mail.outbox import get_status
+from app.meetings.agenda.queries.replies import find_reply
+from app.meetings.agenda.services.resending import list_unreached
+from tests.factories import meetings, saved_mail
+from tests.factories.applications import create_application
+from tests.factories.inbox import create_inbox_message
+from tests.integration.association.inbox.test_fetching import fetch
+from tests.integration.association.inbox.test_pages import INBOX, list_records
+from tests.support.emails import build_eml
+from tests.support.post import build_answer, build_bounce, build_calendar_mail
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    planned = meetings.create_meeting(db_session, world)
+    meetings.send_summons(db_session, world, planned)
+    return planned
+
+
+@pytest.fixture
+def summons(meeting, world, outbox):
+    """The chair's e-mail, which has left."""
+    mail = next(mail for mail in outbox() if mail.recipient == world.chair.person.email)
+    mail.sent_at = time.now()
+    return mail
+
+
+@pytest.fixture
+def request_(db_session, world, director):
+    application = create_application(
+        db_session, applicant=world.chair.person, actor=director, state=ApplicationState.SUBMITTED
+    )
+    points = [("initiative", "Beskriv insatsen.")]
+    return request_completion(
+        db_session, actor=director, application_id=application.id, points=points, due_on=date(2017, 3, 1)
+    )
+
+
+def open_message(office, session, content, choice=""):
+    """Return the address and values of the form, with the deed whose key ends so."""
+    path = f"{INBOX}/{create_inbox_message(session, content).id}"
+    page = office.get(path)
+    return path, page.form(path) | ({"deed": find_key(page, choice)} if choice else {})
+
+
+def find_key(page, choice):
+    (key,) = (key for key in page.tree.xpath("//input[@name='deed']/@value") if key.endswith(f":{choice}"))
+    return key
+
+
+def get_answer(session, meeting, world):
+    return find_reply(session, meeting_id=meeting.id, person_id=world.chair.person.id).answer
+
+
+@pytest.mark.parametrize("is_in_thread", [True, False])
+def test_regrets_are_recorded_as_the_reply_and_a_substitute_is_asked(
+    summons, meeting, world, office, db_session, is_in_thread
+):
+    from_home = build_answer(summons, "Jag är sjuk.", sender="privat@hem.example")
+    content = from_home if is_in_thread else build_eml(sender=summons.recipient.upper())
+    path, values = open_message(office, db_session, content, "absent")
+
+    office.post(path, data=values)
+
+    assert get_answer(db_session, meeting, world) == "absent"
+    assert find_reply(db_session, meeting_id=meeting.id, serves_for_id=world.chair.person.id) is not None
+    assert list_records(db_session)[-1].case_id == meeting.case_id
+
+
+def test_a_reply_can_be_recorded_after_registering(summons, meeting, world, office, director, db_session):
+    record = saved_mail.register(db_session, director, build_answer(summons, "På länk."), meeting.case_id)
+    path = f"/diarium/{record.case_id}/handling/{record.serial}/fil/{record.files[0].file_version_id}"
+    assert get_answer(db_session, meeting, world) is None
+
+    office.post(f"{path}/registrera-svar", data={"deed": find_key(office.get(f"{path}/las"), "distance")})
+
+    assert get_answer(db_session, meeting, world) == "distance"
+
+
+@pytest.mark.parametrize(("day", "is_old_post", "answer"), [(24, False, "absent"), (23, False, None), (24, True, None)])
+def test_a_calendars_answer_is_proposed_only_for_the_present_time(
+    summons, meeting, world, office, db_session, day, is_old_post, answer
+):
+    start = meeting.hours.begins.astimezone(UTC).replace(day=day)
+    lines = (
+        f"UID:{meeting.calendar_uid}",
+        f"DTSTART:{start:%Y%m%dT%H%M%SZ}",
+        f"ATTENDEE;PARTSTAT=DECLINED:mailto:{summons.recipient}",
+    )
+    path, values = open_message(office, db_session, build_calendar_mail("REPLY", *lines, sender=summons.recipient))
+    if is_old_post:
+        del values["deed"]
+
+    assert office.post(path, data=values).status_code == 303
+
+    assert get_answer(db_session, meeting, world) == answer
+
+
+@pytest.mark.dovecot
+def test_a_bounced_summons_is_not_reached_until_it_is_sent_anew(summons, meeting, mailbox, office, db_session, outbox):
+    mailbox.deliver(build_bounce(summons.message_id, summons.recipient), time.now())
+
+    fetch(db_session)
+
+    assert get_status(summons).state == "refused"
+    assert [person.email for person in list_unreached(db_session, meeting)] == [summons.recipient]
+    assert [receipt.message_id for receipt in list_receipts(db_session, {"outbox_message": [summons.id]})] == [
+        summons.id
+    ]
+    assert office.get(INBOX).form()["case_id"] == str(meeting.case_id)
+    assert office.post(f"/brev/{summons.id}/igen").status_code == 422
+    page = office.get(office.get("/brev").tree.xpath("//a[.='Öppna utskicket']/@href")[0])
+    office.post(page.tree.xpath("//form[.//button[.='Skicka kallelsen på nytt']]/@action")[0])
+    db_session.expire_all()
+    assert (get_status(summons).state, list_unreached(db_session, meeting)) == ("set_aside", [])
+    assert (outbox()[-1].recipient, get_status(outbox()[-1]).state) == (summons.recipient, "coming")
+
+
+def test_a_bounce_counts_once_and_only_for_its_own_recipient(request_, office, director, db_session, outbox):
+    mail = outbox()[-1]
+
+    def bounce(address=mail.recipient, **values):
+        mail.sent_at = time.now()
+        mail.failed_at = mail.last_error = None
+        saved_mail.register(db_session, director, build_bounce(mail.message_id, address, **values))
+        return get_status(mail).state
+
+    states = [bounce("annan@x.example"), bounce(action="delayed"), bounce(), bounce(), bounce(minute=30)]
+
+    assert states == ["sent", "sent", "refused", "sent", "refused"]
+    assert office.post(f"/brev/{mail.id}/igen").status_code == 303
+
+
+@pytest.mark.both_databases
+def test_a_completion_answers_its_request_with_its_text_and_files(request_, office, db_session, outbox):
+    content = build_answer(outbox()[-1], "Vi blir tolv.", files={"Plan.txt": b"Plan", "Allt.zip": b"PK"})
+    path, values = open_message(office, db_session, content, "unchanged")
+
+    page = office.post(path, data=values, follow_redirects=True)
+
+    db_session.expire_all()
+    attached = [row.file_version for row in applications.list_attachments(db_session, request_.application_id)]
+    submitted = get_submission(db_session, request_.application_id, 2).content["files"]
+    assert (request_.state, request_.answer_number) == ("answered", 2)
+    assert [files.read_content(file).decode("utf-8-sig") for file in attached] == ["Vi blir tolv.\n", "Plan"]
+    assert [file["sha256"] for file in submitted] == [file.sha256 for file in attached]
+    assert set(attached) < {link.file_version for link in list_records(db_session)[-2].files}
+    assert "Allt.zip" in page.words
+
+
+@pytest.mark.parametrize(("choice", "is_sent"), [("with", True), ("without", False)])
+def test_unsent_changes_are_a_question(request_, office, db_session, outbox, choice, is_sent):
+    section = applications.find_section_row(db_session, request_.application_id, "initiative")
+    section.content = section.content | {"name": "Nytt namn"}
+    path, values = open_message(office, db_session, build_answer(outbox()[-1], "Klart."), choice)
+
+    office.post(path, data=values)
+
+    sections = get_submission(db_session, request_.application_id, 2).content["sections"]
+    assert (sections["initiative"]["name"] == "Nytt namn") == is_sent
+
+
+@pytest.mark.parametrize("mishap", ["marked", "withdrawn", "other case", "empty"])
+def test_nothing_is_registered_if_the_deed_cannot_be_done(request_, office, director, db_session, outbox, mishap):
+    other = saved_mail.register(db_session, director, build_eml())
+    path, values = open_message(
+        office, db_session, build_answer(outbox()[-1], "" if mishap == "empty" else "Hej"), "unchanged"
+    )
+    if mishap == "withdrawn":
+        withdraw_request(db_session, actor=director, application_id=request_.application_id, number=1)
+    changes = {"marked": {"provision": "21 kap. 1 § OSL"}, "other case": {"case_id": other.case_id}}
+
+    assert office.post(path, data=values | changes.get(mishap, {})).status_code == 422
+
+    db_session.expire_all()
+    assert db_session.scalars(select(Record).where(Record.id > other.id)).all() == []
+    assert request_.answer_number is None
