@@ -15,6 +15,8 @@ depends_on = None
 
 
 def upgrade() -> None:
+    op.add_column("completion_request", sa.Column("is_answered_by_mail", sa.Boolean(), nullable=True))
+
     with op.batch_alter_table("inbox_message") as batch_op:
         batch_op.add_column(sa.Column("kind", sa.String(length=40), nullable=True))
 
@@ -42,6 +44,9 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
+    with op.batch_alter_table("completion_request") as batch_op:
+        batch_op.drop_column("is_answered_by_mail")
+
     with op.batch_alter_table("outbox_message") as batch_op:
         batch_op.drop_column("bounced_at")
         batch_op.drop_column("thread")

@@ -3,6 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.bounces import queries
+from app.association.personal_links.services.renewing import renew_links
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
@@ -17,7 +18,13 @@ where a stopped one is sent anew."""
 written_anew: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
 """Answers whether a bounced letter is written anew on that page, since its links and files may no longer hold."""
 
-SENTENCES = {"letters.written_anew": "Meddelandet kom i retur och skickas på nytt från utskickets sida."}
+outdated: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
+"""Answers whether an undelivered letter says what no longer holds."""
+
+SENTENCES = {
+    "letters.outdated": "Meddelandet, eller en länk i det, gäller inte längre. Gör ett nytt utskick i stället.",
+    "letters.written_anew": "Meddelandet kom i retur och skickas på nytt från utskickets sida.",
+}
 
 _record_audit = audit_log.Recorder("letters")
 
@@ -40,7 +47,7 @@ def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> s
 
     Raises:
         NotFound: when there is no such letter.
-        DomainError: when a mark would stop it.
+        DomainError: when a mark would stop it, or it no longer holds.
     """
     message = queries.lock_message(session, message_id)
     if message.failed_at is not None:
@@ -48,6 +55,10 @@ def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> s
             raise DomainError("outbox.secret_text")
         if is_written_anew(session, message):
             raise DomainError("letters.written_anew")
+        body = renew_links(session, message.body, message.recipient)
+        if body is None or any(outdated(session, message)):
+            raise DomainError("letters.outdated")
+        message.body = body
         outbox.resend(message)
         sentence = f"skickade meddelandet ”{message.heading}” igen till {message.recipient}"
         _record_audit(session, actor, message, "sent_again", sentence)

@@ -67,6 +67,8 @@ def _read(preview: Preview) -> Preview:
         return replace(preview, text=text)
     if preview.is_picture or preview.can_be_opened:
         return preview
+    if files.get_extension(preview.file.filename) == "ics":
+        return replace(preview, problem="Filen öppnas i en kalender.")
     return replace(preview, problem="Filen kan inte visas här. Öppna den bara om du litar på avsändaren.")
 
 
@@ -83,8 +85,18 @@ def _convert(preview: Preview) -> Preview:
         return replace(preview, problem=format_error(error))
     sizes = page_images.get_page_sizes(pdf)
     images = (page_images.render_page(pdf, number) for number in range(1, min(len(sizes), MAX_PAGES) + 1))
-    sources = tuple(f"data:image/webp;base64,{b64encode(image or b'').decode()}" for image in images)
+    sources = tuple(_embed(image or b"", "image/webp") for image in images)
     return replace(preview, text=None, page_sizes=sizes, page_sources=sources)
+
+
+def list_picture_sources(pictures: Sequence[Attachment]) -> list[str]:
+    """Return small pictures as addresses that hold them. One of them may be a pasted table, and no logotype."""
+    typed = ((files.detect_incoming_type(file.filename, file.content), file.content) for file in pictures)
+    return [_embed(content, media_type) for media_type, content in typed if media_type in PICTURES]
+
+
+def _embed(image: bytes, media_type: str) -> str:
+    return f"data:{media_type};base64,{b64encode(image).decode()}"
 
 
 def render_page(file: Attachment, number: int) -> tuple[bytes, str] | None:

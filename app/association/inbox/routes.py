@@ -120,6 +120,7 @@ def _render_message(
         filing=filing,
         next_id=queries.find_next_id(db.session(), row),
         previews=documents.list_previews(content.files, request.args.get("visa", type=int)),
+        small_pictures=documents.list_picture_sources(content.small_pictures),
         max_pages=documents.MAX_PAGES,
         screening=screen_message(db.session(), content, sha256=row.sha256, size=row.size),
         format_size=format_size,

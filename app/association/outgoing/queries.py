@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from itertools import chain
 from typing import Any
 
 from sqlalchemy import Column, Row, Text, cast, or_, select
@@ -18,7 +19,7 @@ from app.documents.files.domain import DOCX, ERASED_SHA256, PDF
 from app.documents.files.models import FileSource, FileVersion
 from app.documents.sealing.queries import find_source_of_pdf
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.attachments import Attachment, Form, Part, get_form, list_checksums
@@ -94,6 +95,18 @@ def find_case_id_of_sent(session: Session, message_ids: Sequence[str]) -> int | 
         table = db.Base.metadata.tables.get(SUBJECT_TABLES.get(subject_type, subject_type))
         if table is not None and (case_id := _find_case_id(session, next(iter(table.primary_key)), subject_id)):
             return case_id
+    return None
+
+
+def find_ground_of_sent(session: Session, message_ids: Sequence[str], *, with_files: bool) -> secrecy.Ground | None:
+    """Return why the text of one of these e-mails is secret, or ``with_files`` an attachment."""
+    is_telling = OutboxMessage.clearance.in_([Clearance.OPEN, Clearance.APPROVED])
+    for message in session.scalars(select(OutboxMessage).where(OutboxMessage.message_id.in_(message_ids), is_telling)):
+        grounds = list(secrecy.list_grounds_of(session, message.subject_type, message.subject_id))
+        if with_files:
+            grounds += chain(*secrecy.map_file_grounds(session, list_checksums(message.attachments)).values())
+        if grounds:
+            return grounds[0]
     return None
 
 

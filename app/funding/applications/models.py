@@ -435,6 +435,7 @@ class CompletionRequest(Base):
     read_at: Mapped[datetime | None]  # when the office had looked at what was changed
     before_number: Mapped[int]  # the submission that was asked about
     answer_number: Mapped[int | None]  # the submission that answers
+    is_answered_by_mail: Mapped[bool | None]  # as the office has recorded; None otherwise
     # what the applicant said beside it
     answer_text: Mapped[str] = mapped_column(default="", info=holds.typed("Svar på en begäran om komplettering"))
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))

@@ -53,3 +53,4 @@ def init_app(app: Flask) -> None:
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     completion_overtaken.subscribe(on_overtaken)
     deeds.offered.subscribe(completions_by_mail.list_deeds)
+    exposures.subscribe(completions_by_mail.list_exposures)

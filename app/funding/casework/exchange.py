@@ -275,6 +275,7 @@ APPLICATION = exchange.Format(
         "application.delegated_body_id": 3,
         "application_decision.ends_on": 2,
         "completion_request.answer_text": 2,
+        "completion_request.is_answered_by_mail": 5,
         "opinion.by_office": 3,
         "opinion.received_on": 3,
         "opinion.received_via": 3,

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.association.bounces.services import addressed_at, written_anew
+from app.association.bounces.services import addressed_at, outdated, written_anew
 from app.association.organisation.services import seat_used
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
@@ -23,6 +23,7 @@ from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import is_summons
 from app.meetings.agenda.queries.by_link import map_frozen_marks, select_annex_file_ids
 from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
+from app.meetings.agenda.queries.replies import is_email_outdated
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
@@ -67,6 +68,7 @@ def init_app(app: Flask) -> None:
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
     addressed_at.subscribe(find_stopped_summons_url)
+    outdated.subscribe(is_email_outdated)
     written_anew.subscribe(is_summons)
     deeds.offered.subscribe(replies_by_mail.list_deeds)
     exposures.subscribe(list_exposures)

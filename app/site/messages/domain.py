@@ -1,5 +1,6 @@
 """Who may get a message from the office, and how it is registered (rules O2, K12). Pure."""
 
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -13,12 +14,15 @@ from app.kernel.text.swedish import join_words, pluralize
 SEND_MESSAGES = permission("messages.send", is_office)
 MESSAGES = Limit("message", 100, DAY, "Du har skickat många meddelanden det senaste dygnet.")
 _MOST_NAMED = 3  # in the register's own line; the record's file names everybody
+_GREETING = re.compile(r"hej\b[^.?]{0,40}", re.IGNORECASE)
 MAX_FILES = 20
 MAX_SUBJECT_LENGTH = 150
 _MAX_THREAD_LENGTH = 20
 
 SENTENCES = {
     "message.files_changed": "Någon av de valda filerna kan inte längre bifogas. Kontrollera filerna och skicka igen.",
+    "message.secret_file": "{name} omfattas av en sekretessmarkering{where} och skickas inte med e-post.",
+    "message.barred": "Svaret kan inte skickas till den adressen på grund av {reason}.",
     "message.too_large": "Ett meddelande får ha högst {count} bilagor, på sammanlagt högst {size} MB.",
     "message.unapproved": "Bilagorna behöver prövas innan de skickas. Ange ett skäl, eller välj andra filer.",
     "message.nobody_chosen": "Välj minst en mottagare.",
@@ -133,6 +137,12 @@ def _take_new(people: Iterable[Addressee], taken: set[str]) -> Iterator[Addresse
         if person.key not in taken:
             taken.add(person.key)
             yield person
+
+
+def split_greeting(text: str) -> tuple[str, str]:
+    """Return the greeting that the writer has begun with, if any, and the rest."""
+    first, _, rest = text.partition("\n")
+    return (first, rest.strip()) if _GREETING.fullmatch(first.strip()) and rest.strip() else ("", text)
 
 
 def describe_counterpart(people: Sequence[Addressee]) -> str:

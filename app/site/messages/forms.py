@@ -22,6 +22,7 @@ class MessageForm(forms.Form):
         limit=10_000,
         description="Klubba inleder med mottagarens namn och avslutar med ditt. Skriv inget som omfattas av sekretess.",
     )
+    other_address = forms.EmailField("Annan e-postadress")
     file = forms.UploadsField("Bifoga filer")
     case_files = forms.MultiCheckboxField("Bifoga filer ur ärendet", coerce=int, validate_choice=False)
     without_uploads = BooleanField("Skicka utan de filer som jag valde nyss")
@@ -70,6 +71,7 @@ class MessageForm(forms.Form):
         # Read from the request: a group that has lost its last person has no field, and must not go unnoticed.
         posted = request.form.items(multi=True)
         addresses = [value for name, value in posted if name.startswith("to_")]
+        addresses += filter(None, [self.other_address.data])
         enclosures = Enclosures(
             uploads=[(upload.filename, upload.read()) for upload in self.file.data or () if upload.filename],
             file_ids=self.case_files.data or (),

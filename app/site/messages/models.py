@@ -33,5 +33,6 @@ class OfficeMessage(Base):
 secrecy.link(OfficeMessage.case_id, OfficeMessage.id)
 secrecy.link(Application.id, OfficeMessage.id, OfficeMessage.case_id == Application.case_id)
 secrecy.link(Initiative.id, OfficeMessage.id, OfficeMessage.case_id == Initiative.case_id)
+secrecy.link(OfficeMessage.record_id, OfficeMessage.id)
 secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id)
 secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id)

@@ -7,7 +7,6 @@ from functools import partial
 from typing import cast
 
 from flask import Blueprint, Response, flash, redirect, request, url_for
-from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
 from app.kernel.core import clock
@@ -66,13 +65,15 @@ def answer(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     return _write(load_audience, "Ärendet", url_for("registry.case", case_id=case_id))
 
 
-def _write(load_audience: Callable[[Session], Audience], origin: str, back: str) -> ViewResponse:
+def _write(load_audience: Callable[..., Audience], origin: str, back: str) -> ViewResponse:
     session = db.session()
     audience = load_audience(session)
     groups = audience.list_offered()
     case_files = queries.list_case_files(session, audience.case_id) if audience.case_id else []
     form = MessageForm.of(groups, case_files, audience.answered.subject if audience.answered else "")
     if form.validate_on_submit():
+        if audience.answered:
+            load_audience = partial(load_audience, typed_address=form.other_address.data or "")
         sent = form.run_for_result(
             services.send_message, actor=require_actor(), load_audience=load_audience, **form.service_kwargs
         )

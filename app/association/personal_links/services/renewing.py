@@ -1,10 +1,12 @@
 """A new link for the owner of one that has come back."""
 
+import re
+
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
 from app.association.personal_links import domain, notifications, queries
-from app.association.personal_links.services.kinds import Holder, LinkKind
+from app.association.personal_links.services.kinds import Holder, LinkKind, list_kinds
 from app.kernel.core.errors import DomainError
 
 
@@ -34,3 +36,17 @@ def send_new_link(session: Session, *, kind: LinkKind, token: str) -> None:
         link=holder.renew(),
         filed_under=holder.filed_under,
     )
+
+
+def renew_links(session: Session, text: str, address: str) -> str | None:
+    """Return an e-mail's text with new links for the stopped ones. None if one cannot go to the address."""
+    for link in dict.fromkeys(re.findall(r"https?://\S*[\w-]", text)):
+        for kind in list_kinds():
+            match = re.search(rf"{kind.shape.pattern}([\w.-]+)", link)
+            if match is None or not queries.filter_returned(session, [match[1]]):
+                continue
+            holder = find_holder(session, kind, match[2])
+            if holder is None or holder.address.lower() != address.lower():
+                return None
+            text = text.replace(link, holder.renew())
+    return text

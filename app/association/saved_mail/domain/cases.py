@@ -11,7 +11,7 @@ from app.kernel.text.swedish import join_words
 
 _LABEL = r"(?:dnr|diarienummer|diarienr|ärende|ärendenummer|ärendenr|ref|referens|beteckning)"
 _CALLED_OURS = re.compile(rf"\b(?:er|ert|din|ditt|förbundets) {_LABEL}[.: ]*$", re.IGNORECASE)
-_CALLED_THEIRS = re.compile(rf"(?i:\bvårt? {_LABEL}[.: ]*)$|\b(?!DNR)[A-ZÅÄÖ]{{2,5}}[ .-]?$")
+_FILLER = re.compile(rf"\b(?:{_LABEL}|sv|re|vb|fwd?|ang|angående|om|extern)\b")
 
 
 class Candidate(NamedTuple):
@@ -60,5 +60,9 @@ def _is_ours(subject: str, case: Candidate) -> bool:
     before = subject.partition(case.number)[0]
     if _CALLED_OURS.search(before):
         return True
-    name = case.heading.rpartition(": ")[2].casefold()
-    return name in subject.casefold() and not _CALLED_THEIRS.search(before)
+    rest = _list_words(subject.replace(case.number, " "))
+    return bool(rest) and rest <= _list_words(case.heading)
+
+
+def _list_words(text: str) -> set[str]:
+    return set(re.findall(r"\w+", _FILLER.sub(" ", text.casefold())))

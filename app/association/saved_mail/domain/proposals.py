@@ -53,8 +53,8 @@ def propose_record(message: Message, office: Office, today: date, arrived_at: da
     message = replace(message, received_at=arrived_at or message.received_at)
     letter = _find_letter(message, office)
     facts = _read_facts(letter, office, today)
-    if _is_forward_by(office, letter) and all(map(office.shares_domain, office.list_outsiders(letter))):
-        reason = "Meddelandet är vidarebefordrat av kansliet. Ange själv typ, datum och avsändare eller mottagare."
+    if _may_hold_outside_post(letter, office):
+        reason = "Meddelandet kan vara vidarebefordrad post. Ange själv typ, datum och avsändare eller mottagare."
         return Proposal(facts, letter, reason, _ALL_FACTS)
     is_to_office = any(map(office.has, (*letter.to, *letter.cc)))
     if not (letter.sender.email or office.has(letter.sender) or is_to_office) and letter.to:
@@ -67,6 +67,17 @@ def propose_record(message: Message, office: Office, today: date, arrived_at: da
     if letter.sent_at or letter.received_at:
         return Proposal(facts, letter, reason)
     return Proposal(facts, letter, f"{reason} Datumet gick inte att läsa.", ("dated",))
+
+
+def _may_hold_outside_post(message: Message, office: Office) -> bool:
+    """Whether the office's message to itself, or to a likely alias, carries another's: a forward or a web form."""
+    if not office.has(message.sender):
+        return False
+    if _is_forward_by(office, message):
+        return any(map(office.has, message.to)) or all(map(office.shares_domain, office.list_outsiders(message)))
+    quoted = quoting.read_quoted(message)
+    writers = [*message.reply_to, *([quoted.sender] if quoted else [])]
+    return bool(message.to) and all(map(office.has, message.to)) and not all(map(office.has, writers))
 
 
 def _is_forward_by(office: Office, message: Message) -> bool:
@@ -101,7 +112,7 @@ def _read_facts(letter: Message, office: Office, today: date) -> RecordFacts:
     else:
         direction = RecordDirection.INTERNAL
     dated = min(clock.local_date(moment), today) if moment else today
-    counterpart = ", ".join(address.name or address.email for address in parties)
+    counterpart = ", ".join(address.plain_name or address.email for address in parties)
     return RecordFacts(direction, dated, _shorten(counterpart), _shorten(letter.subject) or "E-post utan ämne")
 
 

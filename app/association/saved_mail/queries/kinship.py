@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from sqlalchemy.orm import Session
 
-from app.association.outgoing.queries import find_case_id_of_sent
+from app.association.outgoing.queries import find_case_id_of_sent, find_ground_of_sent
 from app.association.register import queries as register_queries
 from app.association.register.models import Case, Record
 from app.association.saved_mail import queries
@@ -69,7 +69,8 @@ def find_kinship(session: Session, sha256: str, message: Message) -> Kinship:
     relatives = [Relative(tie, record.case, record) for tie, records in holders.items() for record in records]
     if case_id := find_case_id_of_sent(session, thread):
         twin_count = sum(relative.tie is not Tie.THREAD for relative in relatives)
-        relatives.insert(twin_count, Relative(Tie.THREAD, register_queries.get_case(session, case_id)))
+        ground = find_ground_of_sent(session, thread, with_files=bool(message.failures))
+        relatives.insert(twin_count, Relative(Tie.THREAD, register_queries.get_case(session, case_id), ground=ground))
     return Kinship(next(iter(relatives), None), _find_secret(session, relatives))
 
 
@@ -77,4 +78,6 @@ def _find_secret(session: Session, relatives: Iterable[Relative]) -> Relative | 
     for relative in relatives:
         if grounds := secrecy.list_grounds(session, relative.record or relative.case):
             return replace(relative, ground=grounds[0])
+        if relative.ground:  # of the e-mail that it quotes
+            return relative
     return None

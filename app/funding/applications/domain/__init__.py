@@ -58,6 +58,7 @@ class CompletionEvent(StrEnum):
 
     ANSWER = "answer"
     WITHDRAW = "withdraw"
+    REOPEN = "reopen"  # an e-mail was taken for the answer by mistake
 
 
 class OpinionState(StrEnum):
@@ -174,8 +175,9 @@ COMPLETION_MACHINE: StateMachine[CompletionState, CompletionEvent, None] = State
     [
         Transition(CompletionState.OPEN, CompletionEvent.ANSWER, CompletionState.ANSWERED),
         Transition(CompletionState.OPEN, CompletionEvent.WITHDRAW, CompletionState.WITHDRAWN),
+        Transition(CompletionState.ANSWERED, CompletionEvent.REOPEN, CompletionState.OPEN),
     ],
-    final={CompletionState.ANSWERED: "The office asks again.", CompletionState.WITHDRAWN: "The office asks again."},
+    final={CompletionState.WITHDRAWN: "The office asks again."},
 )
 
 # Two words per state: the office's and the applicant's. What the applicant sees says nothing of

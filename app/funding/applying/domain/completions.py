@@ -39,6 +39,7 @@ SENTENCES = {
         "varför ansökan redan är som den ska vara."
     ),
     "completion.no_idea": ("Det här är redan en ansökan. Begär komplettering om något saknas i den."),
+    "completion.cannot_reopen": "Kompletteringen är redan ångrad, eller så har ansökan gått vidare.",
     "completion.other_case": "En komplettering måste vara diarieförd i ansökans ärende.",
     "completion.nothing_to_attach": "Meddelandet har varken text eller någon fil som kan läggas i ansökan.",
     "completion.half_changed": (

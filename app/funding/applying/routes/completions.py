@@ -25,7 +25,7 @@ from app.funding.applying.forms.completions import (
     DueDateForm,
     FullApplicationRequestForm,
 )
-from app.funding.applying.services import completions, submissions
+from app.funding.applying.services import completions, completions_by_mail, submissions
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -128,6 +128,7 @@ def _render_completion_page(
         application=application,
         section_titles=map_section_titles(application.form),
         completion_request=completion_request,
+        can_reopen=completions_by_mail.can_reopen(db.session(), completion_request),
         reminded_at=queries.find_reminder_time(session, completion_request),
         is_waiting=is_waiting,
         writes=can_write,
@@ -172,6 +173,16 @@ def completion_withdraw(application: Application, _: Access, number: int) -> Vie
     if any(recipient.email for recipient in notifications.list_recipients(db.session(), application)):
         message = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
     return routes.redirect_to_page("applications.workspace", application.id, message)
+
+
+@routes.application_view(f"{_ONE}/angra", policies.HANDLE_APPLICATION, routes.POST)
+def completion_reopen(application: Application, _: Access, number: int) -> ViewResponse:
+    """Undo the recording of an e-mail as the answer."""
+    with db.transaction() as session:
+        completions_by_mail.reopen_request(session, actor=require_actor(), application_id=application.id, number=number)
+    return routes.redirect_to_page(
+        "applications.completion", application.id, "Begäran väntar på svar igen.", number=number
+    )
 
 
 @routes.application_view(f"{_ONE}/sista-dag", policies.HANDLE_APPLICATION, routes.POST)

@@ -336,7 +336,9 @@ def list_changed_page_keys(session: Session, application: Application, completio
     """Return the keys of the changed requested pages, plus "files" if those changed."""
     before = queries.get_submission(session, application.id, completion.before_number).content
     current_answers = application_queries.get_answers(session, application.id)
-    submitted_hashes = [file_entry["sha256"] for file_entry in before["files"]]
+    attachments = application_queries.list_all_attachments(session, application.id)
+    detached = {row.file_version.sha256 for row in attachments if row.detachment}  # no change of the applicant's
+    submitted_hashes = [entry["sha256"] for entry in before["files"] if entry["sha256"] not in detached]
     current_hashes = [
         attachment.file_version.sha256 for attachment in application_queries.list_attachments(session, application.id)
     ]

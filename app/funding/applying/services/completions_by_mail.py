@@ -12,18 +12,23 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
+from app.association.register.services.readers import Exposure, Rows
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services.deeds import Deed, Post
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
-from app.funding.applications.models import CompletionRequest
+from app.funding.applications.domain import PENDING, CompletionEvent
+from app.funding.applications.models import ApplicationFile, CompletionRequest
 from app.funding.applications.policies import READ_APPLICATION
-from app.funding.applications.services import register_in_case
+from app.funding.applications.services import advance_request, register_in_case
 from app.funding.applying import queries
-from app.funding.applying.services import attachments, completions
+from app.funding.applying.domain.completions import suggest_due_date
+from app.funding.applying.services import attachments, completions, detaching
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import format_day, join_words
 
 if TYPE_CHECKING:
@@ -90,6 +95,7 @@ def _record_answer(
         raise DomainError("completion.half_changed")
     text = f"Svaret kom med e-post den {format_day(record.dated)} och finns bland ansökans bilagor."
     submission = completions.close_with_answer(session, actor, completion, text)
+    completion.is_answered_by_mail = True
     arrived_at = post.letter.received_at
     if arrived_at and arrived_at > completion.sent_at and clock.local_date(arrived_at) == record.dated:
         completion.answered_at = arrived_at
@@ -100,3 +106,62 @@ def _record_answer(
     return "Kompletteringen är registrerad." + (
         f" {left_out} går inte att bifoga och finns bara i diariet." if left_out else ""
     )
+
+
+def can_reopen(session: Session, completion: CompletionRequest) -> bool:
+    if not completion.is_answered_by_mail or completion.application.state not in PENDING:
+        return False
+    return completion.number == len(application_queries.list_completion_requests(session, completion.application_id))
+
+
+def _list_brought_files(session: Session, completion: CompletionRequest) -> list[ApplicationFile]:
+    """List the attachments from post that are new in the answer's version."""
+    before, after = (
+        {file["sha256"] for file in queries.get_submission(session, completion.application_id, number).content["files"]}
+        for number in (completion.before_number, db.require(completion.answer_number))
+    )
+    attached = application_queries.list_attachments(session, completion.application_id)
+    return [row for row in attached if row.file_version.sha256 in after - before and detaching.is_from_post(row)]
+
+
+def reopen_request(session: Session, *, actor: Actor, application_id: int, number: int) -> None:
+    """Undo an answer by e-mail, and tell the applicant. Its version stays, with the e-mail's files detached."""
+    application = application_queries.get_application_for_update(session, application_id)
+    completion = queries.get_completion_request(session, application_id, number)
+    if not can_reopen(session, completion):
+        raise DomainError("completion.cannot_reopen")
+    for attachment in _list_brought_files(session, completion):
+        detaching.set_detached(session, actor, application_id=application_id, file_id=attachment.id, detached=True)
+    completion.before_number = db.require(completion.answer_number)
+    completion.answer_number = completion.answered_at = completion.read_at = completion.is_answered_by_mail = None
+    completion.answer_text = ""
+    if completion.due_on <= clock.today():
+        completion.due_on = suggest_due_date(clock.today())
+    advance_request(session, actor, completion, CompletionEvent.REOPEN, "ångrade kompletteringen med e-post")
+    content = f"Begäran om komplettering gäller fortfarande, svar senast {completion.due_on}"
+    register_in_case(session, actor, application, RecordDirection.OUT, content)
+    email = render_email(
+        "funding/applying/email/completion_reopened.txt",
+        application=application,
+        last_day=completion.due_on,
+        link=notifications.build_application_url(application, f"/komplettering/{number}"),
+    )
+    notifications.queue_emails(session, application, email)
+
+
+def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
+    """Tell whoever moves or marks an e-mail that it counts as a completion."""
+    file_ids = rows.get("file_version", ())
+    return [
+        Exposure(
+            f"Kompletteringen av {application.title}",
+            "Meddelandet är registrerat som svar på begäran. Var det fel väljer du Ångra kompletteringen där.",
+            None,
+            "applications.completion",
+            {"application_id": application.id, "number": completion.number},
+        )
+        for application in queries.list_applications_with(session, (), file_ids)
+        for completion in application_queries.list_completion_requests(session, application.id)
+        if can_reopen(session, completion)
+        if any(row.file_version_id in file_ids for row in _list_brought_files(session, completion))
+    ]

@@ -26,7 +26,7 @@ def list_handled_attachments(session: Session, access: Access) -> list[Applicati
     return [
         attachment
         for attachment in application_queries.list_all_attachments(session, access.application_id)
-        if attachment in effective or attachment.detachment or (_is_from_post(attachment) and not attachment.removed_at)
+        if attachment in effective or attachment.detachment or (is_from_post(attachment) and not attachment.removed_at)
     ]
 
 
@@ -45,7 +45,7 @@ def map_own_provisions(session: Session, application: Application, files: Sequen
     }
 
 
-def _is_from_post(attachment: ApplicationFile) -> bool:
+def is_from_post(attachment: ApplicationFile) -> bool:
     return attachment.file_version.document.kind == EMAIL_ATTACHMENT_KIND
 
 
@@ -93,7 +93,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
             if attachment.file_version_id in file_ids and not attachment.detachment
         ]
         is_whole = application.id in rows.get("application", ())
-        for attachment in filter(_is_from_post, attachments):
+        for attachment in filter(is_from_post, attachments):
             withdrawal = Withdrawal(
                 f"attachment:{attachment.id}",
                 f"Koppla bort ”{attachment.title}” från ansökan",
@@ -102,7 +102,7 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
             )
             what = f"Bilagan ”{attachment.title}” till ansökan {application.title}"
             found.append(Exposure(what, readers, withdrawal, _PAGE, page))
-        if is_whole or not all(map(_is_from_post, attachments)):
+        if is_whole or not all(map(is_from_post, attachments)):
             found.append(Exposure(f"Ansökan {application.title} med bilagor", readers, None, _PAGE, page))
     return found
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import unicodedata
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
@@ -58,6 +59,14 @@ class Address:
 
     name: str = ""
     email: str = ""
+
+    @property
+    def plain_name(self) -> str:
+        """Exchange's "Berg, Åsa" as "Åsa Berg", where the address confirms the order."""
+        family, _, given = self.name.partition(", ")
+        initials = unicodedata.normalize("NFKD", given).encode("ascii", "ignore").decode().lower()[:2]
+        is_reversed = given.isalpha() and initials and self.email.lower().startswith(initials)
+        return f"{given} {family}" if is_reversed else self.name
 
     def __str__(self) -> str:
         return f"{self.name} <{self.email}>" if self.name and self.email else self.name or self.email
@@ -182,6 +191,12 @@ class Message:
                     name = f"{stem} ({number}){extension}"
                 files[name.casefold()] = replace(attachment, filename=name)
         return list(files.values())
+
+    @property
+    def small_pictures(self) -> list[Attachment]:
+        """The pictures in the text that are not among the files."""
+        inline = (file for message in self.walk() for file in message.attachments if file.is_inline)
+        return [file for file in inline if 0 < len(file.content) <= _MAX_DECORATION_SIZE]
 
     @property
     def empty_filenames(self) -> list[str]:

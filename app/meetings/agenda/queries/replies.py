@@ -15,6 +15,7 @@ from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries import SeatRow
 from app.kernel.core.actor import Role
 from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
 from app.meetings.agenda.domain.replying import SummonedPerson
 from app.meetings.agenda.models import Meeting, Reply
@@ -128,6 +129,14 @@ def list_open_replies_by_address(session: Session, addresses: Collection[str], t
     statement = select(Reply).join(Meeting).where(*is_open).options(joinedload(Reply.person))
     replies = session.scalars(statement.order_by(Meeting.held_on, Reply.id))
     return [reply for reply in replies if reply.person.email.lower() in addresses]
+
+
+def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
+    """Whether an e-mail about a reply was written for another time, or for a meeting that is no longer to come."""
+    if message.subject_type != Reply.__tablename__:
+        return False
+    holds = Meeting.state == MeetingState.SUMMONED, _IS_CURRENT, Reply.asked_at <= message.created_at
+    return session.scalar(select(Reply.id).join(Meeting).where(Reply.id == message.subject_id, *holds)) is None
 
 
 def is_still_summoned(session: Session, reply: Reply) -> bool:

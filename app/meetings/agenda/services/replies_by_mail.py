@@ -38,7 +38,7 @@ def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
         Deed(
             key=f"reply:{reply.id}:{meeting.hours.begins.timestamp():.0f}:{answer}",
             label=f"{reply.person.name} {ANSWER_WORDS[answer].lower()} ({meeting.body.name} {meeting.day.text})",
-            help=_explain(reply, answer),
+            help=_explain(post.letter, reply, answer),
             case_id=meeting.case_id,
             run=partial(_record_reply, meeting, reply, answer),
             is_stated=answer is _find_stated_answer(post.letter, meeting, reply),
@@ -48,7 +48,12 @@ def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
     ]
 
 
-def _explain(reply: Reply, answer: ReplyAnswer) -> str:
+def _explain(letter: emails.Message, reply: Reply, answer: ReplyAnswer) -> str:
+    written_at = letter.sent_at or letter.received_at
+    if written_at and written_at < reply.asked_at:
+        return "Meddelandet skrevs innan personen kallades till den här tiden, och kan gälla en annan dag."
+    if written_at and reply.answer and reply.answered_at and written_at < reply.answered_at:
+        return f"Ett senare svar är registrerat: {ANSWER_WORDS[reply.answer].lower()}."
     if reply.answer is answer:
         return "Det svaret är redan registrerat."
     return "En ersättare tillfrågas om det behövs." if answer is ReplyAnswer.ABSENT else ""

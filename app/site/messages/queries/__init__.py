@@ -41,7 +41,9 @@ def list_reached(session: Session, message: OfficeMessage, checksums: set[str]) 
     alike = {name: getattr(message, name) for name in ("case_id", "sent_on", "subject", "text", "answered_file_id")}
     same = select(OfficeMessage.id).filter_by(**alike)
     emails = select(OutboxMessage.recipient, OutboxMessage.attachments).where(
-        OutboxMessage.subject_type == OfficeMessage.__tablename__, OutboxMessage.subject_id.in_(same)
+        OutboxMessage.subject_type == OfficeMessage.__tablename__,
+        OutboxMessage.subject_id.in_(same),
+        OutboxMessage.failed_at.is_(None),
     )
     rows = session.execute(emails)
     return {row.recipient.lower() for row in rows if checksums <= set(list_checksums(row.attachments))}

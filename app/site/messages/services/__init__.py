@@ -77,11 +77,14 @@ def send_message(
     for file in enclosed:
         outgoing.check_typed_text(session, file.filename, field="file", about=())
     attachments, message.approval_ids = enclosing.attach_screened(session, actor, enclosed, enclosures, addresses)
+    greeting, rest = domain.split_greeting(text)
     sender = f"{actor.name}\n{get_sender_name(session)}"
     for group, person in chosen:
         queued = queue_rendered(
             session,
-            render_email("site/messages/email/message.txt", message=message, why=group.reason),
+            render_email(
+                "site/messages/email/message.txt", message=message, text=rest, own_greeting=greeting, why=group.reason
+            ),
             sender=sender,
             address=person.email,
             name=person.name,

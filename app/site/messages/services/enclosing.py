@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.outgoing.queries import find_case_number
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -60,8 +61,13 @@ def attach_screened(
     """
     if not enclosed:
         return [], []
-    if secrecy.map_file_grounds(session, [file.sha256 for file in enclosed]):
-        raise DomainError("outbox.secret_file", field="file")
+    secret = secrecy.map_file_grounds(session, [file.sha256 for file in enclosed])
+    for file in enclosed:
+        for ground in secret.get(file.sha256, ()):
+            number = find_case_number(session, ground.table, ground.row_id)
+            raise DomainError(
+                "message.secret_file", field="file", name=file.filename, where=number and f" i ärende {number}"
+            )
     attachments = [outbox.to_attachment(file) for file in enclosed]
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
     findings = [

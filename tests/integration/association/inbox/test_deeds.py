@@ -1,5 +1,6 @@
 """Post leads to its deed, but only by a person's choice. A bounce is noted by itself."""
 
+import re
 from datetime import UTC, date
 
 import pytest
@@ -190,3 +191,48 @@ def test_nothing_is_registered_if_the_deed_cannot_be_done(request_, office, dire
     db_session.expire_all()
     assert db_session.scalars(select(Record).where(Record.id > other.id)).all() == []
     assert request_.answer_number is None
+
+
+def test_a_completion_that_was_the_wrong_message_is_undone(request_, office, db_session, outbox):
+    path, values = open_message(office, db_session, build_answer(outbox()[-1], "Om något annat."), "unchanged")
+    office.post(path, data=values)
+    record = list_records(db_session)[-2]
+    page = f"/ansokningar/{request_.application_id}/komplettering/1"
+    assert page in office.get(f"/diarium/{record.case_id}/handling/{record.serial}/flytta").tree.xpath("//a/@href")
+    values = office.get(page).form(f"{page}/angra")
+
+    assert [office.post(f"{page}/angra", data=values).status_code for _ in range(2)] == [303, 422]
+
+    db_session.expire_all()
+    assert (request_.state, request_.due_on) == ("open", date(2017, 3, 1))
+    assert not applications.list_attachments(db_session, request_.application_id)
+    path, values = open_message(office, db_session, build_answer(outbox()[-1], "Här är den."), "unchanged")
+    office.post(path, data=values)
+    db_session.expire_all()
+    assert (request_.state, request_.answer_number) == ("answered", 3)
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_bounced_request_to_serve_goes_again_with_a_link_that_works_unless_the_day_is_another(
+    summons, meeting, office, director, new_client, db_session, outbox, is_moved
+):
+    path, values = open_message(office, db_session, build_answer(summons, "Jag är sjuk."), "absent")
+    office.post(path, data=values)
+    mail = outbox()[-2]
+    mail.sent_at = time.now()
+    saved_mail.register(db_session, director, build_bounce(mail.message_id, mail.recipient) + mail.body.encode())
+    links = re.findall(r"/sammantraden/svar/\S+", mail.body)
+    if is_moved:
+        meeting.held_on = date(2017, 3, 3)
+
+    assert office.post(f"/brev/{mail.id}/igen").status_code == (422 if is_moved else 303)
+
+    db_session.expire_all()
+    links += re.findall(r"/sammantraden/svar/\S+", mail.body)
+    assert [new_client().get(link).status_code for link in links] == [410, 410 if is_moved else 200]
+
+
+def test_regrets_from_before_the_summons_are_pointed_out(summons, office, db_session):
+    create_inbox_message(db_session, build_answer(summons, "Kan inte.", date="14 Feb 2017 09:00 +0100"))
+
+    assert office.get(INBOX).words.count("kan gälla en annan dag") == 3

@@ -17,7 +17,7 @@ from tests.integration.kernel.mail.test_smtp import deliver_all
 from tests.integration.site.messages.test_messages import get_last_record
 from tests.support import smtp
 from tests.support.emails import build_eml
-from tests.support.post import with_headers
+from tests.support.post import build_bounce, with_headers
 
 LONG_ID = f"<{'AM0PR07MB' * 9}@eurprd07.prod.outlook.example>"
 LETTER = with_headers(
@@ -127,3 +127,29 @@ def test_a_finding_needs_a_reason_that_holds_only_for_what_was_shown(record, off
     assert len(list_unapproved_findings(db_session, list_file_findings(db_session, {attachment["sha256"]: "Fil"}))) == 1
     approval = db_session.scalars(select(FindingApproval)).one()
     assert list_release_approvals(db_session, record_id=get_last_record(db_session).id) == [approval]
+
+
+def test_a_mark_on_the_answer_stops_it_and_follows_its_bounce(record, office, director, db_session, outbox):
+    answer(office, record)
+    (mail,) = outbox()
+
+    mark_case(db_session, actor=director, case_id=record.case_id, serial=2, mark=MARK)
+    bounce = saved_mail.register(db_session, director, build_bounce(mail.message_id, mail.recipient), record.case_id)
+
+    assert has_become_secret(db_session, mail)
+    assert bounce.confidentiality_provision == MARK.provision
+
+
+def test_nobody_is_ticked_in_an_unclear_forward_and_an_address_can_be_typed(
+    world, office, director, db_session, outbox
+):
+    own = world.director.person.email
+    record = saved_mail.register(
+        db_session, director, build_eml(sender=own, to=f"{own}, siv@x.example", forwarded=LETTER)
+    )
+    boxes = office.get(get_url(record)).tree.xpath("//input[starts-with(@name, 'to_')][not(@checked)]/@value")
+
+    answer(office, record, other_address="Bo <BO@y.example>", text="Hej Bo!\n\nJa.")
+
+    assert boxes == ["siv@x.example", "asa@kommun.example"]
+    assert [(mail.recipient, mail.body.split()[:3]) for mail in outbox()] == [("bo@y.example", ["Hej", "Bo!", "Ja."])]

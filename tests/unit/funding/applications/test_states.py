@@ -167,8 +167,8 @@ C, CE = CompletionState, CompletionEvent
 @pytest.mark.parametrize("event", list(CE))
 @pytest.mark.parametrize("state", list(C))
 def test_request_is_answered_by_applicant_or_withdrawn_by_office(state, event, role):
-    if state is C.OPEN:
-        target = C.ANSWERED if event is CE.ANSWER else C.WITHDRAWN
+    targets = {(C.OPEN, CE.ANSWER): C.ANSWERED, (C.OPEN, CE.WITHDRAW): C.WITHDRAWN, (C.ANSWERED, CE.REOPEN): C.OPEN}
+    if target := targets.get((state, event)):
         assert COMPLETION_MACHINE.next_state(state, event, None) is target
     else:
         with pytest.raises(DomainError) as refusal:
