@@ -24,8 +24,10 @@ from app.decisions.circulation import wiring as circulation
 from app.decisions.delegated import wiring as delegated
 from app.decisions.elections import wiring as elections
 from app.decisions.extracts import wiring as extracts
+from app.decisions.governing import wiring as governing
 from app.decisions.matters import wiring as matters
 from app.decisions.notice_board import wiring as notice_board
+from app.decisions.own_duties import wiring as own_duties
 from app.decisions.per_capsulam import wiring as per_capsulam
 from app.decisions.public_minutes import wiring as public_minutes
 from app.documents.confirmations import wiring as confirmations
@@ -134,6 +136,8 @@ PACKAGES = (
     corrections,
     after_meeting,
     elections,
+    own_duties,
+    governing,
     notice_board,
     budget_meeting,
     extracts,

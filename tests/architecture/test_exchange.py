@@ -28,6 +28,7 @@ ELSEWHERE = {
         "item_copy": "its original is on another meeting's agenda",
         "masking": "a disclosure is answered by the authority that was asked",
         "meeting_announcement": "a notice stays on the board where it was put up",
+        "own_duty_done": "the duties are the office's own",
         "packet": "made anew from the papers",
         "planned_meeting": "the plan of the year is the association's own",
         "posting": "a notice stays on the board where it was put up",

@@ -15,7 +15,9 @@ from werkzeug.routing import Rule
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.register.models import Record, RecordFile
 from app.decisions.assignments.models import Commission
+from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.notice_board.models import Posting
+from app.decisions.own_duties.models import OwnDuty
 from app.funding.agreements.models import Agreement
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import (
@@ -334,6 +336,12 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"meeting_id"}): _sample_first_ids(GroupMeeting, "meeting_id"),
     frozenset({"initiative_id"}): _sample_first_ids(Initiative, "initiative_id"),
     frozenset({"commission_id"}): _sample_first_ids(Commission, "commission_id"),
+    frozenset({"duty_id"}): _sample_first_ids(OwnDuty, "duty_id"),
+    frozenset({"duty_id", "number"}): lambda _session: [{"duty_id": 1, "number": 2}, {"duty_id": 1, "number": 1}],
+    frozenset({"document_id"}): _sample_first_ids(GoverningDocument, "document_id"),
+    frozenset({"document_id", "version_id"}): lambda session: [
+        {"document_id": row.document_id, "version_id": row.id} for row in session.scalars(select(GoverningVersion))
+    ],
 }
 BY_ENDPOINT: dict[str, Maker] = {
     **samples_after.BY_ENDPOINT,

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
+from app.decisions.governing.queries import list_delegation_rules
 from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.routes import between
 from app.kernel.core import clock
@@ -104,6 +105,7 @@ def decision(decision_id: int) -> ViewResponse:
     return render_template(
         "decisions/delegated/decision.html",
         decision=stored_decision,
+        delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
         correction=services.find_correction(session, stored_decision),
         may_correct=require_actor().may(domain.REGISTER_DELEGATED)
         and services.find_correctable_ruling(session, stored_decision) is not None,

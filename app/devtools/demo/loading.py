@@ -18,6 +18,7 @@ from app.devtools.demo import (
     earlier_years,
     following_goals,
     frozen_on,
+    governing,
     own_projects,
     paying,
     public_records,
@@ -99,6 +100,7 @@ def _list_parts(player: Player) -> list[Callable[[], object]]:
         partial(public_records.play_public_records, session, office, today),
         player.desk.play_round,
         partial(year_drafts.play_drafts, session, office, today),
+        partial(governing.play_governing, session, office, today),
     ]
 
 

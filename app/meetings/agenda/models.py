@@ -256,6 +256,7 @@ class WaitingMatter(Base):
         # The same thing never waits twice.
         UniqueConstraint("paragraph_id", "part"),
         UniqueConstraint("commission_id", "part"),
+        UniqueConstraint("own_duty_id", "part"),
         UniqueConstraint("delegated_decision_id"),
         UniqueConstraint("per_capsulam_id"),
         UniqueConstraint("correction_id"),
@@ -286,6 +287,7 @@ class WaitingMatter(Base):
     # The fields of ``Origin``.
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id", ondelete="SET NULL"))
     commission_id: Mapped[int | None] = mapped_column(ForeignKey("commission.id", ondelete="SET NULL"))
+    own_duty_id: Mapped[int | None] = mapped_column(ForeignKey("own_duty.id"))
     delegated_decision_id: Mapped[int | None] = mapped_column(ForeignKey("delegated_decision.id"))
     per_capsulam_id: Mapped[int | None] = mapped_column(ForeignKey("per_capsulam_decision.id"))
     correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))

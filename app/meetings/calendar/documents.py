@@ -7,7 +7,7 @@ from app.association.organisation.domain import Charter, Letterhead, build_lette
 from app.documents.word import Properties, Value
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
-from app.meetings.calendar.domain import DeadlineKind, Duty, compute_deadlines
+from app.meetings.calendar.domain import DeadlineKind, Duty, DutyOccurrence, compute_deadlines
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
 
 Context = dict[str, Value]
@@ -18,7 +18,7 @@ def build_plan_context(
     days: Iterable[PlannedMeeting],
     charter: Charter,
     association: Letterhead,
-    duties: Iterable[Duty],
+    duties: Iterable[Duty | DutyOccurrence],
     *,
     today: date,
 ) -> Context:
@@ -38,7 +38,7 @@ def build_plan_context(
             "tas upp vid ett sammanträde ska ha kommit in senast den dag som anges."
         ),
         "sammantraden": [_build_meeting_row(day, charter) for day in days],
-        "arsuppgifter": [_build_duty_row(duty) for duty in duties],
+        "arsuppgifter": [_build_duty_row(duty) for duty in sorted(duties, key=lambda duty: duty.due_on)],
     }
 
 
@@ -78,6 +78,6 @@ def format_short_day(day: date, *, weekday: bool = False) -> str:
     return format_day(day, pattern).replace(".", "")
 
 
-def _build_duty_row(duty: Duty) -> Context:
+def _build_duty_row(duty: Duty | DutyOccurrence) -> Context:
     done = f"{duty.done_on.isoformat()}, {duty.shown_reference}" if duty.done_on else ""
     return {"uppgift": duty.heading, "senast": format_short_day(duty.due_on), "gjort": done}

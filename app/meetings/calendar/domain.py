@@ -220,6 +220,33 @@ class Duty:
         return NOT_OURS_LABEL if self.reference == NOT_OURS else self.reference
 
 
+@dataclass(frozen=True, slots=True)
+class DutyParagraph:
+    label: str  # "Styrelsen § 5"
+    anchor: str
+    meeting: object
+
+
+@dataclass(frozen=True, slots=True)
+class DutyOccurrence:
+    """One time that a duty of the office's own falls due. It holds nothing that the board may not read."""
+
+    duty_id: int
+    number: int
+    heading: str
+    due_on: date
+    tag: tuple[str, str]
+    done_on: date | None = None
+    done_by: str = ""
+    paragraph: DutyParagraph | None = None
+    case_number: str = ""  # of the record
+    record_number: str = ""
+
+    @property
+    def shown_reference(self) -> str:
+        return self.paragraph.label if self.paragraph else self.record_number or self.done_by
+
+
 NOT_OURS = "Gäller inte oss"  # stored in a duty's reference
 NOT_OURS_LABEL = "Inte aktuellt"
 

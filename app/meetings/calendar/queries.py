@@ -11,13 +11,21 @@ from app.association.accounts.models import User
 from app.association.organisation.domain import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.calendar.domain import Duty, DutyKind, build_duties
+from app.meetings.calendar.domain import Duty, DutyKind, DutyOccurrence, build_duties
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
+
+own_duties: Hook[[Session, int], list[DutyOccurrence]] = Hook()
+"""Answers with the office's own duties that fall due in a year."""
+
+
+def list_own_duties(session: Session, year: int) -> list[DutyOccurrence]:
+    return [row for rows in own_duties(session, year) for row in rows]
 
 
 def find_plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:

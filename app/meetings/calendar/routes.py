@@ -24,7 +24,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redi
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import describe_state
 from app.meetings.calendar import documents, domain, notifications, queries, services
-from app.meetings.calendar.domain import Duty, PlanState, compute_deadlines
+from app.meetings.calendar.domain import Duty, DutyOccurrence, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
 from app.meetings.minutes.queries.writing import list_day_adjournments
@@ -81,6 +81,7 @@ def year(year: int) -> ViewResponse:
     board_id = organisation.get_board(session).id
     days = queries.list_year_days(session, plan, body_id=board_id, year=year)
     year_duties = queries.list_duties(session, year)
+    own_duties = queries.list_own_duties(session, year)
     planned_days = [day.held_on for day in days if not day.cancelled]
     return render_template(
         "meetings/calendar/year.html",
@@ -91,7 +92,8 @@ def year(year: int) -> ViewResponse:
         rows=[_build_day_row(day, charter, today) for day in days],
         plan_warnings=domain.check_meeting_plan(planned_days, year, today) if plan else [],
         duties=[_build_duty_row(duty, today) for duty in year_duties],
-        wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, year_duties), today),
+        wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, [*year_duties, *own_duties]), today),
+        own_duties=own_duties,
         earlier=queries.find_previous_meeting_year(session, body_id=board_id, year=year),
         may_plan=require_actor().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
@@ -124,7 +126,7 @@ def _build_duty_row(duty: Duty, today: date) -> dict[str, Any]:
 
 
 def _iter_wheel_marks(
-    days: list[PlannedMeeting], charter: Charter, year_duties: tuple[Duty, ...]
+    days: list[PlannedMeeting], charter: Charter, year_duties: Iterable[Duty | DutyOccurrence]
 ) -> Iterator[tuple[str, date, str]]:
     for day in days:
         if day.cancelled:

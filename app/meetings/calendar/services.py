@@ -230,7 +230,7 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
         queries.list_year_days(session, plan, body_id=plan.body_id, year=plan.year),
         organisation.get_charter(session),
         association,
-        queries.list_duties(session, plan.year),
+        [*queries.list_duties(session, plan.year), *queries.list_own_duties(session, plan.year)],
         today=clock.today(),
     )
     properties = documents.build_plan_properties(plan, association, clock.now())

@@ -22,5 +22,5 @@ def init_app(app: Flask) -> None:
         order=50,
         permission=domain.SEE_PLAN,
         lists=("planning.year",),
-        covers=("planning.",),
+        covers=("planning.", "own_duties."),
     )

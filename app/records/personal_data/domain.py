@@ -148,6 +148,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             ("body", "member_organisation"),
         ),
         PersonalDataSource("case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}),
+        PersonalDataSource("own_duty", "responsible_id", {"heading": "Ansvarar för uppgift"}),
         PersonalDataSource(
             "commission",
             "person_id",

@@ -6,7 +6,18 @@ import logging
 
 import pytest
 
-from tests.server.whole_year import annual_report, association, books, budgets, calls, checks, grants, post, reading
+from tests.server.whole_year import (
+    annual_report,
+    association,
+    books,
+    budgets,
+    calls,
+    checks,
+    governing,
+    grants,
+    post,
+    reading,
+)
 from tests.server.whole_year.archive import Package
 from tests.server.whole_year.budgets import OWN_PROJECT
 from tests.server.whole_year.calls import Application
@@ -123,9 +134,12 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     grants.request_payment(anna, 150_000)
     grants.pay(director, new_chair, project_code="11")
 
-    # Third meeting: a matter is tabled.
+    # Third meeting: a matter is tabled, a yearly duty is done, and a styrdokument is adopted.
     september = Meeting(director, "2027-09-15")
     september.add_item("Ny webbplats", "beställa en ny webbplats")
+    governing.add_duty(director, due_on="2027-09-30")
+    september.take_up(governing.DUTY)
+    governing.propose_rules(director, "15 september", applies_from="2027-09-15")
     september.summon(new_chair, annika, kjell, sara)
     september.open(attester=sara)
     september.move("Ny webbplats", annika, "Bordläggning")
@@ -133,6 +147,9 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     september.lock()
     september.sign(director, new_chair, sara)
     september.announce()
+    assert kjell.open("/oversikt").follow("Styrdokument").download(governing.NAME) == governing.RULES.content
+    auditor.open("/aret/2027/revision").follow(governing.DUTY, "Styrelsen §")
+    assert auditor.page.request.path == "/sammantraden/2027-09-15/protokoll"
 
     # Samråd on next year's budget.
     budgets.send_out_next_budget(director, contributions=2_200_000, to_apply_for=1_600_000)
@@ -223,7 +240,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
 
     # The §§ run through the year. Each meeting has six standing items.
     minutes = [meeting.download_minutes() for meeting in (february, may, september, november)]
-    assert checks.list_paragraph_numbers(*minutes) == checks.count_to(4 * 6 + 3 + 2 + 1 + 2)
+    assert checks.list_paragraph_numbers(*minutes) == checks.count_to(4 * 6 + 3 + 2 + 3 + 2)
     assert checks.list_paragraph_numbers(march.download_minutes()) == checks.count_to(6 + 1)
     votes = reading.find_table(minutes[0], old_chair.name, column="Röst")
     assert [votes[voter.name][-1] for voter in (old_chair, annika, kjell, sara)] == ["Ja", "Nej", "Nej", "Nej"]
@@ -233,11 +250,12 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     this_year, next_year = Package(klubba, 2027), Package(klubba, 2028)
     this_year.check()
     next_year.check()
-    checks.check_register(this_year, next_year, cases={2027: 10, 2028: 2})
+    checks.check_register(this_year, next_year, cases={2027: 11, 2028: 2})
     assert this_year.read_files("*/*/*-protokoll/med-underskrifter.docx") == minutes
     assert "med högst 500 000 kr" in reading.read_pdf(this_year.read_files("*/*/*-protokoll/arkivexemplar.pdf")[0])
     assert this_year.read_files("diarium/*/*.eml") == [question]
-    assert this_year.read_files("diarium/*/*.pdf") == [grants.scan_agreement(owner).content for owner in (anna, petra)]
+    scans = [grants.scan_agreement(owner).content for owner in (anna, petra)]
+    assert this_year.read_files("diarium/*/*.pdf") == [*scans, governing.RULES.content]
     assert agreement in this_year.read_files("diarium/*/*.docx")
     assert next_year.read_files("*/*arsredovisning*/*/faststalld.docx") == [signed_report]
     (sealed_report,) = next_year.read_files("*/*arsredovisning*/*/arkivexemplar.pdf")

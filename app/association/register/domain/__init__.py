@@ -381,6 +381,7 @@ class AgendaMatter:
     papers: tuple[MatterPaper, ...] = ()
     lacks: str = ""
     ruling: MatterRuling | None = None
+    starts_anew: bool = False  # nothing follows from the item that its case last had
 
 
 @dataclass(frozen=True, slots=True)

@@ -332,6 +332,7 @@ class Origin:
 
     paragraph_id: int | None = None  # it was tabled or referred back there
     commission_id: int | None = None
+    own_duty_id: int | None = None  # ``part`` is the number of its occurrence
     delegated_decision_id: int | None = None
     per_capsulam_id: int | None = None
     correction_id: int | None = None

@@ -267,9 +267,9 @@ def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]
 def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
     until = matter.not_before
     prefix = "Ska redovisas" if matter.reason is WaitingReason.COMMISSION else "Bordlagt till"
-    postponement = f"{prefix} den {ui.long_date(until)}" if until else ""
+    postponement = f"{prefix} den {ui.long_date(until)}" if until and not matter.own_duty_id else ""
     case_label = f"dnr {matter.case.number}" if matter.case else ""
-    reason = agenda.WAITING_WORDS[matter.reason]
+    reason = "Egen uppgift" if matter.own_duty_id else agenda.WAITING_WORDS[matter.reason]
     if matter.is_carried or postponement.startswith(reason) or matter.told.startswith(reason):
         reason = ""
     return {

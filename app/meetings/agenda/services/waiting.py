@@ -50,7 +50,7 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     meeting = queries.get_meeting(session, meeting_id)
     item = queries.find_item_about_case(session, meeting_id=meeting.id, case_id=matter.case_id)
     is_new = item is None or bool(matter.ruling and not item.ruling)
-    former = _find_former_item(session, matter.case_id) if item is None else None
+    former = _find_former_item(session, matter.case_id) if item is None and not matter.starts_anew else None
     if former and matter.ruling and former.ruling == matter.ruling.to_json():  # its text is about this proposal
         last = earlier.find_at_the_table(session, former) or former
         background = matter.background or last.background

@@ -22,7 +22,8 @@ _REFERENCE_TABLES = {
     *("body", "member_organisation", "notice_board", "budget_year", "typed_year", "contingency_record"),
     *("indicator_year", "earlier_decision"),
 }
-_IN_EVERY_YEAR = {"seat", "initiative"}  # they last for several, and an own project may have no period
+# They last for several years, and an own project may have no period.
+_IN_EVERY_YEAR = {"seat", "initiative", "own_duty", "governing_document", "governing_version"}
 _DEADLINES = {"due_on", "deadline"}  # they say nothing of when a row was made
 
 LEFT_OUT_TABLES: Mapping[str, str] = {

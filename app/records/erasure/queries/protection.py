@@ -48,7 +48,7 @@ _PROTECTING_TABLES = {
         "signing_request",
     },
     Protection.NOTICE: {"posting"},
-    Protection.DECISION: {"delegated_decision", "per_capsulam_decision", "decision_letter"},
+    Protection.DECISION: {"delegated_decision", "per_capsulam_decision", "decision_letter", "governing_version"},
     Protection.ANNUAL_REPORT: {
         "year_document",
         "year_picture",

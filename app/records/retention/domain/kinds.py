@@ -80,6 +80,15 @@ KINDS = (
         ),
     ),
     RecordKind(
+        "Styrdokument och egna uppgifter",
+        "Visa vilka regler som har gällt, och att återkommande uppgifter och kontroller är gjorda",
+        _PUBLIC_TASK,
+        "De som ansvarar för eller har gjort en uppgift, och de som nämns i ett styrdokument",
+        "Namn, datum och anteckningar",
+        f"{_BOARD}. Styrdokument läses också av beredande grupper och kan publiceras",
+        ("governing_document", "governing_version", "own_duty", "own_duty_done"),
+    ),
+    RecordKind(
         "Kallelser",
         "Kalla till sammanträden",
         _DUTY,

@@ -6,6 +6,7 @@ from datetime import date
 from flask import Blueprint, render_template
 
 from app.association.register.services import map_decision_urls
+from app.decisions.governing.queries import list_applying
 from app.finance.books import queries as books
 from app.finance.books.domain import book_tables
 from app.finance.budget.queries import require_budget_year
@@ -22,6 +23,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download_xlsx, year_tabs
 from app.kernel.text.swedish import format_day
+from app.meetings.calendar.queries import list_own_duties
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain import DocumentState
@@ -56,6 +58,8 @@ def show(year: int) -> ViewResponse:
     ledger = Ledger.on(read_entries(session, [year]), None)
     citations = map_citations(session, payments)
     cited = {citation.decision_cited for group in citations.values() for citation in group}
+    governing = list_applying(session, require_actor(), date(year, 1, 1), date(year, 12, 31))
+    cited |= {row.cited for row in governing if row.cited}
     return render_template(
         "reporting/year_end/audit.html",
         year=year,
@@ -70,6 +74,8 @@ def show(year: int) -> ViewResponse:
         totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID_MEASURES],
         unclaimed=list_unclaimed(session),
         citations=citations,
+        own_duties=list_own_duties(session, year),
+        governing=governing,
         places=map_decision_urls(session, require_actor(), cited),
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}

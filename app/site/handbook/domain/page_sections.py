@@ -111,6 +111,8 @@ PAGE_SECTIONS = {
     "budget_meeting": "allmanheten#läs-beslut-och-protokoll",
     "budget_meeting.announcement": "anslag#tillkännage-budgetsammanträdet",
     "by_link": "ledamot#läs-handlingarna",
+    "own_duties": "styrdokument#lägg-till-en-egen-uppgift",
+    "governing": "styrdokument#hitta-ett-styrdokument",
     "commissions": "protokoll#följ-beslut-och-uppdrag",
     "commissions.give": "protokoll#anteckna-yrkanden-omröstning-och-jäv",
     "consultation": "budget#samråd-med-medlemmarna",

@@ -94,7 +94,10 @@ _IN_THE_REGISTER = (*_ON_THE_AGENDA, Moment.PUBLISHED)
 _ITEMS = (stories.Decided, stories.Tabled, stories.Copied, stories.Granted)
 SOURCES = {
     "case_file.confidentiality_provision": Source(
-        "case", mark_case, _IN_THE_REGISTER, (*_ITEMS, stories.BetweenMeetings, stories.Applied, stories.Reported)
+        "case",
+        mark_case,
+        _IN_THE_REGISTER,
+        (*_ITEMS, stories.BetweenMeetings, stories.Applied, stories.Reported, stories.Governed),
     ),
     "record.confidentiality_provision": Source("record", mark_record, _IN_THE_REGISTER, (stories.Received,)),
     "agenda_item.secrecy": Source("item", mark_item, _ON_THE_AGENDA, _ITEMS),

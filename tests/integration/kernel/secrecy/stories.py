@@ -12,6 +12,9 @@ from app.association.register.models import Record
 from app.decisions.assignments import services as assignments
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
+from app.decisions.governing.domain import GoverningKind
+from app.decisions.governing.services import keeping
+from app.decisions.own_duties import services as own_duties
 from app.decisions.per_capsulam import services as per_capsulam
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
@@ -119,6 +122,15 @@ class Story:
             file_version_ids=[file.id],
         )
 
+    def publish_styrdokument(self) -> int:
+        """Return its case's id."""
+        paper = self.build_paper("styrdokument")
+        facts = keeping.DocumentFacts(paper["title"], GoverningKind.OTHER, is_public=True)
+        decided = keeping.DecidedVersion(
+            keeping.Upload(paper["filename"], paper["content"]), "Styrelsen", clock.today()
+        )
+        return self.desk.do(keeping.add_document, facts=facts, decided=decided).case_id
+
     def do_in_paragraph(self, service: Callable[..., Any], **arguments: Any) -> Any:
         return self.desk.do(service, meeting=self.desk.meeting, paragraph_id=self.paragraph.id, **arguments)
 
@@ -160,6 +172,7 @@ class Ordinary(Story):
 
     def proceed(self) -> None:
         self.write_to_group(self.plant("message"))
+        self.publish_styrdokument()
 
     def write(self) -> None:
         self.save_paragraph()
@@ -393,6 +406,19 @@ class Received(Story):
         desk.do(annexes.attach_stored_files, meeting=desk.meeting, item_id=self.item.id, papers=papers)
         other_case = desk.do(register.open_case, heading="Ett annat ärende")
         desk.do(register.register_record, case_id=other_case.id, content="Kopia", file_version_ids=[file_id])
+
+
+class Governed(Story):
+    """A public styrdokument, whose review is a duty for the board."""
+
+    def create(self) -> None:
+        self.case_id = self.publish_styrdokument()
+        heading = f"Översyn av {self.plant('duty')}"
+        facts = own_duties.DutyFacts(
+            heading, self.desk.meeting.held_on, is_for_board=True, proposal=f"behålla {self.plant('proposal')}"
+        )
+        (matter,) = self.desk.do(own_duties.add_duty, facts=facts, case_id=self.case_id).matters
+        self.item = self.desk.do(waiting.take_up_matter, meeting=self.desk.meeting, waiting_id=matter.id)
 
 
 class Passage(Story):

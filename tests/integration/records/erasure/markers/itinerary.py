@@ -90,6 +90,7 @@ REPORT = {"new-women": "0", "goal-*-verdict": "reached", "used-*": "0", "forecas
 ANNUAL_REPORT = "/aret/2026/arsredovisning"
 AUDITED = "/aret/2024/arsredovisning"
 SIGNED_WITH_NUMBER = Upload("Staten.pdf", one_page_pdf(f"Signerat {NUMBER}"))
+SIGNED_RULES = Upload("Regler.pdf", one_page_pdf(f"Firman tecknas av {NUMBER}"))
 EXAMPLE = "SELECT '/mal/' || year || '/goda-exempel/' || id FROM good_example WHERE state = 'asked'"
 LOCKED_PARAGRAPH = (
     "SELECT '/sammantraden/' || day || '/paragraf/' || p.number || '/omedelbar' FROM minutes_version v "
@@ -284,6 +285,14 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     states.mark_reported_initiatives,
     Visit(OFFICE, AUDITED, via={"Pröva och publicera": {}}, values={"release_reason": "{}"}),
     Visit(OFFICE, f"{AUDITED}/skicka", values={"release_reason": "{}"}),
+    Visit(
+        OFFICE,
+        "/forbundet/styrdokument/nytt",
+        values={"file": SIGNED_RULES, "is_public": "y", "reference": "{}", "decided_on": "2026-01-15"},
+    ),
+    Visit(
+        OFFICE, "SELECT '/forbundet/styrdokument/' || max(id) FROM governing_document", values={"release_reason": "{}"}
+    ),
     states.add_committee,
     Visit(OFFICE, COMMITTEE_MEMBER, values={"appointed_by": "{}"}),
 ]

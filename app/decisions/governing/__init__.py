@@ -1,0 +1,1 @@
+"""Styrdokument: their versions, and which of them applies on a day."""

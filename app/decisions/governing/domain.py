@@ -1,0 +1,65 @@
+"""Which version of a styrdokument applies when, and who may read it. Pure."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from enum import StrEnum
+
+from app.kernel.core.actor import has_meeting_seat, is_auditor, is_board, is_office, is_preparatory_member, permission
+
+FIRST_YEAR, LAST_YEAR = 1990, 2199
+
+
+class GoverningKind(StrEnum):
+    CHARTER = "charter"  # the members adopt it, never the board
+    DELEGATION = "delegation"
+    OTHER = "other"
+
+
+KIND_LABELS = {
+    GoverningKind.CHARTER: "Förbundsordning",
+    GoverningKind.DELEGATION: "Delegationsordning",
+    GoverningKind.OTHER: "Annat styrdokument",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Period:
+    first_day: date
+    last_day: date | None
+
+    def overlaps(self, first: date, last: date) -> bool:
+        return self.first_day <= last and first <= (self.last_day or date.max)
+
+
+def compute_periods(first_days: Sequence[date], repealed_on: date | None) -> list[Period | None]:
+    """Return the period of each version, given in the order of their decisions; None if it never applies.
+
+    A version ends when any that was decided later begins.
+    """
+    periods: list[Period | None] = []
+    for index, first_day in enumerate(first_days):
+        replaced_on = min(filter(None, [*first_days[index + 1 :], repealed_on]), default=None)
+        if replaced_on is None:
+            periods.append(Period(first_day, None))
+        else:
+            periods.append(Period(first_day, replaced_on - timedelta(days=1)) if first_day < replaced_on else None)
+    return periods
+
+
+SENTENCES = {
+    "governing.day": "Ange ett datum, till exempel 2027-01-01.",
+    "governing.future": "Ange dagens datum eller ett tidigare.",
+    "governing.no_reference": "Skriv vem som beslutade, och var det står.",
+    "governing.no_file": "Välj filen, eller lämna uppgifterna om beslutet tomma.",
+    "governing.by_members": "Förbundsordningen antas av medlemmarna och kan inte fastställas av styrelsen.",
+    "governing.repealed": "Dokumentet är upphävt. Lägg till ett nytt, eller ta bort datumet om det var ett misstag.",
+    "governing.proposed": "En ny version är föreslagen. Återta förslaget först.",
+    "governing.in_minutes": "Styrelsen behandlade dokumentet den dagen. Det är den justerade paragrafen som gäller.",
+    "governing.adopted": "Versionen är fastställd i en justerad paragraf och kan inte tas bort.",
+    "governing.not_adopted": "Versionen är registrerad av kansliet. Ta bort den och registrera den rätta.",
+}
+
+READ_GOVERNING = permission("governing.read", is_office, has_meeting_seat, is_auditor, is_preparatory_member)
+SEE_IN_MENU = permission("governing.menu", is_office, is_board, is_auditor)  # the others come from Översikt
+KEEP_GOVERNING = permission("governing.keep", is_office)

@@ -1,0 +1,72 @@
+"""Styrdokument and their decided versions."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.register.models import Case, Record
+from app.decisions.governing.domain import GoverningKind
+from app.documents.files.models import FileVersion
+from app.kernel.database import holds, secrecy
+from app.kernel.database.append_only import freeze_once_set
+from app.kernel.database.db import Base, enum_check
+
+
+class GoverningDocument(Base):
+    """A styrdokument, with the one new version that may be on its way to the board."""
+
+    __tablename__ = "governing_document"
+    __table_args__ = (enum_check("kind", GoverningKind),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på ett styrdokument"))
+    kind: Mapped[GoverningKind]
+    case_id: Mapped[int] = mapped_column(ForeignKey(Case.id), unique=True)
+    is_public: Mapped[bool]
+    repealed_on: Mapped[date | None]  # the first day that it does not apply
+    repeal_reference: Mapped[str] = mapped_column(default="", info=holds.typed("Beslut att upphäva ett styrdokument"))
+    proposed_file_id: Mapped[int | None] = mapped_column(ForeignKey(FileVersion.id))
+    proposed_from: Mapped[date | None]
+    meeting_on: Mapped[date | None]  # while the proposal is on the board's agenda
+    awaiting_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # a § whose ruling is to be stated
+    settled_record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))  # the last § to adopt or reject
+
+    case: Mapped[Case] = relationship()
+    proposed_file: Mapped[FileVersion | None] = relationship()
+    versions: Mapped[list[GoverningVersion]] = relationship(cascade="all, delete-orphan")
+
+
+class GoverningVersion(Base):
+    """A version that the gate has put into effect (it has a record), or that the office has registered."""
+
+    __tablename__ = "governing_version"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    document_id: Mapped[int] = mapped_column(ForeignKey(GoverningDocument.id), index=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey(FileVersion.id))
+    applies_from: Mapped[date]
+    decided_on: Mapped[date]
+    record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
+    paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
+    reference: Mapped[str] = mapped_column(default="", info=holds.typed("Beslut om ett styrdokument"))
+    is_correction: Mapped[bool] = mapped_column(default=False)  # the same §'s file, with the board's changes
+
+    file: Mapped[FileVersion] = relationship()
+
+
+freeze_once_set(
+    GoverningVersion,
+    "record_id",
+    "document_id",
+    "file_version_id",
+    "applies_from",
+    "decided_on",
+    unless="is_correction",
+)
+
+secrecy.link(GoverningDocument.case_id, GoverningDocument.id)
+secrecy.link(GoverningDocument.id, GoverningDocument.proposed_file_id)
+secrecy.link(GoverningVersion.document_id, GoverningVersion.file_version_id)

@@ -1,0 +1,112 @@
+"""The versions with their periods, as each reader may see them."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy import ColumnElement, Select, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.register.domain import READ_REGISTER, DecisionCited
+from app.decisions.governing.domain import GoverningKind, Period, compute_periods
+from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.matters.domain import DoubtKind, classify_appeal
+from app.decisions.matters.models import Appeal
+from app.documents.files.models import FileVersion
+from app.documents.screening import queries as screening
+from app.documents.screening.domain import FileFinding
+from app.kernel.core.actor import Actor
+from app.kernel.database import db, secrecy
+
+
+@dataclass(frozen=True, slots=True)
+class VersionRow:
+    document: GoverningDocument
+    version: GoverningVersion
+    period: Period | None
+    is_readable: bool
+    court_status: str  # if a court has annulled or stayed its §
+
+    @property
+    def cited(self) -> DecisionCited | None:
+        return DecisionCited(self.version.record_id, self.version.paragraph_label) if self.version.record_id else None
+
+    def applies(self, first: date, last: date | None = None) -> bool:
+        return self.period is not None and self.period.overlaps(first, last or first)
+
+
+def list_all(session: Session, *conditions: ColumnElement[bool]) -> Sequence[GoverningDocument]:
+    statement = select(GoverningDocument).where(*conditions).order_by(GoverningDocument.kind, GoverningDocument.id)
+    versions = joinedload(GoverningDocument.versions).joinedload(GoverningVersion.file)
+    return session.scalars(statement.options(versions)).unique().all()
+
+
+def list_documents(session: Session, reader: Actor | None, *conditions: ColumnElement[bool]) -> list[GoverningDocument]:
+    """What is secret is read only by those who read the register (rule O3)."""
+    documents = list_all(session, *conditions)
+    ids = [] if READ_REGISTER.allows(reader) else [document.id for document in documents]
+    secret = secrecy.map_grounds(session, GoverningDocument, ids)
+    return [document for document in documents if document.id not in secret]
+
+
+def get_document(session: Session, reader: Actor, document_id: int) -> GoverningDocument:
+    return db.or_404(next(iter(list_documents(session, reader, GoverningDocument.id == document_id)), None))
+
+
+def find_by_case(session: Session, case_id: int) -> GoverningDocument | None:
+    """Meetings ask about each of their cases, and an association has few styrdokument."""
+    return next((document for document in list_bare(session) if document.case_id == case_id), None)
+
+
+def list_bare(session: Session) -> Sequence[GoverningDocument]:
+    statement = select(GoverningDocument).order_by(GoverningDocument.id)
+    return db.memoize(session, "governing documents", lambda: session.scalars(statement).all())
+
+
+def list_versions(session: Session, reader: Actor | None, documents: Sequence[GoverningDocument]) -> list[VersionRow]:
+    """List the documents' versions, each one's latest first."""
+    checksums = {version.file.sha256 for document in documents for version in document.versions}
+    secret = {} if READ_REGISTER.allows(reader) else secrecy.map_file_grounds(session, checksums)
+    appeals = select(Appeal).where(Appeal.record_id.in_(select(GoverningVersion.record_id)))
+    stopped = {
+        appeal.record_id: appeal.course.status
+        for appeal in (session.scalars(appeals) if checksums else ())
+        if classify_appeal(appeal.course) in {DoubtKind.ANNULLED, DoubtKind.STAYED}
+    }
+    rows = []
+    for document in documents:
+        versions = sorted(document.versions, key=lambda version: (version.decided_on, version.applies_from, version.id))
+        first_days = {version: version.applies_from for version in versions if version.record_id not in stopped}
+        periods = dict(zip(first_days, compute_periods(list(first_days.values()), document.repealed_on), strict=True))
+        for version in reversed(versions):
+            is_readable = version.file.sha256 not in secret
+            rows.append(
+                VersionRow(document, version, periods.get(version), is_readable, stopped.get(version.record_id, ""))
+            )
+    return rows
+
+
+def list_applying(
+    session: Session, reader: Actor | None, first: date, last: date, *conditions: ColumnElement[bool]
+) -> list[VersionRow]:
+    rows = list_versions(session, reader, list_documents(session, reader, *conditions))
+    return [row for row in rows if row.applies(first, last)]
+
+
+def list_delegation_rules(session: Session, reader: Actor, day: date) -> list[VersionRow]:
+    return list_applying(session, reader, day, day, GoverningDocument.kind == GoverningKind.DELEGATION)
+
+
+def list_published(session: Session, today: date) -> list[VersionRow]:
+    """The one gate to the web: public, in force, not secret, and with every finding approved."""
+    rows = list_applying(session, None, today, today, GoverningDocument.is_public.is_(True))
+    return [row for row in rows if row.is_readable and not list_findings(session, [row.version.file])]
+
+
+def list_findings(session: Session, files: Iterable[FileVersion]) -> list[FileFinding]:
+    findings = screening.list_file_findings(session, {file.sha256: file.filename for file in files})
+    return screening.list_unapproved_findings(session, findings)
+
+
+def select_public_file_ids() -> Select[int]:
+    return select(GoverningVersion.file_version_id).join(GoverningDocument).where(GoverningDocument.is_public)

@@ -1,0 +1,1 @@
+"""What the office does with a styrdokument, and what the board's decision does."""

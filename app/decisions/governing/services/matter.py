@@ -1,0 +1,179 @@
+"""A proposed version of a styrdokument as a matter before the board."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, TermType, Verdict
+from app.decisions.governing import queries
+from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.matters.queries import list_signed
+from app.decisions.matters.services import Effect, Matter, format_citation, place_on_agenda
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda.queries import earlier
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+record_audit = audit_log.Recorder("governing")
+_FIRST_DAY = "applies_from"
+
+
+def find_governing_matter(session: Session, case_id: int) -> Matter | None:
+    document = queries.find_by_case(session, case_id)
+    return GoverningMatter(session, document) if document else None
+
+
+def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
+    matters = [GoverningMatter(session, row) for row in queries.list_bare(session) if not row.awaiting_record_id]
+    return tuple(matter.build_proposal() for matter in matters if matter.stage is MatterStage.WAITING)
+
+
+def _name_version(file: FileVersion) -> str:
+    """The files of one proposal are versions of one stored document."""
+    return f"{file.document_id}:{file.number}"
+
+
+class GoverningMatter(Matter):
+    """An adopted version is not ruled on again: a new one is proposed in the same case."""
+
+    def __init__(self, session: Session, document: GoverningDocument) -> None:
+        super().__init__(session, document.case_id)
+        self.document = document
+
+    @property
+    def title(self) -> str:
+        return self.document.name
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        return (self.document.name,)
+
+    @property
+    def path(self) -> str:
+        return f"/forbundet/styrdokument/{self.document.id}"
+
+    @property
+    def stage(self) -> MatterStage:
+        if self.document.proposed_file is None:
+            return MatterStage.ENDED
+        return MatterStage.ON_AGENDA if self.document.meeting_on else MatterStage.WAITING
+
+    @property
+    def version(self) -> str:
+        return _name_version(self.document.proposed_file) if self.document.proposed_file else ""
+
+    @property
+    def fields(self) -> tuple[TermField, ...]:
+        default = str(self.document.proposed_from or "")
+        return (TermField(_FIRST_DAY, "Gäller från och med", TermType.DATE, (Verdict.ADOPT,), default=default),)
+
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
+        if verdict is Verdict.REJECT:
+            return MatterRuling(verdict, {}, (f"inte fastställa förslaget till {self.title}",), self.version)
+        day = terms.get(_FIRST_DAY)
+        return self._build_adoption(date.fromisoformat(str(day)) if day else None, self.version)
+
+    def _build_adoption(self, day: date | None, version: str) -> MatterRuling:
+        start = f", att gälla från och med den {format_day(day)}" if day else ""
+        terms = {_FIRST_DAY: day.isoformat() if day else None}
+        return MatterRuling(Verdict.ADOPT, terms, (f"fastställa {self.title}{start}",), version)
+
+    def check_ruling(self, ruling: MatterRuling) -> None:
+        super().check_ruling(ruling)
+        if ruling.verdict is Verdict.ADOPT and not ruling.terms.get(_FIRST_DAY):
+            raise DomainError("governing.day", field=_FIRST_DAY)
+
+    def list_cautions(self, ruling: MatterRuling) -> list[str]:
+        day = ruling.terms.get(_FIRST_DAY)
+        is_backdated = day and date.fromisoformat(str(day)) < (self.document.meeting_on or date.min)
+        return (
+            ["Dokumentet börjar gälla före sammanträdet. Ändra datumet om det inte är avsikten."]
+            if is_backdated
+            else []
+        )
+
+    def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:  # noqa: ARG002
+        return self.title, db.require(self.document.proposed_file).id
+
+    def build_proposal(self) -> AgendaMatter:
+        file = db.require(self.document.proposed_file)
+        versions = [item.ruling["version"] for item in earlier.list_for_case(self.session, self.case_id) if item.ruling]
+        return AgendaMatter(
+            self.case_id,
+            self.title,
+            papers=(MatterPaper(f"{self.title}, förslag", file.id),),
+            ruling=self._build_adoption(self.document.proposed_from, self.version),
+            starts_anew=not any(version.startswith(f"{file.document_id}:") for version in versions),
+        )
+
+    def list_effects(self) -> list[Effect]:
+        """Only the last § counts, and none beside a new proposal, which a rättelse of it could otherwise adopt."""
+        record_id = None if self.is_undecided else self.document.settled_record_id
+        return [
+            Effect(record_id, self._build_adoption(version.applies_from, _name_version(version.file)))
+            for version in self.document.versions
+            if record_id and version.record_id == record_id and not version.is_correction
+        ]
+
+    def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
+        return next((effect.ruling for effect in self.list_effects() if effect.record_id == record_id), None)
+
+    def lock(self) -> None:
+        self.session.flush()
+        self.session.refresh(self.document, with_for_update={"of": GoverningDocument})
+
+    def call_up(self, actor: Actor, meeting_id: int) -> None:
+        place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=self.build_proposal())
+
+    def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
+        self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)
+
+    def on_left(self, actor: Actor | None) -> None:  # noqa: ARG002
+        self.document.meeting_on = None
+
+    def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
+        document = self.document
+        if not self.is_undecided:
+            raise DomainError("matter.not_open")
+        if ruling.verdict is Verdict.ADOPT:
+            version = GoverningVersion(
+                file=document.proposed_file,
+                applies_from=date.fromisoformat(str(ruling.terms[_FIRST_DAY])),
+                decided_on=signed.meeting_on,
+                record_id=signed.record_id,
+                paragraph_label=signed.paragraph_label,
+            )
+            document.versions.append(version)
+        self.await_ruling(None)
+        document.proposed_file = document.proposed_from = None
+        document.settled_record_id = signed.record_id
+        verb = "fastställer" if ruling.verdict is Verdict.ADOPT else "inte fastställer"
+        record_audit(
+            self.session, actor, document, "settled", f"tog emot {format_citation(signed)}, som {verb} förslaget"
+        )
+
+    def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
+        self.await_ruling(None)
+        verb = "bordlägger" if ruling.verdict is Verdict.TABLE else "återremitterar"
+        sentence = f"tog emot {format_citation(signed)}, som {verb} förslaget"
+        record_audit(self.session, actor, self.document, "put_off", sentence)
+
+    def list_printed_rulings(self) -> list[MatterRuling]:
+        return []  # no release has stored one as words alone
+
+    def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        self.document.meeting_on = None
+        self.document.awaiting_record_id = signed.record_id if signed else None
+
+    def find_awaiting(self) -> DecisionRecorded | None:
+        record_id = self.document.awaiting_record_id
+        paragraphs = list_signed(self.session, self.case_id) if record_id else []
+        return next((signed for signed in paragraphs if signed.record_id == record_id), None)

@@ -1,0 +1,26 @@
+"""Registers the styrdokument package with the application."""
+
+from flask import Flask
+
+from app.association.register import services as register
+from app.association.register.services.readers import exposures
+from app.decisions.governing import domain, queries, routes
+from app.decisions.governing.services import keeping, matter
+from app.documents.screening.queries import outgoing_files
+from app.kernel.core import errors
+from app.kernel.http import menu
+from app.kernel.http.authz import PUBLIC
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    register.matter_of_case.subscribe(matter.find_governing_matter)
+    register.matters_waiting.subscribe(matter.list_waiting_matters)
+    register.case_panels.subscribe(routes.build_case_panel)
+    exposures.subscribe(keeping.list_exposures)
+    outgoing_files.subscribe(queries.select_public_file_ids)
+    menu.add_item(
+        app, "Möten", "Styrdokument", "governing.index", order=29, permission=domain.SEE_IN_MENU, covers=("governing.",)
+    )
+    menu.add_item(app, menu.PUBLIC_PAGES, "Styrdokument", "governing.public_index", order=92, permission=PUBLIC)

@@ -1,0 +1,96 @@
+"""When a duty falls due, and at which meeting it comes up. Pure."""
+
+from calendar import monthrange
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from enum import StrEnum
+from itertools import count
+
+from app.kernel.core.actor import is_auditor, is_office, permission
+
+TASK_LEAD_TIME = timedelta(days=30)
+MAX_YEARS_BACK, MAX_YEARS_AHEAD = 5, 30
+_QUEUE_LEAD_TIME = timedelta(days=60)
+_LONGEST_BREAK = timedelta(days=120)  # between two meetings
+
+
+class Recurrence(StrEnum):
+    NEVER = "never"
+    YEARLY = "yearly"
+    EACH_TERM = "each_term"
+
+
+RECURRENCE_LABELS = {
+    Recurrence.NEVER: "Nej",
+    Recurrence.YEARLY: "Varje år",
+    Recurrence.EACH_TERM: "Varje mandatperiod (vart fjärde år)",
+}
+_YEARS_BETWEEN = {Recurrence.NEVER: 0, Recurrence.YEARLY: 1, Recurrence.EACH_TERM: 4}
+
+# The heading, how it recurs, and whether it goes to the board.
+SUGGESTIONS = (
+    ("Plan för intern kontroll", Recurrence.YEARLY, True),
+    ("Uppföljning av intern kontroll", Recurrence.YEARLY, True),
+    ("Översyn av delegationsordningen", Recurrence.YEARLY, True),
+    ("Firmatecknare och attestanter", Recurrence.YEARLY, True),
+    ("Val av ordförande och vice ordförande", Recurrence.EACH_TERM, True),
+    ("Äskande om nästa års medel från medlemmarna", Recurrence.YEARLY, True),
+    ("Rapportering till Uppföljning Finsam", Recurrence.YEARLY, False),
+    ("Översyn av tillgänglighetsredogörelsen", Recurrence.YEARLY, False),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """Occurrences are numbered from 1, so that one stays the same when its day is moved."""
+
+    anchor_number: int
+    due_on: date  # of that occurrence
+    recurrence: Recurrence
+
+    def compute_day(self, number: int) -> date:
+        year = self.due_on.year + (number - self.anchor_number) * _YEARS_BETWEEN[self.recurrence]
+        return date(year, self.due_on.month, min(self.due_on.day, monthrange(year, self.due_on.month)[1]))
+
+    def map_open_days(self, done_numbers: Collection[int], through: date) -> dict[int, date]:
+        """Map the occurrences that are not done to their days, up to and including the first after ``through``."""
+        days = {}
+        for number in range(1, self.anchor_number + 1) if self.recurrence is Recurrence.NEVER else count(1):
+            if number not in done_numbers:
+                days[number] = self.compute_day(number)
+                if days[number] > through:
+                    break
+        return days
+
+
+def choose_agenda_day(due_on: date, meeting_days: Sequence[date], today: date) -> date | None:
+    """Return the day from which a duty is to be taken up, or None while it is too early to wait for it.
+
+    That is the last of the coming meetings before it is due. The last planned meeting counts only if it is close,
+    since more will be planned.
+    """
+    last = max((day for day in meeting_days if day <= due_on), default=due_on)
+    if due_on - last > _LONGEST_BREAK and last == max(meeting_days):
+        return None
+    return last if last - today <= _QUEUE_LEAD_TIME or last == min(meeting_days, default=None) else None
+
+
+def choose_open_tag(due_on: date, today: date, *, is_ended: bool) -> tuple[str, str]:
+    if is_ended:
+        return "skipped", "Inte gjort"
+    if due_on < today:
+        return "late", "Försenat"
+    return ("warning", "Aktuellt nu") if due_on - today <= TASK_LEAD_TIME else ("coming", "Kommer")
+
+
+SENTENCES = {
+    "own_duty.far_off": "Ange ett datum mellan år {first} och {last}.",
+    "own_duty.not_open": "Uppgiften är redan gjord eller avslutad.",
+    "own_duty.no_evidence": "Skriv vad som har gjorts, eller välj en handling.",
+    "own_duty.decided": "Uppgiften är gjord genom en justerad paragraf. Det kan inte ångras.",
+    "own_duty.none_chosen": "Ange sista dag för minst en uppgift.",
+}
+
+READ_DUTIES = permission("own_duties.read", is_office, is_auditor)
+KEEP_DUTIES = permission("own_duties.keep", is_office)

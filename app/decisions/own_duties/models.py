@@ -1,0 +1,75 @@
+"""The duties, and the occurrences that are done. The open ones are computed."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.association.accounts.models import Person
+from app.association.register.models import Case, Record
+from app.decisions.own_duties.domain import Recurrence, Schedule
+from app.kernel.database import holds, points, secrecy
+from app.kernel.database.append_only import freeze_once_set
+from app.kernel.database.db import Base, enum_check
+from app.meetings.agenda.models import WaitingMatter
+
+
+class OwnDuty(Base):
+    """Something to do by a day. With a body, it is done by that body's decision."""
+
+    __tablename__ = "own_duty"
+    __table_args__ = (enum_check("recurrence", Recurrence),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en egen uppgift"))
+    note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning om en egen uppgift"))
+    # The fields of ``Schedule``.
+    anchor_number: Mapped[int] = mapped_column(default=1)
+    due_on: Mapped[date]
+    recurrence: Mapped[Recurrence]
+    responsible_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), info=points.OFFICE)
+    case_id: Mapped[int | None] = mapped_column(ForeignKey(Case.id), index=True)
+    body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
+    proposal: Mapped[str] = mapped_column(default="", info=holds.typed("Stående förslag i en egen uppgift"))
+    ended_on: Mapped[date | None]
+
+    responsible: Mapped[Person | None] = relationship()
+    case: Mapped[Case | None] = relationship()
+    completions: Mapped[list[OwnDutyDone]] = relationship(cascade="all, delete-orphan")
+    matters: Mapped[list[WaitingMatter]] = relationship(viewonly=True)
+
+    def map_open_days(self, through: date) -> dict[int, date]:
+        schedule = Schedule(self.anchor_number, self.due_on, self.recurrence)
+        return schedule.map_open_days({done.number for done in self.completions}, through)
+
+    @property
+    def next_occurrence(self) -> tuple[int, date]:
+        """The number and day of the first that is open, or else of the last."""
+        return next(iter(self.map_open_days(date.min).items()), (self.anchor_number, self.due_on))
+
+
+class OwnDutyDone(Base):
+    """An occurrence that a signed § has done, or that the office has marked as done."""
+
+    __tablename__ = "own_duty_done"
+    __table_args__ = (UniqueConstraint("duty_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    duty_id: Mapped[int] = mapped_column(ForeignKey(OwnDuty.id))
+    number: Mapped[int]
+    due_on: Mapped[date]
+    done_on: Mapped[date]
+    done_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # empty with a §
+    note: Mapped[str] = mapped_column(default="", info=holds.typed("Resultat av en egen uppgift"))
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
+    record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
+
+    record: Mapped[Record | None] = relationship()
+
+
+freeze_once_set(OwnDutyDone, "paragraph_id", "duty_id", "number", "due_on", "done_on")
+
+secrecy.link(OwnDuty.case_id, OwnDuty.id)
+secrecy.link(WaitingMatter.own_duty_id, WaitingMatter.id)

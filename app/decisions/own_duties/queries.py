@@ -1,0 +1,123 @@
+"""The duties, their occurrences, and the matters that they wait as."""
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+from typing import Any
+
+from sqlalchemy import Select, select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import Record
+from app.decisions.own_duties import domain
+from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
+from app.kernel.core import clock
+from app.kernel.database import db, secrecy
+from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.calendar.domain import DutyOccurrence, DutyParagraph
+from app.meetings.minutes.domain.terms import format_label, label_to_anchor
+from app.meetings.minutes.models import Paragraph
+
+_RECORD_CHOICES = 100
+_IS_ACTIVE = OwnDuty.ended_on.is_(None) & (
+    (OwnDuty.recurrence != domain.Recurrence.NEVER)
+    | ~select(OwnDutyDone.id)
+    .where(OwnDutyDone.duty_id == OwnDuty.id, OwnDutyDone.number == OwnDuty.anchor_number)
+    .exists()
+)
+
+
+def _select_duties() -> Select[OwnDuty]:
+    return select(OwnDuty).options(joinedload(OwnDuty.completions), joinedload(OwnDuty.case)).order_by(OwnDuty.id)
+
+
+@db.prepared
+def _select_active() -> db.Statement:
+    return _select_duties().where(_IS_ACTIVE).options(joinedload(OwnDuty.matters))
+
+
+def list_active(session: Session) -> Sequence[OwnDuty]:
+    return db.execute(session, _select_active()).unique().scalars().all()
+
+
+def list_for_case(session: Session, case_id: int) -> Sequence[OwnDuty]:
+    return session.scalars(_select_duties().where(OwnDuty.case_id == case_id)).unique().all()
+
+
+def get_duty(session: Session, duty_id: int) -> OwnDuty:
+    return db.or_404(session.get(OwnDuty, duty_id))
+
+
+def select_open_by_person(_after: date) -> Select[*tuple[Any, ...]]:
+    columns = OwnDuty.responsible_id.label("person_id"), OwnDuty.id.label("row_id"), OwnDuty.heading
+    return select(*columns).where(_IS_ACTIVE)
+
+
+def get_listed_heading(session: Session, duty: OwnDuty) -> str:
+    """A duty in a secret case is listed by the case's number alone (rule O3)."""
+    return f"Bevakning i {duty.case.number}" if duty.case and secrecy.list_grounds(session, duty) else duty.heading
+
+
+def list_year(session: Session, year: int) -> list[DutyOccurrence]:
+    duties = session.scalars(_select_duties()).unique().all()
+    through = date(min(year, clock.today().year + domain.MAX_YEARS_AHEAD), 12, 31)
+    return [row for row in list_occurrences(session, duties, through) if row.due_on.year == year]
+
+
+def list_occurrences(session: Session, duties: Sequence[OwnDuty], through: date) -> list[DutyOccurrence]:
+    """List those that are done, and the open ones up to the first after ``through``, by their last day."""
+    paragraph_ids = [done.paragraph_id for duty in duties for done in duty.completions if done.paragraph_id]
+    paragraphs = dict(_iter_paragraphs(session, paragraph_ids)) if paragraph_ids else {}
+    rows = []
+    for duty in duties:
+        heading = get_listed_heading(session, duty)
+        for number, day in duty.map_open_days(through).items():
+            if duty.ended_on is None or day < duty.ended_on:
+                tag = domain.choose_open_tag(day, clock.today(), is_ended=duty.ended_on is not None)
+                rows.append(DutyOccurrence(duty.id, number, heading, day, tag))
+        rows += [
+            DutyOccurrence(
+                duty.id,
+                done.number,
+                heading,
+                done.due_on,
+                ("done", "Gjort"),
+                done_on=done.done_on,
+                done_by=done.done_by,
+                paragraph=paragraphs.get(done.paragraph_id or 0),
+                case_number=done.record.case.number if done.record else "",
+                record_number=done.record.number if done.record else "",
+            )
+            for done in duty.completions
+        ]
+    return sorted(rows, key=lambda row: (row.due_on, row.duty_id))
+
+
+def _iter_paragraphs(session: Session, ids: Sequence[int]) -> Iterator[tuple[int, DutyParagraph]]:
+    charter = organisation.get_charter(session)
+    statement = select(Paragraph.id, Paragraph.number, Meeting).join(Meeting, Meeting.id == Paragraph.meeting_id)
+    for paragraph_id, number, meeting in session.execute(statement.where(Paragraph.id.in_(ids))):
+        year = meeting.held_on.year
+        label = format_label(charter.get_paragraph_pattern(meeting.body_id, year), number or 0, year)
+        yield paragraph_id, DutyParagraph(f"{meeting.body.name} {label}", label_to_anchor(label), meeting)
+
+
+def map_matters(session: Session, duty: OwnDuty) -> dict[int, list[WaitingMatter]]:
+    """Map each queued occurrence to its matter, followed by one for each time that it was postponed."""
+    matters = {
+        matter.part: [matter] for matter in session.scalars(select(WaitingMatter).filter_by(own_duty_id=duty.id))
+    }
+    for chain in matters.values():
+        while item_id := chain[-1].agenda_item_id:
+            later = select(WaitingMatter).filter_by(earlier_item_id=item_id).where(WaitingMatter.id > chain[-1].id)
+            if (returned := session.scalar(later.order_by(WaitingMatter.id))) is None:
+                break
+            chain.append(returned)
+    return matters
+
+
+def list_record_choices(session: Session, duty: OwnDuty) -> Sequence[Record]:
+    """List the records of the duty's case, and then the latest of the others."""
+    statement = select(Record).filter_by(struck_at=None, erased_at=None).options(joinedload(Record.case))
+    statement = statement.order_by(Record.case_id != (duty.case_id or 0), Record.id.desc())
+    return session.scalars(statement.limit(_RECORD_CHOICES)).all()

@@ -1,0 +1,230 @@
+"""Entering duties, queueing them for the board, and recording that they are done."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.services.duties import Duty, SoleHolder
+from app.decisions.own_duties import domain, queries
+from app.decisions.own_duties.domain import Recurrence
+from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import PanelLink
+from app.kernel.database import audit_log, db
+from app.kernel.text.cleaning import split_att_clauses
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.endings import RETURNS, UNDECIDED
+from app.meetings.minutes.domain.freezing import AttestedMinutes
+
+_record_audit = audit_log.Recorder("own_duty")
+_HORIZON = timedelta(days=180)
+
+
+@dataclass(frozen=True, slots=True)
+class DutyFacts:
+    heading: str
+    due_on: date  # of the next occurrence
+    recurrence: Recurrence = Recurrence.NEVER
+    is_for_board: bool = False
+    proposal: str = ""
+    note: str = ""
+    responsible_id: int | None = None
+
+
+def add_duty(session: Session, *, actor: Actor, facts: DutyFacts, case_id: int | None = None) -> OwnDuty:
+    check_due_day(facts.due_on)
+    duty = OwnDuty(case_id=case_id, due_on=facts.due_on, recurrence=facts.recurrence)
+    _set_details(session, duty, facts)
+    session.add(duty)
+    _record_audit(session, actor, duty, "added", f"lade till uppgiften med sista dag {facts.due_on}")
+    _sync_queue(session, duty)
+    return duty
+
+
+def add_duties(session: Session, *, actor: Actor, chosen: Sequence[DutyFacts]) -> None:
+    if not chosen:
+        raise DomainError("own_duty.none_chosen")
+    for facts in chosen:
+        add_duty(session, actor=actor, facts=facts)
+
+
+def check_due_day(day: date, field: str = "due_on") -> None:
+    first = clock.today().year - domain.MAX_YEARS_BACK
+    last = clock.today().year + domain.MAX_YEARS_AHEAD
+    if not first <= day.year <= last:
+        raise DomainError("own_duty.far_off", field=field, first=first, last=last)
+
+
+def _set_details(session: Session, duty: OwnDuty, facts: DutyFacts) -> None:
+    duty.heading = facts.heading
+    duty.note = facts.note
+    duty.proposal = facts.proposal
+    duty.responsible_id = facts.responsible_id or None
+    duty.body_id = organisation.get_board(session).id if facts.is_for_board else None
+
+
+def _lock(session: Session, duty: OwnDuty) -> None:
+    session.flush()
+    session.refresh(duty, with_for_update={"of": OwnDuty})
+
+
+def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts) -> None:
+    """Change what is open. What is done keeps its day, and an item on an agenda keeps its words."""
+    _lock(session, duty)
+    number, due_on = duty.next_occurrence
+    if (facts.due_on, facts.recurrence) != (due_on, duty.recurrence):
+        check_due_day(facts.due_on)
+        duty.anchor_number = number
+        duty.due_on = facts.due_on
+        duty.recurrence = facts.recurrence
+    _set_details(session, duty, facts)
+    moved = f" och flyttade sista dag från {due_on} till {facts.due_on}" if facts.due_on != due_on else ""
+    _record_audit(session, actor, duty, "changed", f"ändrade uppgiften{moved}")
+    for matter, *_ in queries.map_matters(session, duty).values():
+        if matter.waits:
+            matter.heading = queries.get_listed_heading(session, duty)
+            matter.clauses = list(split_att_clauses(duty.proposal.splitlines()))
+    _sync_queue(session, duty)
+
+
+def set_ended(session: Session, *, actor: Actor, duty: OwnDuty, is_ended: bool) -> None:
+    _lock(session, duty)
+    duty.ended_on = (duty.ended_on or clock.today()) if is_ended else None
+    action, verb = ("ended", "avslutade") if is_ended else ("resumed", "återupptog")
+    _record_audit(session, actor, duty, action, f"{verb} uppgiften")
+    _sync_queue(session, duty)
+
+
+def map_open_days(duty: OwnDuty) -> dict[int, date]:
+    """Map the occurrences that can be acted on to their last days."""
+    return {} if duty.ended_on else duty.map_open_days(clock.today() + _HORIZON)
+
+
+def mark_done(
+    session: Session,
+    *,
+    actor: Actor,
+    duty: OwnDuty,
+    number: int,
+    done_on: date,
+    note: str,
+    record_id: int | None = None,
+) -> None:
+    """Mark an occurrence as done. One for the board may have been decided under another item."""
+    _lock(session, duty)
+    due_on = map_open_days(duty).get(number)
+    if due_on is None:
+        raise DomainError("own_duty.not_open")
+    if done_on > clock.today():
+        raise DomainError("duty.future", field="done_on")
+    if not (note or record_id):
+        raise DomainError("own_duty.no_evidence", field="note")
+    done = OwnDutyDone(number=number, due_on=due_on, done_on=done_on, done_by=actor.name, note=note)
+    done.record_id = record_id or None
+    duty.completions.append(done)
+    _record_audit(session, actor, duty, "done", f"registrerade att uppgiften med sista dag {due_on} är gjord")
+    _sync_queue(session, duty)
+
+
+def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> None:
+    _lock(session, duty)
+    done = db.or_404(next((done for done in duty.completions if done.number == number), None))
+    if done.paragraph_id:
+        raise DomainError("own_duty.decided")
+    duty.completions.remove(done)
+    _record_audit(session, actor, duty, "undone", f"ångrade att uppgiften med sista dag {done.due_on} är gjord")
+    _sync_queue(session, duty)
+
+
+def requeue(session: Session, *, duty: OwnDuty) -> None:
+    """Let the occurrences wait again that the office has struck from the waiting matters."""
+    _lock(session, duty)
+    for chain in queries.map_matters(session, duty).values():
+        if chain[-1].dropped_at:
+            chain[0].own_duty_id = None
+    _sync_queue(session, duty)
+
+
+def queue_due_duties(session: Session) -> None:
+    """Follow the clock, and meetings that are planned, moved or cancelled."""
+    for duty in queries.list_active(session):
+        if duty.body_id:
+            _lock(session, duty)
+            _sync_queue(session, duty)
+
+
+def _sync_queue(session: Session, duty: OwnDuty) -> None:
+    """Let exactly those occurrences wait that are open and near, each for its meeting."""
+    session.flush()
+    today = clock.today()
+    due_days = map_open_days(duty) if duty.body_id else {}
+    meeting_days = [m.held_on for m in agenda_queries.list_meetings_ahead(session, today) if m.body_id == duty.body_id]
+    agenda_days = {number: domain.choose_agenda_day(day, meeting_days, today) for number, day in due_days.items()}
+    for number, chain in queries.map_matters(session, duty).items():
+        is_too_early = len(chain) == 1 and not agenda_days.get(number)
+        if chain[-1].waits and (number not in due_days or is_too_early):
+            reason = "Uppgiften är gjord, avslutad eller flyttad."
+            agenda_services.drop_matter(session, actor=None, waiting_id=chain[-1].id, reason=reason)
+            chain[0].own_duty_id = None  # so that it can be queued anew
+    for number, day in agenda_days.items():
+        if day is None:
+            continue
+        matter = agenda_services.enqueue_matter(
+            session,
+            actor=None,
+            body_id=db.require(duty.body_id),
+            reason=WaitingReason.WISHED,
+            kind=ItemKind.DECISION,
+            heading=queries.get_listed_heading(session, duty),
+            clauses=duty.proposal.splitlines(),
+            case_id=duty.case_id,
+            origin=Origin(own_duty_id=duty.id, part=number),
+        )
+        matter.not_before = date(day.year, day.month, day.day)
+        matter.told = f"Sista dag {format_day(due_days[number])}"
+
+
+def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
+    """Record the occurrences that the newly signed §§ have decided."""
+    for duty in queries.list_active(session):
+        _lock(session, duty)
+        due_days = map_open_days(duty)
+        for number, chain in queries.map_matters(session, duty).items():
+            item_id = chain[-1].agenda_item_id
+            if number not in due_days or item_id is None:
+                continue
+            facts = minutes.load_minutes(session, attested.meeting_id)
+            signed = (each for each in facts.paragraphs if attested.paragraph_id in {None, each.id})
+            paragraph = next((each for each in signed if item_id in {each.agenda_item_id, *dict(each.sub_items)}), None)
+            if paragraph and paragraph.clauses and paragraph.outcome not in RETURNS | UNDECIDED:
+                done = OwnDutyDone(number=number, due_on=due_days[number], done_by="", paragraph_id=paragraph.id)
+                done.done_on = facts.day_of(paragraph.place)
+                duty.completions.append(done)
+                _record_audit(session, None, duty, "done", f"registrerade att uppgiften är gjord i {paragraph.label}")
+            elif paragraph and attested.paragraph_id is None:
+                chain[0].own_duty_id = None  # nothing else brings it back
+        _sync_queue(session, duty)
+
+
+def list_handovers() -> list[Duty]:
+    return [
+        Duty(
+            "own_duties",
+            "Egna uppgifter och bevakningar",
+            queries.select_open_by_person,
+            lambda row: PanelLink(row.heading, f"/uppgifter/{row.row_id}"),
+            OwnDuty.responsible_id,
+            slot=SoleHolder(OwnDuty.responsible_id),
+            subject=OwnDuty,
+        )
+    ]

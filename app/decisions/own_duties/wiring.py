@@ -1,0 +1,23 @@
+"""Registers the own duties package with the application."""
+
+from flask import Flask
+
+from app.association.organisation.services.duties import duties
+from app.association.register.services import case_panels
+from app.decisions.own_duties import domain, queries, routes, services
+from app.kernel.core import errors, hooks
+from app.kernel.jobs import worker
+from app.meetings.calendar.queries import own_duties
+from app.meetings.minutes.services import attested, attested_immediately
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    duties.subscribe(services.list_handovers)
+    own_duties.subscribe(queries.list_year)
+    case_panels.subscribe(routes.build_case_panel)
+    attested.subscribe(services.mark_decided)
+    attested_immediately.subscribe(services.mark_decided)
+    hooks.tasks.subscribe(routes.list_tasks)
+    worker.periodic_tasks.subscribe(services.queue_due_duties)

@@ -1,0 +1,32 @@
+"""The demonstration's styrdokument, and a yearly duty that is far from due."""
+
+from datetime import date, timedelta
+
+from sqlalchemy.orm import Session
+
+from app.decisions.governing.domain import KIND_LABELS, GoverningKind
+from app.decisions.governing.services import keeping
+from app.decisions.own_duties import services as own_duties
+from app.decisions.own_duties.domain import Recurrence
+from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.kernel.core.actor import Actor
+
+_DECISIONS = {
+    GoverningKind.CHARTER: ("Förbundets medlemmar", date(2015, 11, 30)),
+    GoverningKind.DELEGATION: ("Styrelsen, § 8", date(2016, 2, 26)),
+}
+
+
+def play_governing(session: Session, office: Actor, today: date) -> None:
+    day = workday_on_or_before(today - timedelta(days=20))
+    with frozen_on(day):
+        for kind, (reference, decided_on) in _DECISIONS.items():
+            name = KIND_LABELS[kind]
+            facts = keeping.DocumentFacts(name, kind, is_public=True)
+            decided = keeping.DecidedVersion(keeping.Upload(f"{name}.pdf", one_page_pdf(name)), reference, decided_on)
+            keeping.add_document(session, actor=office, facts=facts, decided=decided)
+        check = own_duties.DutyFacts("Stickprov på attester", day, Recurrence.YEARLY)
+        duty = own_duties.add_duty(session, actor=office, facts=check)
+        note = "Fem utbetalningar är granskade utan anmärkning."
+        own_duties.mark_done(session, actor=office, duty=duty, number=1, done_on=day, note=note)

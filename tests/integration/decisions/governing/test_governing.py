@@ -1,0 +1,255 @@
+"""A styrdokument's version applies through its signed §, and each reader finds the right one."""
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from app.association.register.domain.rulings import Verdict
+from app.association.register.services.readers import list_exposures_of
+from app.decisions.governing.domain import Period, compute_periods
+from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.matters.domain import AppealCourse, AppealOutcome
+from app.decisions.matters.queries import list_signed
+from app.decisions.matters.queries.appeals import list_signed_paragraphs
+from app.decisions.matters.services import appeals, audit, find_matter
+from app.decisions.matters.services.signed import check_correction
+from app.decisions.own_duties.models import OwnDuty
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.models import Annex
+from app.meetings.agenda.services import annexes
+from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services.rulings import set_ruling
+from app.records.archive.queries import rows as archive
+from app.records.erasure.domain import Protection
+from app.records.erasure.queries.protection import find_file_protection
+from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first
+from tests.factories.meetings import create_meeting
+from tests.factories.office_files import pdf
+
+pytestmark = pytest.mark.usefixtures("clock")
+NAME = "Delegationsordning"
+LIST = "/forbundet/styrdokument"
+OLD, NEW, THIRD = (pdf(words) for words in ("Gammal", "Ny", "Tredje"))
+DECIDED = {"reference": "Styrelsen, § 8", "decided_on": "2015-02-26"}
+
+
+def send(office, path, content=None, **values):
+    upload = {"file": (BytesIO(content), "Regler.pdf")} if content else {}
+    return office.post(path, data=office.get(path).form() | values | upload)
+
+
+def add(office, content=OLD, **values):
+    return send(
+        office, f"{LIST}/nytt", content, **{"name": NAME, "kind": "delegation", "is_public": "y"} | DECIDED | values
+    )
+
+
+def propose(office, path, meeting=None, content=NEW, day="2017-06-01"):
+    return send(
+        office, f"{path}/forslag", content, applies_from=day, meeting_id=meeting.id if meeting else 0
+    ).status_code
+
+
+def find_links(reader, path, text):
+    return reader.get(path, follow_redirects=True).tree.xpath("//main//a[normalize-space()=$text]/@href", text=text)
+
+
+def read(reader, path):
+    return [reader.get(href).data for href in find_links(reader, path, NAME)]
+
+
+def read_on(reader, *days):
+    return [content for day in days for content in read(reader, f"{LIST}?dag={day}") or [None]]
+
+
+def get_document(session):
+    session.expire_all()
+    return session.scalars(select(GoverningDocument)).one()
+
+
+def list_annexes(session, meeting):
+    session.expire_all()
+    return session.scalars(select(Annex).filter_by(meeting_id=meeting.id)).all()
+
+
+def test_a_ledamot_reaches_the_delegationsordning_and_the_members_without_the_menu(db_session, world, office, as_user):
+    add(office, review_on="2018-01-31")
+    member = as_user(world.board_users[2])
+
+    (first_press,) = find_links(member, "/oversikt", "Styrdokument och ledamöter")
+
+    assert read(member, first_press) == [OLD]
+    assert (
+        member.get(first_press).tree.xpath("normalize-space(//*[@id='styrelsen']//tbody//th)")
+        == world.chair.person.name
+    )
+    review = db_session.scalars(select(OwnDuty)).one()
+    assert (review.due_on, review.case_id) == (date(2018, 1, 31), get_document(db_session).case_id)
+
+
+def test_a_tabled_version_changes_nothing_and_the_auditor_sees_what_applied_on_any_day(
+    db_session, world, office, as_user, new_client, clock
+):
+    first, second = (create_meeting(db_session, world, held_on=date(2017, month, 23)) for month in (3, 5))
+    path = add(office).location
+    (public,) = find_links(new_client(), "/styrdokument", NAME)
+    propose(office, path, first)
+
+    decide(db_session, world, clock, first, NAME, Outcome.TABLED)
+
+    office = as_user(world.director)
+    assert read_on(office, "2017-06-01") == [OLD]
+    assert send(office, f"{path}/registrera", NEW, **DECIDED | {"decided_on": "2017-03-23"}).status_code == 422
+    assert len(list_waiting(office, second)) == 1
+    take_up_first(office, second)
+    open_at(db_session, world, clock, second, NAME)
+    office = as_user(world.director)
+    assert (propose(office, path, content=THIRD), read_on(office, "2017-06-01")) == (422, [OLD])
+    finish(db_session, world, second)
+
+    auditor = as_user(world.auditor)
+    assert read_on(auditor, "2015-02-26", "2017-05-31", "2017-06-01") == [OLD, OLD, NEW]
+    assert read(auditor, "/aret/2017/revision") == [NEW, OLD]
+    assert auditor.get(path).tree.xpath("//main//a[starts-with(@href, '/sammantraden/2017-05-23/protokoll#')]")
+    assert new_client().get(public).data == OLD
+    clock.stop("2017-06-01T00:30")
+    assert new_client().get(public).data == NEW
+    assert audit.list_findings(db_session) == []
+
+    office = as_user(world.director)
+    for day, content in (("2017-05-31", OLD), ("2017-06-01", NEW)):
+        decision = {"heading": "Inköp", "ground": "Punkt 3", "clauses-0": "köpa en dator", "decided_on": day}
+        response = send(office, "/delegationsbeslut/nytt", **decision, decided_by_id=world.director.person_id)
+        assert read(office, response.location) == [content]
+
+
+def test_after_an_adoption_come_a_corrected_file_a_rejection_and_an_annulment(
+    db_session, world, office, director, as_user, clock
+):
+    first, second = (create_meeting(db_session, world, held_on=date(2017, month, 23)) for month in (3, 5))
+    path = add(office).location
+    propose(office, path, first)
+    item_id = list_annexes(db_session, first)[0].agenda_item_id
+    annexes.add_annex(
+        db_session, actor=director, meeting=first, item_id=item_id, title="PM", filename="PM.pdf", content=pdf("PM")
+    )
+    matter = find_matter(db_session, get_document(db_session).case_id)
+    at = open_at(db_session, world, clock, first, NAME)
+    with pytest.raises(DomainError, match=r"governing\.day"):
+        set_ruling(db_session, **at, ruling=matter.build_ruling(Verdict.ADOPT, {}))
+    assert len(matter.list_cautions(matter.build_ruling(Verdict.ADOPT, {"applies_from": "2017-03-22"}))) == 1
+    set_ruling(db_session, **at, ruling=matter.build_ruling(Verdict.ADOPT, {"applies_from": "2017-04-01"}))
+    finish(db_session, world, first)
+    office = as_user(world.director)
+
+    (correct,) = find_links(office, path, "Ladda upp rättad fil")
+    send(office, correct, THIRD)
+    assert read_on(office, "2017-03-31", "2017-04-01") == [OLD, THIRD]
+    assert [office.get(href).data for href in find_links(office, path, "Regler.pdf")] == [THIRD, NEW, OLD]
+    assert send(office, correct.replace("ratta", "ta-bort")).status_code == 422
+    assert send(office, f"{path}/andra", kind="charter").status_code == 422
+    send(office, find_links(office, path, "Ta bort versionen")[0])
+
+    propose(office, path, second, pdf("Fjärde"))
+    assert [annex.title for annex in list_annexes(db_session, second)] == [f"{NAME}, förslag"]
+    with pytest.raises(DomainError):  # a rättelse of the old § cannot adopt the new proposal
+        check_correction(db_session, at["paragraph_id"], matter.build_proposal().ruling)
+    set_ruling(
+        db_session, **open_at(db_session, world, clock, second, NAME), ruling=matter.build_ruling(Verdict.REJECT, {})
+    )
+    finish(db_session, world, second)
+    office = as_user(world.director)
+    assert (read_on(office, "2017-06-01"), get_document(db_session).proposed_file) == ([NEW], None)
+    assert audit.list_findings(db_session) == []
+
+    record_id = list_signed(db_session, matter.case_id)[0].record_id
+    (decision,) = (each for each in list_signed_paragraphs(db_session, first) if each.record_id == record_id)
+    course = AppealCourse(date(2017, 4, 3), outcome=AppealOutcome.ANNULLED)
+    appeals.record_appeal(db_session, actor=director, decision=decision, course=course)
+    assert read_on(office, "2017-06-01") == [OLD]
+
+
+def test_a_proposal_is_replaced_moved_and_withdrawn(db_session, world, office):
+    first, second = (create_meeting(db_session, world, held_on=date(2017, month, 23)) for month in (3, 5))
+    path = add(office, None, reference="", decided_on="").location
+    propose(office, path, first)
+    stale = office.get(path).form(f"{path}/forslag/aterta")
+
+    for number, meeting in enumerate((first, second, None, second), start=2):
+        assert propose(office, path, meeting, pdf(f"Version {number}"), f"2017-06-0{number}") == 303
+        annexed = [
+            (each, annex.file_version.number) for each in (first, second) for annex in list_annexes(db_session, each)
+        ]
+        assert annexed == ([(meeting, number)] if meeting else [])
+        assert len(list_waiting(office, first)) == (meeting is None)
+    assert send(office, f"{path}/andra", repealed_on="2017-03-01", repeal_reference="§ 3").status_code == 422
+    office.post(f"{path}/forslag/aterta", data=stale)
+    assert get_document(db_session).meeting_on == second.held_on
+
+    for _ in range(2):
+        office.post(f"{path}/forslag/aterta")
+    assert (list_annexes(db_session, second), list_waiting(office, second)) == ([], [])
+
+
+def test_the_forbundsordning_is_registered_preserved_and_repealed(db_session, office, new_client):
+    faults = ({"content": None}, {"content": b"x"}, {"reference": ""}, {"decided_on": ""}, {"decided_on": "2017-02-16"})
+    assert {add(office, **fault).status_code for fault in faults} == {422}
+    path = add(office, kind="charter").location
+    assert propose(office, path) == 422
+
+    send(
+        office,
+        f"{path}/registrera",
+        NEW,
+        reference="Älvby, § 4\nRegionen, § 9",
+        decided_on="2016-11-01",
+        applies_from="2017-01-01",
+    )
+
+    assert read_on(office, "2016-12-31", "2017-01-01") == [OLD, NEW]
+    assert send(office, find_links(office, path, "Regler.pdf")[0] + "/ratta", THIRD).status_code == 422
+    assert {find_file_protection(db_session, row.file) for row in get_document(db_session).versions} == {
+        Protection.DECISION
+    }
+    assert GoverningVersion.__table__ in [table for _, table in archive.list_tables()]
+    assert len(archive.list_rows(db_session, GoverningVersion.__table__, 2019)) == 2
+    assert send(office, f"{path}/andra", repealed_on="2017-02-15").status_code == 422
+    send(office, f"{path}/andra", kind="other", repealed_on="2017-02-15", repeal_reference="Medlemmarna")
+    assert (read_on(office, "2017-02-14"), read(new_client(), "/styrdokument"), propose(office, path)) == (
+        [NEW],
+        [],
+        422,
+    )
+
+
+@pytest.mark.parametrize("serial", [None, 1])
+def test_nothing_unapproved_or_secret_is_handed_out(db_session, world, office, as_user, new_client, serial):
+    path = add(office, pdf("Firman tecknas av 19811218-9876")).location
+    document = get_document(db_session)
+    (file,) = find_links(office, path, "Regler.pdf")
+    readers = ((new_client(), f"/styrdokument/{document.id}"), (as_user(world.chair), file), (office, file))
+
+    def list_answers():
+        return [reader.get(address).status_code for reader, address in readers]
+
+    assert list_answers() == [404, 200, 200]
+    send(office, path, release_reason="Numret är ett exempel.")
+    assert list_answers() == [200, 200, 200]
+    send(office, f"{path}/andra", is_public="")
+    assert list_answers() == [404, 200, 200]
+    send(office, f"{path}/andra", is_public="y")
+    assert [exposure.what for exposure in list_exposures_of(db_session, document.case)] == [f"Styrdokument: {NAME}"]
+    mark_secret(db_session, document.case_id, serial)
+    assert list_answers() == [404, 404, 200]
+    assert NAME not in new_client().get("/styrdokument").words
+
+
+def test_a_version_never_applies_if_a_later_decision_begins_first():
+    january, july, june = (date(2027, month, 1) for month in (1, 7, 6))
+    assert compute_periods([january, july, june], None) == [
+        Period(january, date(2027, 5, 31)),
+        None,
+        Period(june, None),
+    ]
