@@ -108,7 +108,7 @@ def _show_or_release(document_id: int) -> ViewResponse:
     findings = queries.list_findings(session, outgoing) if may_keep and document.is_public else []
     form = forms.ReleaseForm(version=editing.content_version([(each.sha256, each.description) for each in findings]))
     if form.validate_on_submit() and form.run_service(
-        approve_findings, actor=actor, findings=findings, reason=form.release_reason.data
+        approve_findings, actor=actor, findings=findings, reason=form.release_reason.data or ""
     ):
         return flash_and_redirect("Prövningen är sparad.", ".show", document_id=document_id)
     return form.render(

@@ -5,6 +5,7 @@ from io import BytesIO
 from zipfile import ZipFile
 
 import pytest
+from flask import current_app
 from sqlalchemy import select
 
 from app.association.register import services as register
@@ -40,7 +41,8 @@ def list_states(session, *years):
 
 def list_task_days(session, director, today):
     session.expire_all()
-    return [str(task.due) for task in routes.list_tasks(session, director, date.fromisoformat(today))]
+    with current_app.test_request_context():
+        return [str(task.due) for task in routes.list_tasks(session, director, date.fromisoformat(today))]
 
 
 def test_a_yearly_duty_reaches_the_agenda_two_years_running_and_the_auditor_follows_it(

@@ -21,6 +21,7 @@ SHARED = [
         "case-betweenmeetings-first",
         "case-applied-summoned",
         "case-granted-published",
+        "case-governed-published",
         "case-reported-published",
         "record-received-first",
         "record-received-published",
