@@ -7,7 +7,7 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
+from sqlalchemy import ColumnElement, Date, Select, false, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.organisation import queries as organisation
@@ -138,6 +138,22 @@ def get_case_for_page(session: Session, case_id: int) -> tuple[Case, bool]:
     statement = select(Case, has_ties).where(Case.id == case_id, _CASE_NOT_VOIDED)
     case, is_tied = db.or_404(session.execute(statement.options(joinedload(Case.responsible))).first())
     return case, bool(is_tied)
+
+
+def may_have_row(session: Session, model: type[Base], case_id: int) -> bool:
+    """Say whether a case is worth looking up in a table that few cases are in. A page asks once for them all."""
+    if not db.is_memoizing(session):
+        return True
+    rows = db.memoize(session, "rare cases", lambda: set(map(tuple, db.fetch_rows(session, _select_rare_cases()))))
+    return (model.__tablename__, case_id) in rows or model.__tablename__ not in _RARE_TABLES
+
+
+_RARE_TABLES = ("budget_year", "year_document", "governing_document", "own_duty")
+
+
+@db.prepared
+def _select_rare_cases() -> Statement:
+    return union_all(*(select(literal(name), Base.metadata.tables[name].c.case_id) for name in _RARE_TABLES))
 
 
 def find_case(session: Session, number: str) -> Case | None:

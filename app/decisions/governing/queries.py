@@ -8,6 +8,7 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.domain import READ_REGISTER, DecisionCited
+from app.association.register.queries import may_have_row
 from app.decisions.governing.domain import GoverningKind, Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.matters.domain import DoubtKind, classify_appeal
@@ -54,13 +55,15 @@ def get_document(session: Session, reader: Actor, document_id: int) -> Governing
 
 
 def find_by_case(session: Session, case_id: int) -> GoverningDocument | None:
-    """Meetings ask about each of their cases, and an association has few styrdokument."""
-    return next((document for document in list_bare(session) if document.case_id == case_id), None)
+    if not may_have_row(session, GoverningDocument, case_id):
+        return None
+    return session.scalar(select(GoverningDocument).filter_by(case_id=case_id))
 
 
-def list_bare(session: Session) -> Sequence[GoverningDocument]:
-    statement = select(GoverningDocument).order_by(GoverningDocument.id)
-    return db.memoize(session, "governing documents", lambda: session.scalars(statement).all())
+def list_waiting(session: Session) -> Sequence[GoverningDocument]:
+    statement = select(GoverningDocument).filter_by(meeting_on=None, awaiting_record_id=None)
+    statement = statement.where(GoverningDocument.proposed_file_id.is_not(None))
+    return session.scalars(statement.order_by(GoverningDocument.id)).all()
 
 
 def list_versions(session: Session, reader: Actor | None, documents: Sequence[GoverningDocument]) -> list[VersionRow]:

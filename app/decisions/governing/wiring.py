@@ -23,4 +23,4 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app, "Möten", "Styrdokument", "governing.index", order=29, permission=domain.SEE_IN_MENU, covers=("governing.",)
     )
-    menu.add_item(app, menu.PUBLIC_PAGES, "Styrdokument", "governing.public_index", order=92, permission=PUBLIC)
+    menu.add_item(app, menu.PUBLIC_PAGES, "Regler", "governing.public_index", order=92, permission=PUBLIC)

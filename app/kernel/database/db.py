@@ -328,6 +328,10 @@ def is_read_only(session: Session) -> bool:
     return bool(session.get_bind().get_execution_options().get("readonly"))
 
 
+def is_memoizing(session: Session) -> bool:
+    return session.info.get("remembered") is not None
+
+
 def memoize(session: Session, key: str, load: Callable[[], R]) -> R:
     """Call ``load`` once per read-only session and cache its result under ``key``.
 

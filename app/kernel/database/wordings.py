@@ -22,7 +22,7 @@ OWNER_TABLES = frozenset(
         *("earlier_paragraph", "per_capsulam_decision", "association", "budget", "member_view"),
         *("application", "application_call", "agreement", "opinion", "preparation", "group_meeting"),
         *("payment_request", "progress_report", "year_document", "year_section", "survey"),
-        *("goal_year", "goal_area", "year_goal", "good_example", "indicator_comment"),
+        *("goal_year", "goal_area", "year_goal", "good_example", "indicator_comment", "own_duty"),
     }
 )
 """The tables whose rows may own wordings. Such a row must be deleted through the session."""

@@ -1,7 +1,8 @@
 """Queries on meeting plans, yearly duties and calendar feeds, in deterministic order."""
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, datetime
+from typing import NamedTuple
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
@@ -64,14 +65,27 @@ def list_dates_with_meetings(session: Session, day_ids: Sequence[int]) -> Sequen
 
 def find_next_unadopted_day(session: Session, today: date) -> date | None:
     """Return the next day in a plan that is not adopted, and so is not yet a meeting."""
-    return db.fetch_rows(session, _select_next_unadopted_day(today=today)).scalar()
+    return _read_key_days(session, today).next_unadopted_on
+
+
+class _KeyDays(NamedTuple):
+    """Read together, since Översikt asks for both."""
+
+    first_entry_at: datetime | None
+    next_unadopted_on: date | None
+
+
+def _read_key_days(session: Session, today: date) -> _KeyDays:
+    statement = _select_key_days(today=today)
+    return db.memoize(session, f"key days {today}", lambda: _KeyDays(*db.fetch_rows(session, statement).one()))
 
 
 @db.prepared
-def _select_next_unadopted_day(*, today: date) -> db.Statement:
-    statement = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
+def _select_key_days(*, today: date) -> db.Statement:
     is_proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
-    return statement.where(is_proposed, PlannedMeeting.held_on >= today)
+    planned = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
+    unadopted = planned.where(is_proposed, PlannedMeeting.held_on >= today)
+    return select(select(func.min(AuditEntry.at)).scalar_subquery(), unadopted.scalar_subquery())
 
 
 def find_last_planned_year(session: Session) -> int | None:
@@ -109,14 +123,9 @@ def _select_duties_done(*, years: tuple[int, ...]) -> db.Statement:
     return select(*columns).where(DutyDone.year.in_(years))
 
 
-@db.prepared
-def _select_first_entry() -> db.Statement:
-    return select(func.min(AuditEntry.at))
-
-
 def get_start_date(session: Session) -> date:
     """Return the day that the association started using Klubba: its first audit entry."""
-    first_entry_at = db.memoize(session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar())
+    first_entry_at = _read_key_days(session, clock.today()).first_entry_at
     return clock.local_date(first_entry_at) if first_entry_at else date.min
 
 

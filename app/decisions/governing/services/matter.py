@@ -32,8 +32,7 @@ def find_governing_matter(session: Session, case_id: int) -> Matter | None:
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
-    matters = [GoverningMatter(session, row) for row in queries.list_bare(session) if not row.awaiting_record_id]
-    return tuple(matter.build_proposal() for matter in matters if matter.stage is MatterStage.WAITING)
+    return tuple(GoverningMatter(session, document).build_proposal() for document in queries.list_waiting(session))
 
 
 def _name_version(file: FileVersion) -> str:

@@ -44,7 +44,7 @@ def test_submenu_is_shown_on_list_pages_only(client, db_session, sign_in):
     page = client.get("/uppdrag")
     assert read_nav_links(page, "Huvudmeny")["Möten"] == "page"
     submenu = read_nav_links(page, "Möten")
-    assert list(submenu) == ["Sammanträden", "Beslutsförteckning", "Uppdrag", "Delegationsbeslut"]
+    assert list(submenu) == ["Sammanträden", "Beslutsförteckning", "Uppdrag", "Delegationsbeslut", "Styrdokument"]
     assert [name for name, current in submenu.items() if current] == ["Uppdrag"]
 
     page = client.get("/sammantraden/nytt")
@@ -73,6 +73,7 @@ def test_visitors_have_the_public_pages(client, db_session):
         "Anslagstavla": "page",
         "Protokoll": None,
         "Resultat": None,
+        "Regler": None,
     }
 
 
