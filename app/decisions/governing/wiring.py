@@ -9,7 +9,6 @@ from app.decisions.governing.services import keeping, matter
 from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors
 from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 
 
 def init_app(app: Flask) -> None:
@@ -23,4 +22,3 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app, "Möten", "Styrdokument", "governing.index", order=29, permission=domain.SEE_IN_MENU, covers=("governing.",)
     )
-    menu.add_item(app, menu.PUBLIC_PAGES, "Regler", "governing.public_index", order=92, permission=PUBLIC)

@@ -73,7 +73,6 @@ def test_visitors_have_the_public_pages(client, db_session):
         "Anslagstavla": "page",
         "Protokoll": None,
         "Resultat": None,
-        "Regler": None,
     }
 
 
