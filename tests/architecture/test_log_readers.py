@@ -55,7 +55,7 @@ READERS = {
         "documents/files": "list_uploads",
         "imports/existing_data": "_describe_dependents list_later_log_entries",
         "kernel/health": "worker_health",
-        "meetings/calendar": "_select_first_entry",
+        "meetings/calendar": "_select_key_days",
         "meetings/minutes": "get_wall_stamp",
         "records/retention": "_has_acted_elsewhere list_idle_drafts list_unused_logins",
     },
