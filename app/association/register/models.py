@@ -19,6 +19,9 @@ _O3 = (
     "(confidentiality_provision = '') = (confidentiality_authority = '') AND "
     "(confidentiality_provision = '') = (confidentiality_marked_on IS NULL)"
 )
+FOLLOWS_RECORD = "follows_record"
+"""In the ``info`` of a foreign key that does not bind a record to its case, since it follows a move or a voiding."""
+
 _NOT_VOIDED = text("struck_at IS NULL")
 
 

@@ -14,7 +14,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, count_days_late
-from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
+from app.association.register.models import FOLLOWS_RECORD, Case, CaseLink, Record, RecordFile, RecordMove
 from app.documents.files.domain import DOCX, EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
@@ -109,6 +109,7 @@ class RecordRow:
     moved_in: bool = False
     erased_at: datetime | None = None
     is_bound: bool = False  # to its case; only looked up ``with_bonds``
+    is_followed: bool = False  # from elsewhere; few are, so a page seldom has to ask how
 
     @property
     def days_late(self) -> int:
@@ -302,22 +303,26 @@ def list_records(session: Session, case_id: int, *, with_bonds: bool = False) ->
             Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type, FileVersion.sha256
         )
         .add_columns((_build_is_bound() if with_bonds else false()).label("is_bound"))
+        .add_columns(_build_is_followed().label("is_followed"))
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
         .where(Record.case_id == case_id, _RECORD_NOT_VOIDED)
         .order_by(Record.serial, RecordFile.id)
     )
-    files: dict[tuple[Record, bool], list[FileRow]] = {}
+    files: dict[tuple[Record, bool, bool], list[FileRow]] = {}
     for row in rows:
-        record_files = files.setdefault((row.Record, bool(row.is_bound)), [])
+        record_files = files.setdefault((row.Record, bool(row.is_bound), bool(row.is_followed)), [])
         if row.id is not None and row.Record.erased_at is None:
             record_files.append(db.from_row(FileRow, row))
-    return [_build_record_row(row, tuple(held), is_bound=is_bound) for (row, is_bound), held in files.items()]
+    return [
+        _build_record_row(row, tuple(held), is_bound=is_bound, is_followed=is_followed)
+        for (row, is_bound, is_followed), held in files.items()
+    ]
 
 
-def _build_record_row(row: Record, files: tuple[FileRow, ...], *, is_bound: bool) -> RecordRow:
+def _build_record_row(row: Record, files: tuple[FileRow, ...], *, is_bound: bool, is_followed: bool) -> RecordRow:
     mark = {name: getattr(row, f"confidentiality_{name}") for name in ("provision", "authority", "marked_on")}
-    return db.from_row(RecordRow, row, files=files, is_bound=is_bound, **mark)
+    return db.from_row(RecordRow, row, files=files, is_bound=is_bound, is_followed=is_followed, **mark)
 
 
 def get_record(session: Session, *, case_id: int, serial: int) -> Record:
@@ -368,7 +373,7 @@ def _select_references(model: type[Base], *ignored: type[Base]) -> Iterator[Sele
     for table in Base.metadata.tables.values():
         if table not in own_tables:
             for key in table.foreign_keys:
-                if key.column.table is model.__table__:
+                if key.column.table is model.__table__ and FOLLOWS_RECORD not in key.parent.info:
                     yield select(key.parent)
 
 
@@ -392,6 +397,12 @@ def _build_is_bound() -> ColumnElement[bool]:
         *map(Record.id.in_, _select_references(Record, RecordMove)),
         Record.moved_in & or_(*map(Record.case_id.in_, _select_references(Case, CaseLink))),
     )
+
+
+@cache
+def _build_is_followed() -> ColumnElement[bool]:
+    columns = (column for table in Base.metadata.tables.values() for column in table.c if FOLLOWS_RECORD in column.info)
+    return or_(false(), *(select(column).where(column == Record.id).exists() for column in columns))
 
 
 class Move(NamedTuple):

@@ -15,7 +15,7 @@ _TABS = (
     ("Avslutade", "registry.closed", ()),
     ("Mötesärenden", "registry.of_meetings", ()),
     ("Att diarieföra", "registry.unregistered", ()),
-    ("Alla ärenden", "registry.index", ("registry.", "saved_mail.")),
+    ("Alla ärenden", "registry.index", ("registry.", "saved_mail.", "reported_records.")),
 )
 
 

@@ -23,7 +23,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, Panel, PanelLack, WaitingReason
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -146,17 +146,17 @@ def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
 
 
 def build_notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Build a warning about decisions that are on no agenda yet (F17/K16, PC)."""
+    """Build a warning about decisions and records that are on no agenda yet (F17/K16, PC)."""
     if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
     rows = agenda_queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
-    count = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
-    if not count:
-        return Panel()
-    count_text = pluralize(count, "Ett beslut", "beslut")
+    record_count = sum(1 for row in rows if row.record_id)
+    count = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION) - record_count
+    subjects = [f"{pluralize(count, 'Ett beslut', 'beslut')} utanför sammanträde"] if count else []
+    if record_count and meeting.state in UNSENT:
+        subjects.append(pluralize(record_count, "En handling", "handlingar"))
     href = url_for("meetings.agenda", day=meeting.day, _anchor="att-ta-upp")
-    text = f"{count_text} utanför sammanträde väntar på att anmälas"
-    return Panel(lacks=(PanelLack(text, href, "warning"),))
+    return Panel(lacks=tuple(PanelLack(f"{subject} väntar på att anmälas", href, "warning") for subject in subjects))
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

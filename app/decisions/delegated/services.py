@@ -47,6 +47,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.services.carrying import return_notification
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.outcomes import is_dealt_with
@@ -324,7 +325,12 @@ def on_minutes_attested(session: Session, actor: Actor | None, attested: Atteste
     """Mark the decisions that the attested §§ notified; requeue the rest (F17/K16)."""
     mark_notified(session, actor, attested, _record_audit, lambda m: m.delegated_decision_id, queries.get_decision)
     mark_notified(
-        session, actor, attested, _record_audit, lambda m: m.minutes_version_id or m.correction_id, lambda *_: None
+        session,
+        actor,
+        attested,
+        _record_audit,
+        lambda m: m.minutes_version_id or m.correction_id or m.record_id,
+        lambda *_: None,
     )
 
 
@@ -350,7 +356,7 @@ def mark_notified(
         item_id = matter.agenda_item_id
         paragraph = next((candidate for candidate in facts.paragraphs if candidate.agenda_item_id == item_id), None)
         if paragraph is None or not is_dealt_with(paragraph):
-            agenda_services.requeue_matters(session, [matter])
+            return_notification(session, matter)
         elif decision:
             decision.notified_in = paragraph.label
             decision.notified_on = facts.day_of(paragraph.place) if facts.day_breaks else attested.meeting_on

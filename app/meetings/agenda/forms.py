@@ -20,7 +20,7 @@ from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.database import db
 from app.kernel.http import forms
 from app.kernel.http.widgets import LongSelect
-from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
+from app.meetings.agenda.domain import ANSWER_WORDS, UNSENT, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, PastedItem, read_agenda
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
@@ -445,3 +445,23 @@ class ReplyForm(forms.InlineConflictForm):
         limit=500,
         description="Till exempel att du kommer senare. Bara kansliet läser det.",
     )
+
+
+class ReportRecordForm(forms.Form):
+    """The meeting that a record is reported to. The first whose summons has not been sent is proposed."""
+
+    meeting_id = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int)
+
+    @classmethod
+    def among(cls, meetings: Sequence[Meeting]) -> Self:
+        choices = {}
+        proposed_id = 0
+        for meeting in meetings:
+            if meeting.state in UNSENT:
+                choices[str(meeting.id)] = meeting.day.text
+                proposed_id = meeting.id
+                break
+            choices[str(meeting.id)] = f"{meeting.day.text} (kallelsen är skickad och behöver då revideras)"
+        form = cls(meeting_id=proposed_id)
+        form.meeting_id.choices = choices | {"0": "Ett senare sammanträde (läggs bland väntande ärenden)"}
+        return form

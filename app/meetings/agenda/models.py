@@ -12,7 +12,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
 from app.association.register.domain import RecordDirection
-from app.association.register.models import Case, Record, RecordFile
+from app.association.register.models import FOLLOWS_RECORD, Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import holds, points, secrecy
@@ -261,6 +261,7 @@ class WaitingMatter(Base):
         UniqueConstraint("per_capsulam_id"),
         UniqueConstraint("correction_id"),
         UniqueConstraint("minutes_version_id"),
+        UniqueConstraint("record_id"),
         UniqueConstraint("wished_for_id", "wished_by_id", "checksum"),
         Index(None, "body_id", "agenda_item_id"),
     )
@@ -292,6 +293,7 @@ class WaitingMatter(Base):
     per_capsulam_id: Mapped[int | None] = mapped_column(ForeignKey("per_capsulam_decision.id"))
     correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
     minutes_version_id: Mapped[int | None] = mapped_column(ForeignKey("minutes_version.id"))
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"), info={FOLLOWS_RECORD: True})
     wished_for_id: Mapped[int | None] = mapped_column(ForeignKey("meeting.id", ondelete="SET NULL"))
     wished_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     checksum: Mapped[int | None] = mapped_column(BigInteger)
@@ -307,6 +309,7 @@ class WaitingMatter(Base):
 
     body: Mapped[Body] = relationship()
     case: Mapped[Case | None] = relationship()
+    record: Mapped[Record | None] = relationship()
     earlier_item: Mapped[AgendaItem | None] = relationship(foreign_keys=[earlier_item_id])
 
     @property
@@ -324,7 +327,7 @@ IS_CARRIED = (WaitingMatter.reason == WaitingReason.WISHED) & WaitingMatter.earl
 
 
 class RequeuedMatter(Base):
-    """A matter that left an item when its meeting was cancelled, and returns if that is undone."""
+    """A matter that left an item without being dealt with. It returns if a cancellation of the meeting is undone."""
 
     __tablename__ = "requeued_matter"
 
@@ -551,13 +554,14 @@ ANNEX_ITSELF = "annex_itself"
 
 secrecy.mark(AgendaItem.id, AgendaItem.secrecy)
 secrecy.mark(Annex.id, Annex.secrecy, kind=ANNEX_ITSELF)
-_CAME_IN = (
-    Record.direction == RecordDirection.IN,  # such an annex is named after the file that came
+_NAMES_ANNEX = (
+    # Such an annex is named after the file that came, or after the record that is reported.
+    (Record.direction == RecordDirection.IN) | exists().where(WaitingMatter.record_id == Record.id).correlate(Record),
     RecordFile.record_id == Record.id,
     Annex.file_version_id == RecordFile.file_version_id,
 )
-secrecy.link(Record.id, Annex.id, *_CAME_IN, target=ANNEX_ITSELF, only_own_mark=True)
-secrecy.link(Record.case_id, Annex.id, *_CAME_IN, target=ANNEX_ITSELF)
+secrecy.link(Record.id, Annex.id, *_NAMES_ANNEX, target=ANNEX_ITSELF, only_own_mark=True)
+secrecy.link(Record.case_id, Annex.id, *_NAMES_ANNEX, target=ANNEX_ITSELF)
 secrecy.link(Annex.id, Annex.id, source=ANNEX_ITSELF)
 secrecy.link(AgendaItem.case_id, AgendaItem.id)
 _SUB_ITEM = AgendaItem.__table__.alias("sub_item")
@@ -584,6 +588,7 @@ secrecy.link(WaitingMatter.commission_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.correction_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.delegated_decision_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.per_capsulam_id, WaitingMatter.id)
+secrecy.link(WaitingMatter.record_id, WaitingMatter.id)
 secrecy.link(QuotedMatter.waiting_matter_id, QuotedMatter.agenda_item_id)
 secrecy.link(Meeting.case_id, Summons.id, Summons.meeting_id == Meeting.id)
 secrecy.link(

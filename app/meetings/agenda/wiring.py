@@ -7,6 +7,7 @@ from app.association.organisation.services import seat_used
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.register.services import followers
 from app.association.register.services.readers import exposures
 from app.association.reminders.services import urgently_awaited
 from app.association.saved_mail import services as saved_mail
@@ -19,11 +20,13 @@ from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
+from app.meetings.agenda.domain.reported import SENTENCES as REPORTED_SENTENCES
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import is_summons
 from app.meetings.agenda.queries.by_link import map_frozen_marks, select_annex_file_ids
 from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
 from app.meetings.agenda.queries.replies import is_email_outdated
+from app.meetings.agenda.queries.reported import map_notes
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
@@ -32,6 +35,7 @@ from app.meetings.agenda.routes import (  # add pages
     outside,
     parts,
     planning,
+    reported,
     summons,
     tasks,
     telling,
@@ -46,6 +50,7 @@ from app.meetings.agenda.services import (
     reminders,
     replies_by_mail,
     replying,
+    reporting,
     returned_links,
     summoning,
 )
@@ -60,6 +65,11 @@ def init_app(app: Flask) -> None:
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
+    app.register_blueprint(reported.pages)
+    errors.register_messages(REPORTED_SENTENCES)
+    followers.record_changed.subscribe(reporting.on_record_changed)
+    followers.records_ended.subscribe(reporting.on_records_ended)
+    followers.report_notes.subscribe(map_notes)
     app.add_template_global(parts.list_draft_rows, "agenda_draft_rows")
     app.add_template_global(parts.item_url, "agenda_item_url")
     app.add_template_global(parts.append_open_item, "open_agenda_item")

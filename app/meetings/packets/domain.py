@@ -12,6 +12,7 @@ from itertools import accumulate
 
 from app.documents.files.domain import COPIED_TYPES, CSV, JPEG, PDF, PNG, TXT
 from app.kernel.core.days import date_slug
+from app.kernel.text import emails
 
 FRONT = "Handlingar"
 
@@ -30,7 +31,7 @@ _CONVERSIONS = {
     PDF: Conversion.AS_IT_IS,
     **dict.fromkeys(COPIED_TYPES, Conversion.COPY),
     **dict.fromkeys((PNG, JPEG), Conversion.IMAGE),
-    **dict.fromkeys((TXT, CSV), Conversion.TEXT),
+    **dict.fromkeys((TXT, CSV, *emails.MEDIA_TYPES), Conversion.TEXT),
 }
 
 

@@ -15,6 +15,7 @@ from app.association.register.forms import CaseForm, CorrectRecordForm, FilingFo
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.association.register.services import readers
+from app.association.register.services.followers import map_report_notes
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
 from app.documents.screening.queries.messages import screen_messages
@@ -152,6 +153,7 @@ def case(case_id: int) -> ViewResponse:
         ),
         state_word=domain.STATE_WORDS[stored_case.state],
         records=records,
+        report_notes=map_report_notes(session, [record.id for record in records if record.is_followed]),
         moved_out=[move for move in moves if move.from_case_id == case_id],
         moved_in={move.to_serial: move for move in moves if move.to_case_id == case_id},
         linked_cases=queries.list_linked_cases(session, case_id) if is_tied else [],

@@ -23,6 +23,7 @@ from app.association.register.domain.funding_cases import FundingCase
 from app.association.register.domain.rulings import RuledMatter
 from app.association.register.models import Case, Record, RecordFile
 from app.association.register.services import readers
+from app.association.register.services.followers import FormerRecord, record_changed, records_ended
 from app.documents.files import services as files
 from app.documents.word.marks import Mark
 from app.kernel.core import clock
@@ -478,6 +479,7 @@ def correct_record(
     if "content" in changes:
         record.is_public = False
         retitle_files(record, before["content"], facts.content)
+        record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"
@@ -538,6 +540,7 @@ def void_imported(
             case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
             sentence = f"makulerade det importerade ärendet {case.number}"
             _record_audit(session, actor, case, "strike", sentence)
+    records_ended(session, actor, record_ids)
     for year in sorted({year for year, _ in _parse_serials(session, cases)}):
         counters.release_imported(
             session, domain.build_counter_name(year), partial(_find_highest_serial, session, year)

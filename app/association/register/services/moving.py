@@ -11,6 +11,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import queries
 from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
 from app.association.register.services import allocate_serial, readers
+from app.association.register.services.followers import FormerRecord, record_changed
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -61,6 +62,7 @@ def move_record(
     old.confidentiality_marked_on = None
     for case in (old.case, target):
         _record_audit(session, actor, case, "move_record", f"flyttade handlingen {old.number} till {new.number}")
+    record_changed(session, actor, new, FormerRecord(old.id, old.number, new.content))
     return new
 
 

@@ -322,7 +322,7 @@ class WaitingReason(StrEnum):
     WISHED = "wished"  # somebody wants it taken up
     TABLED = "tabled"
     REFERRED_BACK = "referred_back"
-    NOTIFICATION = "notification"  # a delegated or urgent decision (rules F17/K16)
+    NOTIFICATION = "notification"  # a delegated or urgent decision (rules F17/K16), or a record
     COMMISSION = "commission"  # a commission that is due
 
 
@@ -337,6 +337,7 @@ class Origin:
     per_capsulam_id: int | None = None
     correction_id: int | None = None
     minutes_version_id: int | None = None  # a committee's minutes
+    record_id: int | None = None  # it is reported to the board
     wished_for_id: int | None = None  # the meeting
     wished_by_id: int | None = None
     checksum: int | None = None  # of a wish's text

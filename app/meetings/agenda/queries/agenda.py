@@ -333,7 +333,7 @@ def _select_waiting_matters(*, body_id: int, day: date) -> Statement:
             WaitingMatter.body_id == body_id, WaitingMatter.agenda_item_id.is_(None), WaitingMatter.dropped_at.is_(None)
         )
         .order_by(priority, WaitingMatter.not_before, WaitingMatter.added_at, WaitingMatter.id)
-        .options(joinedload(WaitingMatter.case))
+        .options(joinedload(WaitingMatter.case), joinedload(WaitingMatter.record))
     )
 
 
@@ -379,6 +379,12 @@ def list_matters_on_agenda(session: Session, meeting_id: int) -> Sequence[Waitin
 def list_matters_of_item(session: Session, item_id: int) -> Sequence[WaitingMatter]:
     """Return the matters that an agenda item was made from."""
     return _list_matters_where(session, WaitingMatter.agenda_item_id == item_id)
+
+
+def list_matters_ever_of_item(session: Session, item_id: int) -> Sequence[WaitingMatter]:
+    """Also list those that wait again since the item was not dealt with."""
+    left_ids = select(RequeuedMatter.waiting_matter_id).filter_by(agenda_item_id=item_id)
+    return _list_matters_where(session, (WaitingMatter.agenda_item_id == item_id) | WaitingMatter.id.in_(left_ids))
 
 
 def _list_matters_where(session: Session, condition: ColumnElement[bool]) -> Sequence[WaitingMatter]:

@@ -285,7 +285,7 @@ def annex(day: date, number: int) -> ViewResponse:
 
     ``?kallelse=2`` asks for the one sent with that version of the summons.
     """
-    return web.download_stored(_get_readable_annex(day, number, request.args.get("kallelse", type=int)))
+    return annex_pages.send_annex(_get_readable_annex(day, number, request.args.get("kallelse", type=int)))
 
 
 @routes.pages.get(f"{_ANNEX}/las")
@@ -462,7 +462,7 @@ def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
     annex_row = _get_annex_or_404(meeting, number)
     if annex_row.item_id != item.id or not filter_readable([annex_row], for_office=require_actor().may(PLAN_MEETINGS)):
         raise NotFound
-    return web.download_stored(annex_row)
+    return annex_pages.send_annex(annex_row)
 
 
 @routes.pages.route(f"{_AGENDA}/kopiera", methods=GET_POST)

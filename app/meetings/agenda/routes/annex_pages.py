@@ -19,10 +19,12 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.http import web
+from app.kernel.text import emails
 from app.meetings.agenda.domain.by_link import are_annexes_converted
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.sent import annex_text
+from app.meetings.agenda.services.annex_content import as_shared
 
 _PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
 _PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
@@ -37,7 +39,8 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
     copy = _find_copy(annex)
     pdf_sha256 = get_pdf_sha256(annex, copy)
     pages = get_page_sizes(pdf_sha256)
-    text = (files.decode_text(read_content(annex)) or "") if annex.media_type in {files.TXT, files.CSV} else ""
+    is_text = annex.media_type in {files.TXT, files.CSV, *emails.MEDIA_TYPES}
+    text = (files.decode_text(read_shared(annex)[0]) or "") if is_text else ""
     is_picture = annex.media_type in {files.PNG, files.JPEG}
     return render_template(
         "meetings/agenda/annex.html",
@@ -73,6 +76,17 @@ def list_failed_conversions(annexes: Iterable[AnnexRow]) -> list[tuple[AnnexRow,
     copies = file_queries.map_pdf_copies(db.session(), [annex.sha256 for annex in converted]) if converted else {}
     failures = {sha256: format_error(DomainError(copy.failure)) for sha256, copy in copies.items() if copy.failure}
     return [(annex, failures[annex.sha256]) for annex in converted if annex.sha256 in failures]
+
+
+def read_shared(annex: AnnexRow) -> tuple[bytes, str, str]:
+    return as_shared(read_content(annex), annex.filename, annex.media_type)
+
+
+def send_annex(annex: AnnexRow) -> Response:
+    if annex.media_type not in emails.MEDIA_TYPES:
+        return web.download_stored(annex)
+    content, filename, media_type = read_shared(annex)
+    return web.download(content, filename=filename, media_type=media_type)
 
 
 def send_pdf(annex: AnnexRow) -> Response:

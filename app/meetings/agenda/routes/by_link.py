@@ -7,7 +7,7 @@ from flask import Blueprint, Response, render_template, url_for
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
-from app.kernel.http.web import ViewResponse, download_stored, redirect_to, show_inline
+from app.kernel.http.web import ViewResponse, redirect_to, show_inline
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.by_link import LINK_LIFETIME, Withheld, redact_summons
@@ -113,7 +113,7 @@ def _open_annex(meeting_id: int, token: str, number: int, *, record: bool = True
 def annex(meeting_id: int, token: str, number: int) -> ViewResponse:
     """Send the original."""
     _, annex_row = _open_annex(meeting_id, token, number)
-    response = download_stored(annex_row)
+    response = annex_pages.send_annex(annex_row)
     return show_inline(response) if annex_row.media_type in {PDF, PNG, JPEG} else response
 
 

@@ -42,8 +42,10 @@ from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.holders import map_holders
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
+from app.meetings.agenda.routes.reported import list_record_rows
 from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
 from app.meetings.agenda.services import carrying, planning, restoring, summoning, telling, vacant_offices, waiting
+from app.meetings.agenda.services.reporting import take_up_records
 from app.meetings.legacy_minutes import routes as legacy_routes
 
 _MEETING_PATH = "/<day:day>"
@@ -259,7 +261,8 @@ def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]
     ]
     return [
         *elections,
-        *(_build_waiting_row(matter, meeting.day) for matter in rows),
+        *(_build_waiting_row(matter, meeting.day) for matter in rows if not matter.record_id),
+        *list_record_rows(rows),
         *_list_ready_case_rows(session, meeting),
     ]
 
@@ -302,15 +305,17 @@ def _list_ready_case_rows(session: Session, meeting: Meeting) -> list[dict[str, 
 @routes.pages.post(_WAITING)
 @requires(PLAN_MEETINGS)
 def take_up(day: date) -> ViewResponse:
-    """Put a waiting matter ("take:5"), a case that is ready ("case:7") or an election ("elect:chair") on the agenda."""
+    """Take up a waiting matter ("take:5"), a ready case ("case:7"), an election ("elect:chair") or the "records"."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     action, _, number = request.form.get("do", "").partition(":")
     is_election = action == "elect" and number in set(Office)
-    if not is_election and (action not in {"take", "case"} or not number.isdigit()):
+    if not is_election and action != "records" and (action not in {"take", "case"} or not number.isdigit()):
         raise NotFound
     with db.transaction() as session:
         if is_election:
             vacant_offices.take_up_election(session, actor=require_actor(), meeting=meeting, office=Office(number))
+        elif action == "records":
+            take_up_records(session, actor=require_actor(), meeting=meeting)
         elif action == "take":
             waiting.take_up_matter(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
         elif not any(register.matter_called(session, require_actor(), int(number), meeting.id)):

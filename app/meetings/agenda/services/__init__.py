@@ -13,7 +13,6 @@ from app.meetings.agenda.services.agenda import (
     edit_item,
     notify_case_of_agenda_change,
     previous_changed,
-    requeue_matters,
     transition_meeting,
 )
 from app.meetings.agenda.services.annexes import (

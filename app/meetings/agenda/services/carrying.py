@@ -14,7 +14,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemKind, MeetingState, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import build_standing_items
-from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter
+from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, WaitingMatter
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import marks
 from app.meetings.agenda.services.agenda import notify_case_of_agenda_change, requeue_matters
@@ -99,3 +99,9 @@ def take_back_carried(session: Session, meeting: Meeting) -> set[int]:
         session.delete(matter)
     session.flush()
     return lost_item_ids
+
+
+def return_notification(session: Session, matter: WaitingMatter) -> None:
+    """Let what a signed § did not deal with wait again. The audit of decisions asks which item it left."""
+    session.merge(RequeuedMatter(agenda_item_id=matter.agenda_item_id, waiting_matter_id=matter.id))
+    requeue_matters(session, [matter])

@@ -16,7 +16,7 @@ from app.meetings.agenda.domain import UNSENT, ItemDetails, ItemKind, StandingPa
 from app.meetings.agenda.domain.references import CitingText, parse_references
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes, marks, references
+from app.meetings.agenda.services import agenda, annexes, marks, references, reported_item
 from app.meetings.minutes.services import writing
 
 
@@ -78,10 +78,13 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         details=ItemDetails(**details.get("more", {})),
         former_id=details.get("item_id"),
     )
+    lost_records = []  # taken back, or taken up elsewhere
     for matter_id in details.get("matters", ()):
         matter = session.get(WaitingMatter, matter_id)
         if matter is not None and matter.waits:
             matter.agenda_item_id = item.id
+        elif matter is not None and matter.record_id:
+            lost_records.append(matter)
     marks.restore_links(session, item, details.get("links", {"quoted": details.get("matters", ())}))
     papers = details.get("papers", ())
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
@@ -100,6 +103,8 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
     source = CitingText(item.wording, parse_references(details.get("annex_references")))
     files = dict(zip(details.get("annex_ids", ()), (file_id for _, file_id, _ in papers), strict=False))
     references.carry_references(session, item, source, files)
+    for matter in lost_records:
+        reported_item.strike_record(session, actor, item, matter)
 
 
 def _restore_sent_numbers(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:

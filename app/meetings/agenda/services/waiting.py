@@ -33,7 +33,7 @@ from app.meetings.agenda.models import (
 )
 from app.meetings.agenda.queries import ItemRow, earlier
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes, marks, references
+from app.meetings.agenda.services import agenda, annexes, marks, references, reported_item
 from app.meetings.legacy_minutes import queries as legacy_queries
 
 
@@ -306,7 +306,9 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     is_secret = bool(secrecy.list_grounds(session, matter))
     is_notification = matter.reason is WaitingReason.NOTIFICATION
     latest = next(iter(earlier.list_for_matters(session, [matter.id])), None)
-    if is_notification:
+    if matter.record_id:
+        item = reported_item.add_record(session, actor, meeting, matter)
+    elif is_notification:
         item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
     elif matter.is_carried:
         item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item))
@@ -328,7 +330,7 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
             text = earlier_text.edit(item.wording, numbering, numbering)
             references.carry_references(session, item, text, _map_files(papers))
     matter.agenda_item_id = item.id
-    if not (matter.is_carried or (is_notification and is_secret)):
+    if not (matter.is_carried or matter.record_id or (is_notification and is_secret)):
         session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
@@ -395,7 +397,10 @@ def _quote_matter(matter: WaitingMatter) -> str:
 
 
 def strike_notification(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
-    """Take the bullet of a decision out of an item that goes on notifying others."""
+    """Take a decision or a record out of an item that goes on notifying others."""
+    if matter.record_id:
+        reported_item.strike_record(session, actor, item, matter)
+        return
     bullets = {_quote_matter(matter), name_matter(session, matter)}
     blocks = list(item.background.blocks)
     bullet = next((block for block in blocks if block.get("punkt") in bullets), None)
@@ -417,7 +422,9 @@ def _add_to_notification_item(
     item_ids = (
         other.agenda_item_id
         for other in queries.list_matters_on_agenda(session, meeting.id)
-        if other.reason is WaitingReason.NOTIFICATION and (other.correction_id is not None) == is_correction
+        if other.reason is WaitingReason.NOTIFICATION
+        and not other.record_id
+        and (other.correction_id is not None) == is_correction
     )
     item_id = next(item_ids, None)
     if item_id is None:

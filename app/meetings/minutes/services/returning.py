@@ -11,7 +11,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.queries.agenda import list_item_entities
+from app.meetings.agenda.queries.agenda import list_item_entities, list_matters_ever_of_item
 from app.meetings.agenda.queries.earlier import AtTheTable
 from app.meetings.agenda.services import carrying
 from app.meetings.agenda.services.waiting import name_matter
@@ -81,11 +81,11 @@ def queue_untreated(session: Session, facts: MinutesFacts) -> None:
 
 
 def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
-    """Return whether the § only lists delegated decisions that are to be notified."""
+    """Return whether the § only lists decisions or records that are to be notified."""
     lines = [line for line in paragraph.background.splitlines() if line.strip()]
     notified_headings = [
         heading
-        for matter in agenda_queries.list_matters_of_item(session, paragraph.agenda_item_id or 0)
+        for matter in list_matters_ever_of_item(session, paragraph.agenda_item_id or 0)
         if matter.reason is WaitingReason.NOTIFICATION
         for heading in (matter.heading, name_matter(session, matter))
     ]

@@ -28,6 +28,7 @@ from app.kernel.jobs.job_queue import JobQueue, Lease
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.by_link import lock_emails_waiting_for_packet
 from app.meetings.agenda.services import by_link
+from app.meetings.agenda.services.annex_content import as_shared
 from app.meetings.packets import documents as pdf
 from app.meetings.packets import queries
 from app.meetings.packets.documents import binding, joining
@@ -99,7 +100,8 @@ def _convert_to_pdf(paper: Paper) -> bytes:
     if conversion is Conversion.COPY:
         return flatten_pdf(copies.copy_stored_file(content, paper.media_type))
     if conversion is Conversion.TEXT:
-        return pdf.render_text_pages(content)
+        text, _, _ = as_shared(content, paper.name, paper.media_type)
+        return pdf.render_text_pages(text)
     if conversion is Conversion.AS_IT_IS:
         return flatten_pdf(content)
     try:

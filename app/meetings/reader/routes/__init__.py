@@ -12,7 +12,6 @@ from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import READ_REGISTER
-from app.documents.files import services as files
 from app.documents.files.domain import CSV, TXT
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -246,11 +245,10 @@ def note(day: date, item_id: int) -> ViewResponse:
 def paper(day: date, number: int) -> ViewResponse:
     """Serve an annex inline if the browser can show it, else as a download."""
     annex = _get_annex_for_user(_get_readable_meeting(day), number)
-    content = files.read_content(annex)
-    media_type = annex.media_type
+    content, filename, media_type = annex_pages.read_shared(annex)
     if media_type in {TXT, CSV}:  # a table of values is read as text
         media_type = f"{TXT}; charset={_detect_encoding(content)}"
-    response = web.download(content, filename=annex.filename, media_type=media_type)
+    response = web.download(content, filename=filename, media_type=media_type)
     return web.show_inline(response) if annex.media_type in annexes.INLINE_TYPES else response
 
 

@@ -24,6 +24,7 @@ from app.documents.pdf import page_images
 from app.documents.word import find_missing_texts, iter_texts
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
+from app.kernel.text import emails
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.reader import queries
@@ -36,7 +37,7 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 IMAGES = frozenset({files.PNG, files.JPEG})
-INLINE_TYPES = frozenset({files.PDF, files.TXT, files.CSV}) | IMAGES
+INLINE_TYPES = frozenset({files.PDF, files.TXT, files.CSV, *emails.MEDIA_TYPES}) | IMAGES
 """The browser shows these itself, without running anything."""
 
 _DOCUMENT_CACHE_SIZE = 256  # some 10 to 100 kB each

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.inbox import services as inbox
 from app.association.register.services import retitle_files
+from app.association.register.services.followers import records_ended
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -53,6 +54,7 @@ def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Grou
     blank_approvals(session, act, list_release_approvals(session, record_id=record.id))
     for message in forget_request(session, record.id):
         blank_email(session, act, message)
+    records_ended(session, actor, [record.id])
     session.flush()
     return act
 

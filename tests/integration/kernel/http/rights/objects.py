@@ -315,6 +315,7 @@ BY_ENDPOINT = {
     "inbox.index": query("SELECT 1 AS page"),
     "inbox.message": _POST,
     "inbox.original": _POST,
+    "inbox.refetch": _POST,
     "inbox.restore": _POST,
     "letters.again": _MESSAGES,
     "letters.not_needed": _MESSAGES,

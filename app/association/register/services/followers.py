@@ -1,0 +1,31 @@
+"""Hooks for what follows a record from elsewhere, by a column that is declared with ``FOLLOWS_RECORD``."""
+
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Record
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
+
+
+class FormerRecord(NamedTuple):
+    id: int
+    number: str
+    content: str
+
+
+record_changed: Hook[[Session, Actor | None, Record, FormerRecord], None] = Hook()
+"""Called with a record that has been moved or reworded, and with what it was."""
+
+records_ended: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
+"""Called with the ids of records that have been voided or erased."""
+
+report_notes: Hook[[Session, Collection[int]], Mapping[int, str]] = Hook()
+"""Answers with a line for each of these records that is reported to the board."""
+
+
+def map_report_notes(session: Session, record_ids: Collection[int]) -> dict[int, str]:
+    answers = report_notes(session, record_ids) if record_ids else ()
+    return {record_id: note for notes in answers for record_id, note in notes.items()}

@@ -1,0 +1,68 @@
+"""The page where a record is reported to the board, and where that is taken back."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from flask import Blueprint, flash, url_for
+
+from app.association.register.queries import get_record
+from app.kernel.core.errors import NotFound
+from app.kernel.database import db, secrecy
+from app.kernel.http.authz import requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, reported
+from app.meetings.agenda.forms import ReportRecordForm
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.reported import list_coming_meetings, map_meetings, map_notes
+from app.meetings.agenda.services import reporting
+from app.meetings.agenda.services.reported_item import map_obstacles
+
+pages = Blueprint("reported_records", __name__, url_prefix="/diarium/<int:case_id>/handling/<int:serial>/anmal")
+
+
+@pages.route("", methods=GET_POST)
+@requires(PLAN_MEETINGS)
+def report(case_id: int, serial: int) -> ViewResponse:
+    """Report a record to the board, or show where it stands."""
+    session = db.session()
+    record = get_record(session, case_id=case_id, serial=serial)
+    if record.erased_at:
+        raise NotFound
+    form = ReportRecordForm.among(list_coming_meetings(session))
+    if form.run_on_submit(reporting.report_record, record=record):
+        return flash_and_redirect(f"Handling {record.number} anmäls till styrelsen.", "registry.case", case_id=case_id)
+    meeting = map_meetings(session, [record.id]).get(record.id)
+    return form.render(
+        "meetings/agenda/report_record.html",
+        record=record,
+        note=map_notes(session, [record.id]).get(record.id),
+        meeting=meeting,
+        is_summoned=meeting and meeting.state not in UNSENT,
+        is_opened=meeting and meeting.state not in AGENDA_OPEN,
+        obstacles=map_obstacles(session, record),
+        provision=secrecy.find_provision(session, record),
+    )
+
+
+@pages.post("/aterkalla")
+@requires(PLAN_MEETINGS)
+def take_back(case_id: int, serial: int) -> ViewResponse:
+    """Take back the report of a record."""
+    record = get_record(db.session(), case_id=case_id, serial=serial)
+    form = Form()
+    if form.run_on_submit(reporting.take_back_report, record=record):
+        flash("Anmälan är återkallad.", "success")
+    form.flash_errors()
+    return redirect_to("registry.case", case_id=case_id)
+
+
+def list_record_rows(matters: Iterable[WaitingMatter]) -> list[dict[str, Any]]:
+    """Return one row for all the records among the waiting matters, or none."""
+    records = [matter.record for matter in matters if matter.record]
+    links = [
+        (record.content, url_for("reported_records.report", case_id=record.case_id, serial=record.serial))
+        for record in records
+    ]
+    return [{"act": "records", "heading": reported.HEADING, "notes": ["Att anmäla"], "links": links}] if links else []

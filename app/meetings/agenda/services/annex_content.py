@@ -1,0 +1,18 @@
+"""What the readers of an annex get."""
+
+from app.documents.files.domain import TXT
+from app.kernel.text import emails
+
+
+def as_shared(content: bytes, filename: str, media_type: str) -> tuple[bytes, str, str]:
+    """Return the content, name and type. A saved e-mail is shared as its text.
+
+    The original needs a mail program, and holds attachments that may be secret, withdrawn or unsafe.
+    """
+    if media_type not in emails.MEDIA_TYPES:
+        return content, filename, media_type
+    try:
+        text = emails.read_message(content).full_text
+    except emails.UnreadableMessage as refusal:
+        text = f"{emails.read_headers(content).full_text}\n{refusal}"
+    return text.encode("utf-8-sig", "replace"), f"{filename.rpartition('.')[0]}.txt", TXT

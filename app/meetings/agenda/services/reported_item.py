@@ -1,0 +1,151 @@
+"""The one item of an agenda that gathers the reported records."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from app.association.register.services.followers import FormerRecord
+from app.documents.files import services as files
+from app.documents.files.domain import OCTET_STREAM, choose_annex_title
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db, secrecy
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ItemKind, is_agenda_shared, reported
+from app.meetings.agenda.models import AgendaItem, Meeting, QuotedMatter, WaitingMatter
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.queries.reported import is_withdrawn_annex, list_own_annexes
+from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
+from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.withdrawing import set_withdrawn
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
+
+
+def map_obstacles(session: Session, record: Record) -> dict[FileVersion, str]:
+    """Map each of the record's files to why it cannot be an annex, or to ""."""
+    held = (link.file_version for link in record.files)
+    return {file: _find_obstacle(session, file) for file in held if not file.is_erased}
+
+
+def _find_obstacle(session: Session, file: FileVersion) -> str:
+    try:
+        files.refuse_macros(file.sha256, file.filename, file.media_type)
+    except DomainError:
+        return "filen innehåller makron"
+    if file.media_type == OCTET_STREAM:
+        return "filen kan inte visas i Klubba"
+    return "filen har återkallats från ett sammanträde" if is_withdrawn_annex(session, file.id) else ""
+
+
+def add_record(session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter) -> AgendaItem:
+    """Add a record's files to the item, or a bullet if it has none that the board can read."""
+    record = db.require(matter.record)
+    queries.lock_meeting(session, meeting.id)
+    item = _find_or_add_item(session, actor, meeting)
+    matter.heading = reported.name_record(record.number)
+    readable = [file for file, obstacle in map_obstacles(session, record).items() if not obstacle]
+    for file in readable:
+        words = record.content if file is readable[0] else choose_annex_title("", file.filename)
+        paper = (reported.format_title(words, record.number), file.id, _choose_mark(session, record, file))
+        annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[paper])
+    for file_id in list_withdrawn_file_ids(session, meeting.id) & {file.id for file in readable}:
+        set_withdrawn(session, actor, meeting=meeting, file_id=file_id, withdrawn=False)  # it had been taken back
+    if not readable:
+        _add_bullet(session, actor, item, matter)
+    return item
+
+
+def _choose_mark(session: Session, record: Record, file: FileVersion) -> str:
+    """Return the annex's own provision (rule O3). The marks of the record and its case reach it without one."""
+    linked = {(row.__tablename__, row.id) for row in (record, record.case)}
+    grounds = secrecy.list_grounds(session, file)
+    return next((ground.provision for ground in grounds if (ground.table, ground.row_id) not in linked), "")
+
+
+def _find_or_add_item(session: Session, actor: Actor | None, meeting: Meeting) -> AgendaItem:
+    for matter in queries.list_matters_on_agenda(session, meeting.id):
+        if matter.record_id:
+            return session.get_one(AgendaItem, matter.agenda_item_id)
+    items = item_queries.list_item_entities(session, meeting.id)
+    prepared = next((item for item in items if item.heading.casefold() == reported.HEADING.casefold()), None)
+    if prepared and _is_empty(session, prepared):
+        return prepared
+    heading = reported.OTHER_HEADING if prepared else reported.HEADING
+    return agenda.add_item(
+        session, actor=actor, meeting=meeting, heading=heading, kind=ItemKind.NOTIFICATION, clauses=reported.CLAUSES
+    )
+
+
+def _is_empty(session: Session, item: AgendaItem) -> bool:
+    has_content = item.background or item.case_id or item_queries.list_item_annexes(session, item)
+    return not (has_content or queries.list_matters_of_item(session, item.id))
+
+
+def remove_if_empty(session: Session, actor: Actor | None, item: AgendaItem) -> None:
+    """Remove the item, unless it is the office's own or has more to say."""
+    if item.free_texts == reported.CLAUSES and _is_empty(session, item):
+        agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
+
+
+def strike_record(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
+    """Take a record out of the item, and withdraw those of its files that a summons has shared."""
+    meeting = item.meeting
+    shared_ids = {annex.row.file_version_id for annex in list_shared_annexes(session, meeting)}
+    shared_ids -= {
+        row.file_version_id for row in item_queries.list_annexes(session, meeting.id) if row.item_id != item.id
+    }
+    for annex in list_own_annexes(session, item, matter):
+        if annex.file_version_id in shared_ids:
+            set_withdrawn(session, actor, meeting=meeting, file_id=annex.file_version_id, withdrawn=True)
+        annexes.remove_annex(session, actor=actor, meeting=meeting, number=annex.number)
+    _strike_bullet(session, actor, item, matter)
+
+
+def reword_record(
+    session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter, former: FormerRecord
+) -> None:
+    """Give the item the record's new number and words. Titles that the office has typed stay."""
+    record = db.require(matter.record)
+    for annex in list_own_annexes(session, item, matter):
+        if annex.title.startswith(f"{former.content} ("):
+            annex.title = reported.format_title(record.content, record.number)
+        else:
+            annex.title = annex.title.replace(f"({former.number})", f"({record.number})")
+    had_bullet = _strike_bullet(session, actor, item, matter)
+    matter.heading = reported.name_record(record.number)
+    if had_bullet:
+        _add_bullet(session, actor, item, matter)
+
+
+def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
+    record = db.require(matter.record)
+    is_secret = bool(secrecy.list_grounds(session, record))
+    bullet = reported.format_bullet(record.number, record.content, is_secret=is_secret)
+    _write_background(session, actor, item, item.background.append({"punkt": bullet}))
+    if not is_secret:
+        session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
+
+
+def _strike_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> bool:
+    """Return False if there is none, or the office has rewritten it."""
+    blocks = item.background.blocks
+    others = [block for block in blocks if not reported.is_bullet_of(block.get("punkt"), matter.heading)]
+    if len(others) == len(blocks):
+        return False
+    _write_background(session, actor, item, RichText.from_blocks(others))
+    if not is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):  # else a summons may quote it
+        session.execute(delete(QuotedMatter).filter_by(waiting_matter_id=matter.id, agenda_item_id=item.id))
+    return True
+
+
+def _write_background(session: Session, actor: Actor | None, item: AgendaItem, background: RichText) -> None:
+    agenda.edit_item(
+        session, actor=actor, meeting=item.meeting, item_id=item.id, version=item.version_id, background=background
+    )

@@ -1,0 +1,103 @@
+"""Reporting a record to the board, taking that back, and following what becomes of the record."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_board
+from app.association.register.services.followers import FormerRecord
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, ItemKind, WaitingReason, reported
+from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
+from app.meetings.agenda.queries.reported import lock_reports
+from app.meetings.agenda.services import reported_item, waiting
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+_record_audit = audit_log.Recorder("reported")
+
+
+def report_record(session: Session, *, actor: Actor | None, record: Record, meeting_id: int | None) -> None:
+    """Put a record on a meeting's agenda, or among what waits for one. One that is on an agenda stays there."""
+    session.refresh(record, with_for_update={"of": type(record)})
+    if record.erased_at or record.struck_at:
+        raise DomainError("reported.record_gone")
+    is_reported = any(matter.dropped_at is None for matter in lock_reports(session, [record.id]))
+    matter = waiting.enqueue_matter(
+        session,
+        actor=actor,
+        body_id=get_board(session).id,
+        reason=WaitingReason.NOTIFICATION,
+        kind=ItemKind.NOTIFICATION,
+        heading=reported.name_record(record.number),
+        origin=Origin(record_id=record.id),
+    )
+    if not is_reported:
+        matter.dropped_at = None
+        _record_audit(session, actor, record.case, "added", f"anmälde handlingen {record.number} till styrelsen")
+    if meeting_id and matter.waits:
+        waiting.take_up_matter(
+            session, actor=actor, meeting=queries.get_meeting(session, meeting_id), waiting_id=matter.id
+        )
+
+
+def take_up_records(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+    """Put all records that wait on a meeting's agenda."""
+    for matter in queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day):
+        if matter.record_id:
+            waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=matter.id)
+
+
+def take_back_report(session: Session, *, actor: Actor | None, record: Record) -> None:
+    """Take a record off the agenda and out of the queue, until its meeting opens. Twice changes nothing."""
+    for matter in lock_reports(session, [record.id]):
+        item = _lock_item(session, matter)
+        if item and item.meeting.state not in AGENDA_OPEN:
+            raise DomainError("reported.meeting_opened")
+        if matter.dropped_at is None:
+            _drop(session, actor, matter, item)
+            _record_audit(
+                session, actor, record.case, "taken_back", f"återkallade anmälan av handlingen {record.number}"
+            )
+
+
+def on_records_ended(session: Session, actor: Actor | None, record_ids: Collection[int]) -> None:
+    for matter in lock_reports(session, record_ids):
+        _drop(session, actor, matter, _lock_item(session, matter))
+
+
+def on_record_changed(session: Session, actor: Actor | None, record: Record, former: FormerRecord) -> None:
+    """A new number alone is not worth a revised summons: the old one leads to it."""
+    reworded_in = UNSENT if record.content == former.content else AGENDA_OPEN
+    for matter in lock_reports(session, [former.id]):
+        matter.record = record
+        session.flush()
+        item = _lock_item(session, matter)
+        if item and item.meeting.state in reworded_in:
+            reported_item.reword_record(session, actor, item, matter, former)
+
+
+def _lock_item(session: Session, matter: WaitingMatter) -> AgendaItem | None:
+    if matter.agenda_item_id is None:
+        return None
+    item = session.get_one(AgendaItem, matter.agenda_item_id)
+    queries.lock_meeting(session, item.meeting_id)
+    return item
+
+
+def _drop(session: Session, actor: Actor | None, matter: WaitingMatter, item: AgendaItem | None) -> None:
+    """An opened meeting keeps its item as it is."""
+    matter.dropped_at = matter.dropped_at or clock.now()
+    if item and item.meeting.state in AGENDA_OPEN:
+        matter.agenda_item_id = None
+        reported_item.strike_record(session, actor, item, matter)
+        reported_item.remove_if_empty(session, actor, item)
