@@ -234,7 +234,7 @@ PAGE_SECTIONS = {
     "registry.link_case": "diarium#flytta-en-handling-eller-hänvisa-till-ett-ärende",
     "registry.mark_case": "allmanna-handlingar#sekretessmarkera",
     "registry.mark_record": "allmanna-handlingar#sekretessmarkera",
-    "reported_records.report": "diarium#anmäl-en-handling-till-styrelsen",
+    "reported_records": "diarium#anmäl-en-handling-till-styrelsen",
     "registry.move_record": "diarium#flytta-en-handling-eller-hänvisa-till-ett-ärende",
     "registry.new_case": "diarium#skapa-ett-ärende",
     "registry.new_record": "diarium#diarieför-en-handling",
