@@ -1,6 +1,6 @@
 """Report records to the board.
 
-Revision: 137, after 136
+Revision: 138, after 137
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "137"
-down_revision = "136"
+revision = "138"
+down_revision = "137"
 branch_labels = None
 depends_on = None
 
