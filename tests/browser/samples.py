@@ -211,6 +211,11 @@ def _sample_applications(session: Session) -> Iterator[Values]:
             yield {"application_id": application.id}
 
 
+def _sample_followed_reports(session):
+    followed = select(Initiative.id).where(Initiative.following_body_id.is_not(None))
+    return [{"initiative_id": initiative_id, "number": 1} for initiative_id in session.scalars(followed)]
+
+
 def _sample_opinions(session: Session) -> Iterator[Values]:
     """Return the three latest opinions in each group."""
     rows = select(Opinion.id, Preparation.application_id).join(Preparation, Preparation.id == Opinion.preparation_id)
@@ -376,6 +381,9 @@ BY_ENDPOINT: dict[str, Maker] = {
         lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1}],
     ),
     "by_link.annex_image": lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1, "page": 1}],
+    "applications.group_file": lambda _session: [],  # a download
+    "following.report": _sample_followed_reports,
+    "group_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
     "opinion_link.attachment": lambda _session: [{"token": _TOKEN, "file_id": 1}],
     "handbook.chapter": lambda _session: [{"name": "protokoll"}],
     "handbook.picture": lambda _session: [{"name": "protokoll"}],

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.demo import frozen_on
 from app.funding.figures.domain.goals import meets_target
+from app.funding.preparation.queries import list_groups
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries.sheets import build_sheet
@@ -58,6 +59,7 @@ def play_reports(session: Session, owner: Actor, office: Actor, today: date) -> 
     due = sorted((entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True)
     for index, (initiative, periods) in enumerate(due):
         author = owner if owner.person_id in queries.load_writer_access(session, initiative).owner_side else office
+        initiative.following_body = list_groups(session)[0]
         for period in periods:
             sheet = build_sheet(session, queries.get_schedule(session, initiative), period.number)
             report_args: dict[str, Any] = {"initiative": initiative, "number": period.number}

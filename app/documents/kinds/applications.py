@@ -251,8 +251,11 @@ GRUPPRAPPORT = DocumentKind(
                 "utan_stallning": optional("En mening när gruppen inte har tagit ställning."),
             },
         ),
-        "ovrigt": prose("Övriga punkter."),
+        "ovrigt_rubrik": optional("”Övriga punkter” efter ansökningar, annars ”Punkter”."),
+        "ovrigt": prose("Mötets punkter med anteckningar."),
     },
+    restating=("ovrigt_rubrik",),
+    complete=lambda context: {"ovrigt_rubrik": "Övriga punkter" if context.get("arenden") else "Punkter", **context},
     required=(
         "forbund.namn",
         "dokumenttyp",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import date, datetime
+from datetime import date, datetime, time
 from typing import Any
 
 from sqlalchemy import (
@@ -19,6 +19,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
@@ -35,6 +36,7 @@ from app.kernel.database.append_only import REDACTED, append_only, freeze_once_s
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
+from app.kernel.text.swedish import format_day
 
 
 def unique_per_application(name: str, where: str) -> Index:
@@ -461,7 +463,7 @@ class CompletionPoint(Base):
 
 
 class GroupMeeting(Base):
-    """A preparatory group's meeting on a day, with its notes and report."""
+    """A preparatory group's meeting, with its notes and report. One that the board holds is a medlemssamråd."""
 
     __tablename__ = "group_meeting"
     __table_args__ = (UniqueConstraint("body_id", "held_on"),)
@@ -481,11 +483,45 @@ class GroupMeeting(Base):
     other_points_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     version_id: Mapped[int] = mapped_column()
+    starts_at: Mapped[time | None]
+    ends_at: Mapped[time | None]
+    digital_link: Mapped[str] = mapped_column(
+        default="", server_default="", info=holds.typed("Länk till en grupps möte")
+    )
+    is_cancelled: Mapped[bool] = mapped_column(default=False, server_default=false())
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
+    calendar_uid: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    calendar_sequence: Mapped[int] = mapped_column(default=0, server_default="0")  # 0 until it is summoned
+    calendar_organiser: Mapped[str] = mapped_column(
+        default="", server_default="", info=holds.kept("Avsändare av en grupps kalenderinbjudan", holds.Stays.RECIPIENT)
+    )
 
     body: Mapped[Body] = relationship()
+    case: Mapped[Case | None] = relationship()
     file_version: Mapped[FileVersion | None] = relationship()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def is_consultation(self) -> bool:
+        return self.body.kind is BodyKind.BOARD
+
+    @property
+    def name(self) -> str:
+        return "Medlemssamråd" if self.is_consultation else self.body.name
+
+    @property
+    def case_number(self) -> str:
+        return self.case.number if self.case else ""
+
+    @property
+    def hours(self) -> str:
+        return f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}" if self.starts_at else ""
+
+    @property
+    def when(self) -> str:
+        day = format_day(self.held_on, "EEEE 'den' d MMMM y")
+        return f"{day} {self.hours}".strip()
 
 
 class PositionYear(Base):

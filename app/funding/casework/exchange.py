@@ -51,6 +51,13 @@ _BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
 _SHARES_VERSION = 4
 _CRITERIA_VERSION = 5
+_SUMMONS_COLUMNS = dict.fromkeys(
+    (
+        *("starts_at", "ends_at", "digital_link", "is_cancelled", "case_id"),
+        *("calendar_uid", "calendar_sequence", "calendar_organiser"),
+    ),
+    exchange.Omitted("belongs to the group's summons, which stays in this installation"),
+)
 _FILE_VERSION_BY_FORM = {1: 1, 2: 1, 3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
@@ -261,7 +268,7 @@ APPLICATION = exchange.Format(
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
         models.GroupMeeting: exchange.InlineReference(
-            exchange.FilePart(model=models.GroupMeeting), same=("body_id", "held_on")
+            exchange.FilePart(model=models.GroupMeeting, omitted=_SUMMONS_COLUMNS), same=("body_id", "held_on")
         ),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,

@@ -42,7 +42,7 @@ def init_app(app: Flask) -> None:
         "applications.index",
         order=30,
         permission=policies.SEE_APPLICATIONS,
-        covers=("applications.",),
+        covers=("applications.", "following."),
     )
     menu.add_item(app, "Ekonomi", "Statistik", "applications.statistics", order=41, permission=policies.FOLLOW_MONEY)
     menu.add_item(

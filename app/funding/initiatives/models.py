@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
@@ -59,6 +60,7 @@ class Initiative(Base):
     # What the budget and the books point at for an own project.
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), unique=True)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
+    following_body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))  # it reads the approved reports
     agreement_id: Mapped[int | None]
     agreement_signed_on: Mapped[date | None]
     name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en insats")))
@@ -90,6 +92,7 @@ class Initiative(Base):
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application | None] = relationship()
+    following_body: Mapped[Body | None] = relationship()
     case: Mapped[Case | None] = relationship()
     extensions: Mapped[list[InitiativeExtension]] = relationship(
         order_by="InitiativeExtension.agreement_signed_on, InitiativeExtension.id"

@@ -455,3 +455,11 @@ def load_initiative_facts(session: Session, initiative: Initiative) -> Initiativ
         being_changed=bool(changes),
         being_cancelled=any(change.topic is Topic.CANCEL for change in changes),
     )
+
+
+def set_following_group(session: Session, *, actor: Actor, initiative: Initiative, body_id: int) -> None:
+    """Let a group read the initiative's approved reports; with 0, no group."""
+    group = initiative.following_body = organisation.get_body(session, body_id) if body_id else None
+    _record_audit(
+        session, actor, initiative, "followed", f"angav att {group.name if group else 'ingen grupp'} följer insatsen"
+    )

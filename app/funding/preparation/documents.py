@@ -67,23 +67,62 @@ def build_group_report_context(
     applications = sorted({preparation.application for preparation in rounds}, key=lambda application: application.id)
     numbers = [application.case_number for application in applications if application.case_number]
     case_numbers = f"{numbers[0]} m.fl." if len(numbers) > _MAX_HEADER_NUMBERS else ", ".join(numbers)
-    group, day = meeting.body.name, meeting.held_on
+    group, day = meeting.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
     answers = queries.map_submitted_answers(session, [application.id for application in applications])
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
-        "motesdag": format_day(meeting.held_on, "EEEE 'den' d MMMM y"),
-        "plats": meeting.place,
-        "narvarande": [_parse_attendee(line) for line in meeting.present.splitlines() if line.strip()],
-        "franvarande": [_parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()],
+        **_describe_meeting(meeting),
         "sammanstallning": _build_report_sums(session, rounds),
         "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
         "arenden": [
             _build_report_item(number, round_, answers[round_.application_id], meeting.present)
             for number, round_ in enumerate(rounds, start=1)
         ],
-        "ovrigt": parse_prose(meeting.other_points, pasted=True),
+        "ovrigt": _build_points(session, meeting, first=len(rounds) + 1),
     }
+
+
+def build_notes_context(session: Session, meeting: GroupMeeting) -> Context:
+    """Build the notes that everybody who is summoned may read: the report without the applications (rule PREP)."""
+    heading = f"Anteckningar från {meeting.name} den {format_day(meeting.held_on)}"
+    return {
+        **build_header(
+            session, "Minnesanteckningar", heading, meeting.case_number, issuer=meeting.name, day=meeting.held_on
+        ),
+        **_describe_meeting(meeting),
+        "sammanstallning": [],
+        "medel_kvar": "",
+        "arenden": [],
+        "ovrigt": _build_points(session, meeting, case_numbers=queries.list_case_numbers(session, meeting.id)),
+    }
+
+
+def _describe_meeting(meeting: GroupMeeting) -> Context:
+    return {
+        "motesdag": meeting.when,
+        "plats": meeting.place,
+        "narvarande": [_parse_attendee(line) for line in meeting.present.splitlines() if line.strip()],
+        "franvarande": [_parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()],
+    }
+
+
+def _build_points(
+    session: Session, meeting: GroupMeeting, *, first: int = 1, case_numbers: Sequence[str] = ()
+) -> list[Any]:
+    """Build the points as running text, which an office's own template prints too."""
+    points: list[tuple[str, str]] = [(point.heading, point.note) for point in queries.list_points(session, meeting.id)]
+    points += [
+        (f"Ansökan, dnr {number}", "Beredningen redovisas i rapporten till styrelsen.") for number in case_numbers
+    ]
+    if not points:
+        return parse_prose(meeting.other_points, pasted=True)
+    if meeting.other_points:
+        points.append(("Övrigt", meeting.other_points))
+    blocks: list[Any] = []
+    for number, (heading, note) in enumerate(points, start=first):
+        blocks += [{"mellanrubrik": f"{number}. {heading}"}, *parse_prose(note, pasted=True)]
+    return blocks
 
 
 def is_report_current(meeting: GroupMeeting, context: Context) -> bool:
@@ -411,12 +450,12 @@ def _format_optional_kronor(ore: int | None) -> str:
 
 
 def build_report_title(meeting: GroupMeeting) -> str:
-    return f"Rapport från {meeting.body.name} {meeting.held_on.isoformat()}"
+    return f"Rapport från {meeting.name} {meeting.held_on.isoformat()}"
 
 
-def build_report_filename(meeting: GroupMeeting) -> str:
+def build_report_filename(meeting: GroupMeeting, kind: str = "Rapport") -> str:
     """Return the file's name: "Rapport LSG 2017-02-10.docx"."""
-    return f"Rapport {_clean_name(meeting.body.name)} {meeting.held_on.isoformat()}.docx"
+    return f"{kind} {_clean_name(meeting.name)} {meeting.held_on.isoformat()}.docx"
 
 
 def build_brief_filename(application: Application) -> str:

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, time
 from enum import StrEnum
 from typing import Any
 
@@ -12,6 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.agenda.domain import validate_digital_link
 
 
 class OpinionEvent(StrEnum):
@@ -118,6 +119,20 @@ SENTENCES = {
     "group.changed_by_others": (
         "Någon annan har ändrat ett ställningstagande sedan du öppnade sidan. Läs igenom förslagen och försök igen."
     ),
+    "group.cancelled": "Mötet den {day} är inställt. Öppna det och välj Håll mötet ändå, eller välj en annan dag.",
+    "group.was_held": "Mötet har rapport, skickade anteckningar eller ställningstaganden och kan inte ställas in.",
+    "group.has_been": "Mötet har redan varit. Flytta det om datumet är fel.",
+    "group.hours_missing": "Fyll i både när mötet börjar och när det slutar. Kalenderinbjudan behöver tiderna.",
+    "group.ends_before_start": "Mötet måste sluta senare än det börjar.",
+    "group.point_has_note": "Punkten har en anteckning. Ta först bort den på mötets sida.",
+    "group.point_gone": "En punkt har tagits bort sedan du öppnade sidan. Spara igen för att spara resten.",
+    "group.no_recipients": "Ingen kan få kallelsen med e-post. Fyll i e-postadresser, eller bjud in en gäst.",
+    "group.already_sent": "Alla mottagare har redan fått den här versionen. Inget nytt skickades.",
+    "group.summons_changed": (
+        "Dina ändringar är sparade, men kallelsen eller mottagarna hade ändrats sedan du öppnade sidan. "
+        "Läs igenom kallelsen innan du skickar den."
+    ),
+    "group.notes_too_early": "Anteckningarna kan skickas från mötesdagen, när närvaron är ifylld på mötets sida.",
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
     "group.in_future": "Mötet är den {day} och har inte varit ännu. Skapa rapporten efter mötet.",
@@ -189,6 +204,43 @@ def choose_application_mark(state: ApplicationState) -> str:
         return "coming"
     has_reached_board = state in {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
     return "done" if has_reached_board else "skipped"
+
+
+class SendingKind(StrEnum):
+    SUMMONS = "summons"
+    CANCELLATION = "cancellation"
+    NOTES = "notes"
+
+
+@dataclass(frozen=True, slots=True)
+class Occasion:
+    """When in the day, and where, a group meets."""
+
+    starts_at: time | None = None
+    ends_at: time | None = None
+    place: str = ""
+    digital_link: str = ""
+
+    def validate(self) -> None:
+        validate_digital_link(self.digital_link)
+        if (self.starts_at is None) != (self.ends_at is None):
+            raise DomainError("group.hours_missing", field="ends_at" if self.starts_at else "starts_at")
+        if self.starts_at and self.ends_at and self.ends_at <= self.starts_at:
+            raise DomainError("group.ends_before_start", field="ends_at")
+
+
+def choose_meeting_tag(
+    *, is_cancelled: bool, has_report: bool, has_notes: bool, is_coming: bool, is_summoned: bool, matters: int
+) -> tuple[str, str]:
+    if is_cancelled:
+        return "skipped", "Inställt"
+    if has_report:
+        return "done", "Rapport gjord"
+    if is_coming:
+        return "coming", "Kallat" if is_summoned else "Kommande"
+    if matters:
+        return "missing", "Rapport saknas"
+    return ("done", "Anteckningar klara") if has_notes else ("missing", "Anteckningar saknas")
 
 
 def describe_notified(count: int) -> str:

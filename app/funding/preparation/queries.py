@@ -13,7 +13,7 @@ from app.association.accounts.models import Person, User
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
-from app.association.register.models import Record, RecordFile
+from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
@@ -29,7 +29,16 @@ from app.funding.applications.models import (
     Submission,
 )
 from app.funding.applications.queries import TOPIC
-from app.funding.preparation.models import OpinionLink, ReportMatter
+from app.funding.preparation.domain import SendingKind
+from app.funding.preparation.models import (
+    GroupGuest,
+    GroupPoint,
+    GroupRecipient,
+    GroupSending,
+    OpinionLink,
+    PointFile,
+    ReportMatter,
+)
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -358,7 +367,9 @@ def lock_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
 
 def list_meetings_since(session: Session, body_ids: Collection[int], day: date) -> Sequence[GroupMeeting]:
     """List some groups' meetings on or after a day, the earliest first."""
-    statement = _select_meetings().where(GroupMeeting.body_id.in_(body_ids), GroupMeeting.held_on >= day)
+    statement = _select_meetings().where(
+        GroupMeeting.body_id.in_(body_ids), GroupMeeting.held_on >= day, ~GroupMeeting.is_cancelled
+    )
     return session.scalars(statement.order_by(GroupMeeting.held_on, GroupMeeting.id)).all()
 
 
@@ -513,3 +524,58 @@ def select_open_opinions_by_person(after: date) -> Select[*tuple[Any, ...]]:
         .where(_IS_OPEN_ROUND, Opinion.state == OpinionState.OPEN, Opinion.replaced_at.is_(None))
         .where(was_seated, ~has_colleague.correlate_except(other))
     )
+
+
+def list_points(session: Session, meeting_id: int) -> list[GroupPoint]:
+    with_files = joinedload(GroupPoint.files).joinedload(PointFile.file_version)
+    statement = select(GroupPoint).filter_by(meeting_id=meeting_id).order_by(GroupPoint.position)
+    return list(session.scalars(statement.options(with_files)).unique())
+
+
+def list_point_files(session: Session, meeting_id: int) -> list[PointFile]:
+    return [
+        file for point in list_points(session, meeting_id) for file in point.files if not file.file_version.is_erased
+    ]
+
+
+def select_point_file_ids() -> Select[int]:
+    return select(PointFile.file_version_id)
+
+
+def list_case_numbers(session: Session, meeting_id: int) -> Sequence[str]:
+    """List the case numbers of a meeting's applications."""
+    statement = select(Case.number).select_from(Preparation).join(Preparation.application).join(Application.case)
+    return session.scalars(statement.where(Preparation.meeting_id == meeting_id).order_by(Preparation.id)).all()
+
+
+def list_guests(session: Session, meeting_id: int) -> Sequence[GroupGuest]:
+    return session.scalars(select(GroupGuest).filter_by(meeting_id=meeting_id).order_by(GroupGuest.id)).all()
+
+
+def find_sending(session: Session, meeting_id: int, *kinds: SendingKind) -> GroupSending | None:
+    """Return a meeting's latest sending of any of these kinds."""
+    statement = select(GroupSending).where(GroupSending.meeting_id == meeting_id, GroupSending.kind.in_(kinds))
+    return session.scalar(statement.order_by(GroupSending.id.desc()).limit(1))
+
+
+def find_summons(session: Session, meeting_id: int) -> GroupSending | None:
+    """Return the summons that people hold; none after a cancellation."""
+    latest = find_sending(session, meeting_id, SendingKind.SUMMONS, SendingKind.CANCELLATION)
+    return latest if latest and latest.kind is SendingKind.SUMMONS else None
+
+
+def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:
+    return session.scalar(select(GroupRecipient).filter_by(token_hash=token_hash))
+
+
+def list_meeting_ids_with_notes(session: Session) -> set[int]:
+    return set(session.scalars(select(GroupSending.meeting_id).filter_by(kind=SendingKind.NOTES)))
+
+
+def list_summoned_meetings(session: Session, since: date) -> Sequence[GroupMeeting]:
+    return db.execute(session, _select_summoned(since=since)).scalars().all()
+
+
+@db.prepared
+def _select_summoned(*, since: date) -> db.Statement:
+    return _select_meetings().where(GroupMeeting.calendar_sequence > 0, GroupMeeting.held_on >= since)

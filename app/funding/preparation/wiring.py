@@ -9,9 +9,19 @@ from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, queries
 from app.funding.preparation.queries import select_attached_file_ids
-from app.funding.preparation.routes import agenda, assigning, by_link, group_meetings, opinions, recording, rounds
+from app.funding.preparation.routes import (
+    agenda,
+    assigning,
+    by_link,
+    group_meetings,
+    meeting_link,
+    opinions,
+    recording,
+    rounds,
+    summoning,
+)
 from app.funding.preparation.services import agenda as agenda_services
-from app.funding.preparation.services import leavers
+from app.funding.preparation.services import invitations, leavers, recipients
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
 from app.funding.preparation.services.handover import attach_report
@@ -20,6 +30,7 @@ from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
 from app.meetings.agenda.services import annex_offers, matter_taken_up, outdated_annexes, summons_leaving
+from app.meetings.calendar.services import feed_events
 
 
 def init_app(app: Flask) -> None:
@@ -41,3 +52,7 @@ def init_app(app: Flask) -> None:
     outdated_annexes.subscribe(list_outdated_briefs)
     summons_leaving.subscribe(renew_briefs)
     outgoing_files.subscribe(select_attached_file_ids)
+    outgoing_files.subscribe(queries.select_point_file_ids)
+    app.register_blueprint(meeting_link.pages)
+    link_kinds.subscribe(recipients.list_link_kinds)
+    feed_events.subscribe(invitations.list_feed_events)

@@ -89,6 +89,12 @@ def build_report_context(
     }
 
 
+def omit_participant_counts(context: Context) -> Context:
+    """Return a report without the parts that count participants, since they show small groups (rule SMALL)."""
+    goals = [{name: goal[name] for name in ("mal", "varde", "bedomning")} for goal in context["mal"]]
+    return {**context, "deltagare": [], "att_notera": [], "rattelse": "", "mal": goals}
+
+
 def _build_gender_row(label: str, row: Sequence[int]) -> Context:
     values = map(format_count, (*row, sum(row)))
     return {"rad": label, **dict(zip(("kvinnor", "man", "annat", "alla"), values, strict=True))}

@@ -138,3 +138,7 @@ def build_report_form(sheet: Sheet, version: int, report_id: int | None) -> Repo
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
     return form
+
+
+class FollowingForm(Form):
+    body_id = SelectField("Grupp", coerce=int)

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.reminders.services import awaited
 from app.funding.initiatives.services import initiative_panels
 from app.funding.reports import domain, notifications, routes
-from app.funding.reports.routes import panels, results
+from app.funding.reports.routes import following, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -17,6 +17,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
+    app.register_blueprint(following.pages)
     awaited.subscribe(notifications.list_awaited)
     annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)

@@ -29,6 +29,7 @@ def build_feed(
     charter: Charter | None,
     private: bool,
     adjournments: Sequence[Adjournment] = (),
+    others: Iterable[Event] = (),
 ) -> bytes:
     """Return a calendar to subscribe to (RFC 5545, METHOD:PUBLISH).
 
@@ -46,6 +47,8 @@ def build_feed(
         if charter is not None and meeting.state is not MeetingState.CANCELLED:
             for event in _build_deadline_events(meeting, charter):
                 calendar.add_component(event)
+    for event in others:
+        calendar.add_component(event)
     return bytes(calendar.to_ical())
 
 

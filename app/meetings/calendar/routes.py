@@ -7,6 +7,7 @@ from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, Response, render_template, request, url_for
+from icalendar import Event
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
@@ -327,7 +328,10 @@ def own_feed(token: str) -> Response:
     owner = _load_feed_owner(session, token)
     meetings = queries.list_feed_meetings(session, owner, clock.today() - _FEED_HISTORY)
     charter = organisation.get_charter(session) if is_office(owner, None) else None
-    return _make_calendar_response(meetings, charter, private=True)
+    others = [
+        event for events in services.feed_events(session, owner, clock.today() - _FEED_HISTORY) for event in events
+    ]
+    return _make_calendar_response(meetings, charter, private=True, others=others)
 
 
 def _load_feed_owner(session: Session, token: str) -> Actor:
@@ -336,11 +340,15 @@ def _load_feed_owner(session: Session, token: str) -> Actor:
     return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 
-def _make_calendar_response(meetings: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
+def _make_calendar_response(
+    meetings: Iterable[Meeting], charter: Charter | None, *, private: bool, others: Iterable[Event] = ()
+) -> Response:
     name = organisation.get_association(db.session()).name
     meetings = list(meetings)
     adjournments = list_day_adjournments(db.session(), [meeting.id for meeting in meetings if meeting.ends_on])
-    content = notifications.build_feed(meetings, adjournments=adjournments, name=name, charter=charter, private=private)
+    content = notifications.build_feed(
+        meetings, adjournments=adjournments, name=name, charter=charter, private=private, others=others
+    )
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"
     return response

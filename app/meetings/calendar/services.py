@@ -4,6 +4,7 @@ import secrets
 from dataclasses import asdict, dataclass, replace
 from datetime import date, time
 
+from icalendar import Event
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
@@ -17,6 +18,7 @@ from app.documents.word import Rendered, marks
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -238,6 +240,9 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
 
 
 _FEED_TOKEN_BYTES = 24
+
+feed_events: Hook[[Session, Actor, date], list[Event]] = Hook()
+"""Subscribers return further events for a person's own feed, from a day."""
 
 
 def list_link_kinds() -> list[LinkKind]:

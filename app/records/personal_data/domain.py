@@ -301,6 +301,12 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         ),
     ),
     "E-post och handlingar": (
+        PersonalDataSource("group_guest", "email", {"name": "Gäst", "group_meeting.held_on": "Gruppens möte"}),
+        PersonalDataSource(
+            "group_recipient",
+            "email",
+            {"name": "Utskick om en grupps möte till", "email": "E-postadress", "group_sending.sent_at": "Skickat"},
+        ),
         PersonalDataSource("opinion_link", "person_id", {"email": "Länk för yttrande till", "created_at": "Skickad"}),
         PersonalDataSource("outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}),
         PersonalDataSource(

@@ -15,6 +15,7 @@ from tests.server.whole_year import (
     checks,
     governing,
     grants,
+    groups,
     post,
     reading,
 )
@@ -94,6 +95,13 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     question = post.drop_email(director, STEP.name, sender=anna, subject="Fråga om lokal", text="Får vi byta lokal?")
     post.write_message(director, STEP.name, subject="Svar om lokal", text="Det går bra.")
     assert klubba.list_subjects(anna.email)[-1] == "Svar om lokal"
+
+    # The group meets without any application.
+    group_papers = groups.summon(director, "2027-04-06", "Behov", "Utbildning")
+    assert reading.read_pdf(group[0].open_mail("/svara/grupp/").download("Utbildning.pdf")).strip() == "Utbildning"
+    groups.send_notes(director, "6 apr", "Fler unga behöver stöd.")
+    (notes,) = klubba.list_mail(group[0].email)[-1].iter_attachments()
+    assert "1. Behov Fler unga behöver stöd." in reading.read_pdf(notes.get_content())
 
     # The second call.
     may = Meeting(director, "2027-05-26")
@@ -250,12 +258,12 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     this_year, next_year = Package(klubba, 2027), Package(klubba, 2028)
     this_year.check()
     next_year.check()
-    checks.check_register(this_year, next_year, cases={2027: 11, 2028: 2})
+    checks.check_register(this_year, next_year, cases={2027: 12, 2028: 2})
     assert this_year.read_files("*/*/*-protokoll/med-underskrifter.docx") == minutes
     assert "med högst 500 000 kr" in reading.read_pdf(this_year.read_files("*/*/*-protokoll/arkivexemplar.pdf")[0])
     assert this_year.read_files("diarium/*/*.eml") == [question]
     scans = [grants.scan_agreement(owner).content for owner in (anna, petra)]
-    assert this_year.read_files("diarium/*/*.pdf") == [*scans, governing.RULES.content]
+    assert this_year.read_files("diarium/*/*.pdf") == [scans[0], *group_papers, scans[1], governing.RULES.content]
     assert agreement in this_year.read_files("diarium/*/*.docx")
     assert next_year.read_files("*/*arsredovisning*/*/faststalld.docx") == [signed_report]
     (sealed_report,) = next_year.read_files("*/*arsredovisning*/*/arkivexemplar.pdf")

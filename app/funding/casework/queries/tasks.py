@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall
+from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall, GroupMeeting
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
 from app.kernel.database import db
@@ -27,21 +27,22 @@ def select_unregistered_case_ids() -> Select[int | None]:
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
 
 
-def check_rare_tasks(session: Session) -> tuple[bool, bool]:
-    """Say in one statement whether a question waits, and whether a change of a call may be untold."""
-    has_questions, has_changed_calls = db.execute(session, _select_rare_tasks()).one()
-    return bool(has_questions), bool(has_changed_calls)
+def check_rare_tasks(session: Session, today: date) -> tuple[bool, bool, bool]:
+    """Say in one statement whether a question waits, a change of a call may be untold, and a group is summoned."""
+    has_questions, has_changed_calls, has_summonses = db.execute(session, _select_rare_tasks(today=today)).one()
+    return bool(has_questions), bool(has_changed_calls), bool(has_summonses)
 
 
 @db.prepared
-def _select_rare_tasks() -> db.Statement:
+def _select_rare_tasks(*, today: date) -> db.Statement:
     questions = select(Question.id).where(Question.answered_at.is_(None))
     unsettled = (
         select(EarlierCall.id)
         .join(EarlierCall.application)
         .where(~EarlierCall.is_settled, Application.state.in_(sorted(domain.ONGOING)))
     )
-    return select(questions.exists(), unsettled.exists())
+    summoned = select(GroupMeeting.id).where(GroupMeeting.calendar_sequence > 0, GroupMeeting.held_on >= today)
+    return select(questions.exists(), unsettled.exists(), summoned.exists())
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

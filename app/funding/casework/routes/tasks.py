@@ -27,6 +27,7 @@ from app.funding.casework.queries.tasks import (
     list_waiting_applications,
 )
 from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.routes.summoning import list_update_tasks
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.routes import differences
 from app.kernel.core import clock
@@ -52,11 +53,13 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
             tasks += differences.list_tasks(session)
         office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
-        has_questions, has_changed_calls = check_rare_tasks(session)
+        has_questions, has_changed_calls, has_summonses = check_rare_tasks(session, today)
         if has_questions:
             tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
         if has_changed_calls:
             tasks += _list_changed_call_tasks(session, today)
+        if has_summonses:
+            tasks += list_update_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from datetime import date
 from typing import TYPE_CHECKING, Any, Self, cast
 
 from flask import request
@@ -17,6 +18,8 @@ from app.funding.applications.forms import NumbersForm
 from app.funding.applications.notifications import get_screening_place
 from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT
 from app.funding.preparation.forms import STANCE_BY_WORD
+from app.funding.preparation.forms.summoning import OccasionFields
+from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.services import meetings, positions
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
@@ -30,7 +33,9 @@ from app.kernel.http.forms import (
     MultiCheckboxField,
     ProseField,
     TextField,
+    ValidationError,
 )
+from app.kernel.text.parsing import ParseError, parse_near_date
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -40,7 +45,7 @@ if TYPE_CHECKING:
     from app.kernel.database.wordings import EarlierWording
 
 
-_TEXT_NAME = re.compile(r"round\d+-(text|notes)")
+_TEXT_NAME = re.compile(r"round\d+-(text|notes)|note\d+")
 _OTHER_FIELDS_MESSAGE = "Ansökan har ändrats sedan du öppnade sidan. Kontrollera beloppen och spara igen."
 
 
@@ -142,18 +147,28 @@ class MoveMeetingForm(Form):
     held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
 
 
-class NewMeetingForm(Form):
-    """A new meeting of a preparatory group."""
+class NewMeetingForm(OccasionFields):
+    """New meetings of a preparatory group, or a medlemssamråd."""
 
     body_id = SelectField("Grupp", [InputRequired("Välj grupp.")])
     held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
-    place = TextField("Plats")
+    more_days = LongTextField(
+        "Fler datum", plain="list", limit=600, description="Ett på varje rad. Mötena får samma tid och plats."
+    )
+    other_days: Sequence[date] = ()
+
+    def validate_more_days(self, field: LongTextField) -> None:
+        for line in filter(str.strip, (field.data or "").splitlines()):
+            try:
+                self.other_days = [*self.other_days, parse_near_date(line)]
+            except ParseError as error:
+                raise ValidationError(f"”{line}”: {error}") from error
 
     @classmethod
-    def for_bodies(cls, bodies: Iterable[Body]) -> NewMeetingForm:
+    def for_bodies(cls, bodies: Iterable[Body], board: Body) -> NewMeetingForm:
         """Return the form with the groups to choose among."""
         form = cls()
-        form.body_id.choices = {str(body.id): body.name for body in bodies}
+        form.body_id.choices = {str(body.id): body.name for body in bodies} | {str(board.id): "Medlemssamråd"}
         return form
 
 
@@ -177,6 +192,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self.points: Sequence[GroupPoint] = ()
         self.positions: dict[int, PositionForm] = {}  # by round
         self.unplaced_texts: list[str] = []  # posted for applications that the page no longer has fields for
 
@@ -187,12 +203,13 @@ class GroupMeetingForm(NumbersForm, EditForm):
                 self.positions[column.round.id] = PositionForm.for_column(column)
             elif f"round{column.round.id}-version" in request.form:
                 self.add_domain_error(DomainError("group.round_closed", name=column.application.name))
-        own_names = {field.name for part in self.positions.values() for field in part}
+        own_names = {field.name for part in (self, *self.positions.values()) for field in part}
         self.unplaced_texts = [
             text for name, text in request.form.items() if _TEXT_NAME.fullmatch(name) and name not in own_names and text
         ]
         if self.unplaced_texts and not self.general_errors:
-            self.add_domain_error(DomainError("group.round_gone"))
+            is_point = any(re.fullmatch(r"note\d+", name) for name in request.form.keys() - own_names)
+            self.add_domain_error(DomainError("group.point_gone" if is_point else "group.round_gone"))
 
     @property
     def submitted_positions(self) -> list[PositionForm]:
@@ -217,7 +234,9 @@ class GroupMeetingForm(NumbersForm, EditForm):
         ]
 
     @classmethod
-    def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow], **options: Any) -> Self:
+    def for_meeting(
+        cls, meeting: GroupMeeting, seats: Sequence[SeatRow], points: Sequence[GroupPoint] = (), **options: Any
+    ) -> Self:
         """Build the form from a meeting; with no attendance recorded, everyone is ticked."""
         names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
         recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
@@ -230,7 +249,12 @@ class GroupMeetingForm(NumbersForm, EditForm):
         untouched = not present and not meeting.absent
         seated = names if untouched else [name for name in names if name in present]
         others = "\n".join(line for line in present if line not in names)
-        form = cls(obj=meeting, data={"seated": seated, "others": others}, **options)
+        fields = {
+            f"note{point.id}": ProseField(f"Anteckning till punkt {point.position}", limit=20_000) for point in points
+        }
+        notes = {f"note{point.id}": point.note for point in points}
+        form = cls.with_fields(fields, obj=meeting, data={"seated": seated, "others": others, **notes}, **options)
+        form.points = points
         form.seated.choices = {name: name for name in names}
         return form
 
@@ -246,6 +270,9 @@ class GroupMeetingForm(NumbersForm, EditForm):
             "present": "\n".join([*chosen, *others]),
             "absent": "\n".join(name for name in choices if name not in chosen),
             "other_points": self.other_points.data or "",
+            "notes": {
+                point: self[name].data or "" for point in self.points if (name := f"note{point.id}") in request.form
+            },
         }
 
     def save(self, session: Session, meeting: GroupMeeting) -> None:

@@ -42,7 +42,7 @@ def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
 
 
 @pages.after_request
-def _keep_url_private(response: Response) -> Response:
+def keep_url_private(response: Response) -> Response:
     """Keep the token in the URL out of referrer headers and search engines."""
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"

@@ -14,18 +14,18 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_group_report_context, describe_excess, is_report_current
-from app.funding.preparation.domain import describe_notified
+from app.funding.preparation.domain import Occasion, SendingKind, choose_meeting_tag, describe_notified
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, MoveMeetingForm, NewMeetingForm
 from app.funding.preparation.forms.old_posts import is_old_meeting_post
 from app.funding.preparation.routes import old_posts
-from app.funding.preparation.services import handover, meetings
+from app.funding.preparation.services import handover, meetings, recipients, summoning
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.autosave import InvalidField, list_invalid_fields
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import (
@@ -44,7 +44,7 @@ _ONE = f"{_LIST}/<int:meeting_id>"
 _REPORT_HIDDEN = "Rapporten tar upp en ansökan där ni har anmält jäv eller inte har yttrat er. Därför visas den inte."
 
 
-def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
+def get_meeting_or_404(meeting_id: int) -> GroupMeeting:
     """Return a group meeting that the user may read; 404 for another group's."""
     meeting = queries.get_group_meeting(db.session(), meeting_id)
     if not require_actor().may(READ_GROUPS, meeting.body_id):
@@ -54,7 +54,7 @@ def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
 
 def _get_meeting_for_report(meeting_id: int) -> tuple[GroupMeeting, Sheet]:
     """Return a meeting whose report the user may read; 404 if any position is hidden from her (rule PREP)."""
-    meeting = _get_meeting_or_404(meeting_id)
+    meeting = get_meeting_or_404(meeting_id)
     sheet = load_sheet(db.session(), meeting, require_actor())
     if sheet.hidden:
         raise NotFound(_REPORT_HIDDEN)
@@ -74,6 +74,9 @@ def group_meetings() -> ViewResponse:
         without_meeting=[round_ for round_ in open_rounds if round_.meeting_id is None],
         meetings=queries.list_group_meetings(session, None if sees_all else own_body_ids),
         matters=queries.count_matters_by_meeting(session),
+        with_notes=queries.list_meeting_ids_with_notes(session),
+        followed_url=url_if_allowed("following.index"),
+        choose_tag=choose_meeting_tag,
         today=clock.today(),
         may_keep=actor.may(KEEP_GROUPS),
     )
@@ -83,17 +86,19 @@ def group_meetings() -> ViewResponse:
 @requires(KEEP_GROUPS)
 def group_meeting_new() -> ViewResponse:
     """Create a meeting for a preparatory group."""
-    form = NewMeetingForm.for_bodies(queries.list_groups(db.session()))
+    form = NewMeetingForm.for_bodies(queries.list_groups(db.session()), organisation.get_board(db.session()))
     if form.validate_on_submit() and (
-        meeting := form.run_for_result(
-            meetings.create_meeting,
+        planned := form.run_for_result(
+            meetings.plan_meetings,
             actor=require_actor(),
             body_id=int(form.body_id.data),
-            held_on=form.held_on.data or clock.today(),
-            place=form.place.data or "",
+            days=[form.held_on.data or clock.today(), *form.other_days],
+            occasion=form.to_dataclass(Occasion),
         )
     ):
-        return flash_and_redirect("Mötet är skapat.", "applications.group_meeting", meeting_id=meeting.id)
+        if len(planned) > 1:
+            return flash_and_redirect(f"{len(planned)} möten är skapade.", "applications.group_meetings")
+        return flash_and_redirect("Mötet är skapat.", "applications.group_meeting", meeting_id=planned[0].id)
     return form.render("funding/preparation/group_meeting_new.html")
 
 
@@ -101,7 +106,7 @@ def group_meeting_new() -> ViewResponse:
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> ViewResponse:
     """Show a group's meeting; on POST, save it, and on request hand it over to the board."""
-    meeting = _get_meeting_or_404(meeting_id)
+    meeting = get_meeting_or_404(meeting_id)
     if request.method == "POST" and not require_actor().may(KEEP_GROUPS):
         raise NotFound
     if request.method == "POST" and is_old_meeting_post():
@@ -116,6 +121,8 @@ def group_meeting(meeting_id: int) -> ViewResponse:
             if result := form.run_for_result(_save_and_hand_over, form, meeting, board_meeting_id):
                 return _redirect_after_handover(meeting, result, board_meeting_id)
         elif form.run_service(_save_meeting, form, meeting):
+            if action == "notes":
+                return redirect_to(".group_notes", meeting_id=meeting.id)
             return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
     return _render_meeting(meeting, sheet, form)
 
@@ -124,7 +131,9 @@ def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm
     session, actor = db.session(), require_actor()
     sheet = load_sheet(session, meeting, actor)
     seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
-    form = GroupMeetingForm.for_meeting(meeting, seats)
+    form = GroupMeetingForm.for_meeting(
+        meeting, () if meeting.is_consultation else seats, queries.list_points(session, meeting.id)
+    )
     if actor.may(KEEP_GROUPS):
         form.add_positions(sheet.columns)
     return sheet, form
@@ -133,15 +142,21 @@ def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm
 def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm) -> ViewResponse:
     session = db.session()
     office: dict[str, Any] = {}
+    notes = queries.find_sending(session, meeting.id, SendingKind.NOTES) if meeting.case_id else None
     if can_edit := require_actor().may(KEEP_GROUPS):
         addable = queries.list_addable_rounds(session, meeting)
-        unassigned = queries.list_unassigned(session)
+        unassigned = () if meeting.is_consultation else queries.list_unassigned(session)
         office = {
             "matter_form": MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
             "move_form": MoveMeetingForm(formdata=None, obj=meeting),
             "board_meetings": handover.list_board_meetings(session),
             "report_matter": queries.find_report_matter(session, meeting.id),
             "report_item": queries.find_report_item(session, meeting.id),
+            "is_update_due": summoning.is_update_due(session, meeting),
+            "has_unsent_notes": notes and not summoning.draft_notes(session, meeting).is_sent,
+            "holders": recipients.map_holders(session, meeting)
+            if meeting.calendar_sequence and meeting.held_on >= clock.today()
+            else {},
             "replacing": request.form.getlist("replace", type=int),
         }
     return form.render(
@@ -150,6 +165,7 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
         sheet=sheet.with_shares({part.column.round.id: part.share for part in form.submitted_positions}),
         can_edit=can_edit,
         is_held=meeting.held_on <= clock.today(),
+        notes=notes,
         state_words=OFFICE_WORDS,
         **office,
     )

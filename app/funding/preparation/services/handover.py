@@ -182,7 +182,7 @@ def _enqueue_report(session: Session, actor: Actor, meeting: GroupMeeting) -> Wa
         body_id=organisation.get_board(session).id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.GROUP_REPORT,
-        heading=f"Rapport från {meeting.body.name}",
+        heading=f"Rapport från {meeting.name}",
         source_label=f"gruppens möte den {format_day(meeting.held_on)}",
     )
     session.flush()

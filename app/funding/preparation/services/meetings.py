@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -18,7 +20,11 @@ from app.funding.applications.queries import get_case_id
 from app.funding.applications.services import IN_OPINION, require_no_personal_numbers
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.models import GroupPoint
+from app.funding.preparation.services import recipients, summoning
 from app.funding.preparation.services.opinions import require_open_round
+from app.funding.preparation.services.planning import make_calendar_uid, require_not_cancelled
 from app.funding.preparation.services.sheet import load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -57,13 +63,15 @@ def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: da
     if day is None:
         return None
     meeting = queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
-    return meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
+    return require_not_cancelled(meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day))
 
 
 def find_meeting_that_follows(session: Session, round_: Preparation) -> GroupMeeting | None:
     """Return the round's meeting if it moves along to a free date: a coming one with nothing but this round."""
     meeting = round_.meeting
     if meeting is None or meeting.held_on <= clock.today() or meeting.place or meeting.present or meeting.other_points:
+        return None
+    if meeting.starts_at or queries.list_points(session, meeting.id):
         return None
     return meeting if queries.list_meeting_rounds(session, meeting.id) == (round_,) else None
 
@@ -80,6 +88,8 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
 def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: date) -> int:
     """Give a meeting another date. The group is e-mailed unless that day has passed; return to how many.
 
+    A summons is sent anew, unless it has other changes that the office has not sent.
+
     Raises:
         DomainError: ``group.day_taken`` on ``held_on``.
     """
@@ -88,29 +98,29 @@ def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: da
     if held_on == earlier_day:
         return 0
     _require_free_day(session, meeting.body, held_on)
+    draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
     meeting.held_on = held_on
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         if round_.open and round_.due_on and round_.due_on > held_on:
             round_.due_on = held_on
     _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}")
-    if held_on < clock.today():
+    if held_on < clock.today() or meeting.is_cancelled:
         return 0
+    if draft and draft.is_sent and draft.names:
+        return summoning.send_summons(session, actor=actor, meeting_id=meeting.id)
     email = render_email(
         "funding/preparation/email/meeting_moved.txt",
-        group=meeting.body.name,
+        group=meeting.name,
         earlier_day=earlier_day,
         day=held_on,
-        link=_build_url(meeting),
+        link="" if draft else _build_url(meeting),
     )
-    return _notify_group(session, meeting, email)
+    return _notify_group(session, meeting, email, recipients.map_holders(session, meeting))
 
 
 def announce_report(session: Session, meeting: GroupMeeting) -> None:
     email = render_email(
-        "funding/preparation/email/report_ready.txt",
-        group=meeting.body.name,
-        day=meeting.held_on,
-        link=_build_url(meeting),
+        "funding/preparation/email/report_ready.txt", group=meeting.name, day=meeting.held_on, link=_build_url(meeting)
     )
     _notify_group(session, meeting, email)
 
@@ -125,9 +135,12 @@ def map_group_recipients(session: Session, body_id: int) -> dict[str, str]:
     return {seat.email.lower(): seat.name for seat in seats if organisation.may_email(session, seat.email)}
 
 
-def _notify_group(session: Session, meeting: GroupMeeting, email: Email) -> int:
+def _notify_group(
+    session: Session, meeting: GroupMeeting, email: Email, holders: Mapping[str, str] | None = None
+) -> int:
     """E-mail the group, and return to how many. The text must name no application."""
-    names = map_group_recipients(session, meeting.body_id)
+    names = {} if meeting.is_consultation else map_group_recipients(session, meeting.body_id)
+    names.update(holders or {})
     sender = get_sender_name(session)
     for address, name in names.items():
         queue_rendered(
@@ -148,19 +161,32 @@ def create_meeting(session: Session, *, actor: Actor, body_id: int, held_on: dat
     Raises:
         DomainError: on ``body_id`` or ``held_on``.
     """
-    body = get_preparatory_group(session, body_id)
+    return _add_meeting(session, actor, get_preparatory_group(session, body_id), held_on, Occasion(place=place.strip()))
+
+
+def plan_meetings(
+    session: Session, *, actor: Actor, body_id: int, days: Iterable[date], occasion: Occasion
+) -> list[GroupMeeting]:
+    """Create a meeting on each day. With the board's id they are medlemssamråd."""
+    occasion.validate()
+    board = organisation.get_board(session)
+    body = board if body_id == board.id else get_preparatory_group(session, body_id)
+    return [_add_meeting(session, actor, body, day, occasion) for day in sorted(set(days))]
+
+
+def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occasion: Occasion) -> GroupMeeting:
     _require_free_day(session, body, held_on)
-    meeting = GroupMeeting(body=body, held_on=held_on, place=place.strip())
+    meeting = GroupMeeting(body=body, held_on=held_on, calendar_uid=make_calendar_uid(), **asdict(occasion))
     session.add(meeting)
-    log_text = f"skapade mötet i {body.name} den {held_on.isoformat()}"
+    log_text = f"skapade mötet i {meeting.name} den {held_on.isoformat()}"
     _record_audit(session, actor, meeting, "create", log_text)
     return meeting
 
 
 def _require_free_day(session: Session, body: Body, held_on: date) -> None:
-    if queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on) is not None:
+    if other := queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on):
         day = held_on.isoformat()
-        raise DomainError("group.day_taken", field="held_on", body=body.name, day=day)
+        raise DomainError("group.day_taken", field="held_on", body=other.name, day=day)
 
 
 def save_meeting(
@@ -174,6 +200,7 @@ def save_meeting(
     present: str = "",
     absent: str = "",
     other_points: str = "",
+    notes: Mapping[GroupPoint, str] | None = None,
 ) -> GroupMeeting:
     """Save when and where a group met, who was there (one name a line) and the other points.
 
@@ -182,11 +209,16 @@ def save_meeting(
         DomainError: on ``held_on`` or ``other_points``.
     """
     meeting = queries.get_group_meeting(session, meeting_id)
-    require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points)
+    notes = notes or {}
+    by_field = {"other_points": other_points} | {f"note{point.id}": note for point, note in notes.items()}
+    require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, **by_field)
+    compared = [(f"note{point.id}", f"Punkt {point.position}", note, point.note) for point, note in notes.items()]
     texts = (place, present, absent, other_points)
     values = dict(zip(_LABELS, (text.strip() for text in texts), strict=True))
-    earlier = editing.save(session, meeting, values, version=version, labels=_LABELS)
+    earlier = editing.save(session, meeting, values, version=version, labels=_LABELS, texts=compared)
     if earlier is not None:
+        for point, note in notes.items():
+            point.note = note
         log_text = "skrev i anteckningarna från gruppens möte"
         _record_audit(session, actor, meeting, "save", log_text, **earlier)
     if held_on is not None:
@@ -204,7 +236,7 @@ def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_i
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
-    round_.meeting = meeting
+    round_.meeting = require_not_cancelled(meeting)
     _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
     return round_
 
@@ -247,7 +279,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     Raises:
         DomainError: ``group.nobody_present``, ``group.in_future``.
     """
-    meeting = queries.get_group_meeting(session, meeting_id)
+    meeting = require_not_cancelled(queries.get_group_meeting(session, meeting_id))
     if meeting.held_on > clock.today():
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
@@ -267,7 +299,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
             actor=actor,
             case_id=case_id,
             dated=meeting.held_on,
-            counterpart=meeting.body.name,
+            counterpart=meeting.name,
             content=preparation_documents.build_report_title(meeting),
             is_public=True,
             file_version_ids=[version.id],
@@ -280,7 +312,4 @@ def _get_or_open_report_cases(session: Session, actor: Actor, meeting: GroupMeet
     """Return the case ids to register a report in; open a case if there is none."""
     case_ids = {get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id)}
     case_ids.update(queries.list_case_ids_with_document(session, version.document_id))
-    if not case_ids:
-        heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"
-        case_ids = {register.open_case(session, actor=actor, heading=heading).id}
-    return sorted(case_ids)
+    return sorted(case_ids) or [summoning.get_or_open_case_id(session, actor, meeting)]

@@ -7,12 +7,13 @@ from enum import StrEnum
 
 from app.funding.agreements.domain import PlannedReport, ReportDay
 from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
-from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.actor import is_auditor, is_board, is_office, is_preparatory_member, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
 
 SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
 WRITE_REPORT = permission("reports.write", is_office, (has_applicant_role, is_on_owner_side))
+FOLLOW_REPORTS = permission("reports.follow", is_preparatory_member)
 HANDLE_REPORTS = permission("reports.handle", is_office)
 
 

@@ -88,7 +88,10 @@ def build_reports_panel(session: Session, initiative: Initiative, actor: Actor) 
     schedule, today = queries.get_schedule(session, initiative), clock.today()
     tasks = () if actor.may(HANDLE_REPORTS) else tuple(_list_owner_tasks(session, actor, [schedule], today))
     return InitiativePanel(
-        _REPORTS, "funding/reports/_reports.html", {"periods": schedule.periods, "today": today}, tasks
+        _REPORTS,
+        "funding/reports/_reports.html",
+        {"periods": schedule.periods, "today": today, "may_manage": actor.may(HANDLE_REPORTS)},
+        tasks,
     )
 
 

@@ -37,6 +37,7 @@ _OPENS = "it opens a page or a signing without a login"
 _LOGIN = "a part of the exchange with the e-ID service; the evidence is a file"
 LEFT_OUT_COLUMNS: Mapping[str, str] = {
     **dict.fromkeys(("member_view.token_hash", "opinion_link.token_hash", "reply.token_hash"), _OPENS),
+    "group_recipient.token_hash": _OPENS,
     **dict.fromkeys(("survey_invitation.code", "signing_request.links", "signing_request.reference"), _OPENS),
     **dict.fromkeys(("outside_attempt.reference_hash", "outside_attempt.verifier", "outside_attempt.salt"), _LOGIN),
     **dict.fromkeys(("outside_attempt.continuation", "outside_attempt.pending_evidence"), _LOGIN),
@@ -114,7 +115,7 @@ def _build_record_condition(table: Table) -> ColumnElement[bool] | None:
     match table.name:
         case "application":
             conditions.append(table.c.case_id.is_not(None) | table.c.submitted_at.is_not(None))
-        case "application_file":
+        case "application_file" | "group_point_file":
             conditions.append(table.c.file_version_id.in_(select(RecordFile.file_version_id)))
         case "payment_request":
             conditions.append(table.c.sent_on.is_not(None))

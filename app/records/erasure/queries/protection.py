@@ -27,6 +27,8 @@ _ALLOWING_TABLES = {
     "annex",
     "withdrawn_annex",
     "summons",
+    "group_point_file",
+    "group_sending",
     "packet",
     "pdf_export",
     "paper_check",

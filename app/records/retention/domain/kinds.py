@@ -136,6 +136,15 @@ KINDS = (
         ),
     ),
     RecordKind(
+        "Gruppernas kallelser och anteckningar",
+        "Samverka i beredningsgrupper och styrgrupper, och samråda med medlemmarna",
+        _PUBLIC_TASK,
+        "De som ingår i grupperna, och gäster",
+        "Namn, e-postadress, närvaro och det som står i anteckningar och bilagor",
+        "De kallade, kansli, styrelse och revisorer",
+        ("group_point", "group_guest", "group_sending", "group_recipient"),
+    ),
+    RecordKind(
         "Utkast till ansökningar",
         "Låta sökande skriva en ansökan innan den skickas in",
         _PUBLIC_TASK,

@@ -97,7 +97,7 @@ SOURCES = {
         "case",
         mark_case,
         _IN_THE_REGISTER,
-        (*_ITEMS, stories.BetweenMeetings, stories.Applied, stories.Reported, stories.Governed),
+        (*_ITEMS, stories.BetweenMeetings, stories.Applied, stories.Reported, stories.Governed, stories.GroupMet),
     ),
     "record.confidentiality_provision": Source("record", mark_record, _IN_THE_REGISTER, (stories.Received,)),
     "agenda_item.secrecy": Source("item", mark_item, _ON_THE_AGENDA, _ITEMS),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import time, timedelta
 from typing import Any
 
 from app.association.register import services as register
@@ -24,7 +24,12 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, submissions
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.queries import list_group_meetings, list_points
+from app.funding.preparation.services import planning as group_planning
 from app.funding.preparation.services import rounds
+from app.funding.preparation.services import summoning as group_summoning
+from app.funding.preparation.services.meetings import plan_meetings
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex
@@ -159,6 +164,29 @@ class Story:
         self.desk.send(
             page, button, subject=f"Om {topic}", text=f"Vi ses om {topic}.", to_0=list_boxes(page, "to_0")[:1]
         )
+
+
+class GroupMet(Story):
+    """A group's meeting with a point and a file. It is summoned, and its notes are sent."""
+
+    def create(self) -> None:
+        desk = self.desk
+        day = clock.today() + timedelta(days=len(list_group_meetings(desk.session)))
+        (self.meeting,) = desk.do(
+            plan_meetings, body_id=desk.world.group.id, days=[day], occasion=Occasion(time(13), time(15))
+        )
+        desk.do(group_planning.add_points, meeting=self.meeting, headings=[f"Om {self.plant('point')}"])
+        (point,) = list_points(desk.session, self.meeting.id)
+        point.note = f"Gruppen talade om {self.plant('note')}."
+        desk.do(group_planning.add_file, point=point, filename="Bilaga.pdf", content=pdf(f"Om {self.plant('file')}"))
+        self.case_id = desk.do(group_summoning.get_or_open_case_id, meeting=self.meeting)
+
+    def proceed(self) -> None:
+        self.desk.do(group_summoning.send_summons, meeting_id=self.meeting.id)
+
+    def finish(self) -> None:
+        self.meeting.present = "Gun Berg"
+        self.desk.do(group_summoning.send_notes, meeting_id=self.meeting.id)
 
 
 class Ordinary(Story):

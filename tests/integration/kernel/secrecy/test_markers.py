@@ -20,6 +20,7 @@ SHARED = [
     for name in (
         "case-betweenmeetings-first",
         "case-applied-summoned",
+        "case-groupmet-published",
         "case-granted-published",
         "case-governed-published",
         "case-reported-published",

@@ -143,6 +143,14 @@ def add_missing_objects(session):
     add_signing_objects(session, director, frozen)
 
 
+def add_group_files(session, director):
+    file_id = store_pdf(session, director).id
+    for row in query("SELECT min(id) AS meeting_id FROM group_meeting GROUP BY body_id")(session):
+        insert_row(session, "group_point", position=1, heading="Läget", **row)
+    for row in query("SELECT id AS point_id FROM group_point")(session):
+        insert_row(session, "group_point_file", file_version_id=file_id, sent_under=1, **row)
+
+
 def add_appeal(session, director):
     meeting = session.scalar(select(Meeting).filter_by(state=MeetingState.POSTED))
     decision = list_signed_paragraphs(session, meeting)[0]
@@ -189,6 +197,7 @@ def add_meeting_objects(session, director):
     minutes_id = session.scalar(text("SELECT max(id) FROM earlier_minutes"))
     add("earlier_paragraph", minutes_id=minutes_id, number=1, heading="Budget", case_number="", withheld=False)
     add_appeal(session, director)
+    add_group_files(session, director)
 
 
 def add_signing_objects(session, director, meeting):
@@ -280,6 +289,9 @@ BY_ENDPOINT = {
         name="arsredovisning",
     ),
     "applications.call_reopen": query("SELECT call_id, id AS application_id FROM application WHERE state = 'draft'"),
+    "applications.group_file": query(
+        "SELECT meeting_id, file_version_id AS file_id FROM group_point_file JOIN group_point p ON p.id = point_id"
+    ),
     "applications.difference": _SUBMISSIONS,
     "applications.remove_view": query("SELECT id AS view_id FROM application_view"),
     "applications.submission": _SUBMISSIONS,

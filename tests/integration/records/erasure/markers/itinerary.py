@@ -131,8 +131,11 @@ VALUES: dict[str, dict[str, str]] = {  # by the endpoint that is posted to
     "money.claim": {"giro": "670-6600"},
     "meetings.new": {"held_on": "2027-09-15", "digital_link": "https://example.org/{}"},
     "applications.set_frame": {"year": "2030", "ore": "1000"},
+    "applications.group_meeting_new": {"digital_link": "https://example.org/{}"},
+    "applications.group_summons": {"digital_link": "https://example.org/{}", "guest_email": "gast@example.org"},
 }
 
+NEW_GROUP_MEETING = "SELECT '/ansokningar/grupper/' || max(id) || '{}' FROM group_meeting"
 FIRST = [
     Visit(OFFICE, "/ansokningar?kind=new"),
     Visit(APPLICANT, application("draft"), links="/del/|/bilagor$|/fragor$", each=True),
@@ -145,6 +148,10 @@ FIRST = [
     Visit(PREPARER, application("in_preparation"), values={"text": "{}"}),
     Visit(OFFICE, application("in_preparation"), press="Skicka begäran igen", each=True),
     Visit(OFFICE, "SELECT '/ansokningar/grupper/' || id FROM group_meeting ORDER BY held_on DESC LIMIT 2", each=True),
+    states.plan_group_meeting,
+    Visit(OFFICE, NEW_GROUP_MEETING.format("/kallelse"), press="Skicka kallelsen"),
+    Visit(OFFICE, NEW_GROUP_MEETING.format(""), press="Spara mötet"),
+    Visit(OFFICE, NEW_GROUP_MEETING.format("/anteckningar"), press="Skicka anteckningarna"),
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "reject"}),
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "refer_back"}),
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "grant"}),

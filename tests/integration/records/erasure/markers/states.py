@@ -22,6 +22,10 @@ from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
 from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.queries import list_groups, list_points
+from app.funding.preparation.services import planning as group_planning
+from app.funding.preparation.services.meetings import plan_meetings
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.domain import ItemKind
@@ -53,6 +57,23 @@ def add_letter_with_number(session: Session) -> None:
 
 def add_letter_by_email(session: Session) -> None:
     create_application(session, actor=_get_office(session), state=ApplicationState.DECIDED, on_paper=True)
+
+
+def plan_group_meeting(session: Session) -> None:
+    """Add today's meeting, with a file that needs a reason."""
+    office = _get_office(session)
+    (meeting,) = plan_meetings(
+        session,
+        actor=office,
+        body_id=list_groups(session)[0].id,
+        days=[clock.today()],
+        occasion=Occasion(time(13), time(15)),
+    )
+    group_planning.add_points(session, actor=office, meeting=meeting, headings=["Läget"])
+    (point,) = list_points(session, meeting.id)
+    group_planning.add_file(
+        session, actor=office, point=point, filename="Lista.pdf", content=one_page_pdf(f"Lista {NUMBER}")
+    )
 
 
 def hand_in_agreement(session: Session) -> None:

@@ -1,0 +1,62 @@
+"""Forms of a group's summons and notes."""
+
+from collections.abc import Sequence
+from typing import Self
+
+from flask import request
+from wtforms import BooleanField
+
+from app.funding.applications.models import GroupMeeting
+from app.funding.preparation.models import GroupPoint
+from app.kernel.http import forms
+
+
+class OccasionFields(forms.Form):
+    starts_at = forms.TimeField("Börjar")
+    ends_at = forms.TimeField("Slutar")
+    place = forms.TextField("Plats")
+    digital_link = forms.TextField("Länk till mötet", limit=1000, description="Till exempel i Teams.")
+
+
+class PlanForm(OccasionFields, forms.EditForm):
+    """The time, the place and each point's heading."""
+
+    @classmethod
+    def for_meeting(cls, meeting: GroupMeeting, points: Sequence[GroupPoint]) -> Self:
+        fields = {
+            f"heading{point.id}": forms.TextField(f"Punkt {point.position}", "Skriv en rubrik, eller ta bort punkten.")
+            for point in points
+        }
+        stored = {f"heading{point.id}": point.heading for point in points}
+        form = cls.with_fields(fields, obj=meeting, data=stored)
+        form.starts_at.flags.optional = form.ends_at.flags.optional = False  # only a draft can do without
+        for name in stored.keys() - request.form.keys():  # a colleague may have added it
+            form[name].validators = ()
+        return form
+
+
+class AdditionsForm(forms.Form):
+    """What is added in the same press. Nothing in it can conflict with a colleague's changes."""
+
+    new_points = forms.LongTextField("Nya punkter", plain="list", limit=5000, description="En punkt på varje rad.")
+    guest_name = forms.TextField("Gästens namn")
+    guest_email = forms.EmailField("Gästens e-postadress")
+    release_reason = forms.ApprovalReasonField()
+
+    @classmethod
+    def for_points(cls, points: Sequence[GroupPoint]) -> Self:
+        fields = {f"files{point.id}": forms.UploadsField(f"Bilagor till punkt {point.position}") for point in points}
+        return cls.with_fields(fields, meta={"csrf": False})
+
+    def validate_new_points(self, field: forms.LongTextField) -> None:
+        limit = forms.TextField.default_limit
+        if any(len(line) > limit for line in (field.data or "").splitlines()):
+            raise forms.ValidationError(f"Skriv högst {limit} tecken på varje rad.")
+
+    def validate_guest_name(self, field: forms.TextField) -> None:
+        if field.data and not self.guest_email.data:
+            raise forms.ValidationError("Fyll också i gästens e-postadress.")
+
+
+class NotesForm(forms.ConfirmForm):
+    marks_duty = BooleanField("Registrera årets samråd om budgeten som gjort, med anteckningarna som hänvisning")

@@ -1,0 +1,62 @@
+"""A group's summons and its files, as they were sent, behind a personal link."""
+
+from http import HTTPStatus
+
+from flask import Blueprint, render_template
+
+from app.documents.files.services import read_content
+from app.documents.secrecy.queries import list_secret_files
+from app.funding.preparation import queries
+from app.funding.preparation.models import PointFile
+from app.funding.preparation.routes.by_link import keep_url_private
+from app.funding.preparation.services import recipients
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, requires
+from app.kernel.http.web import ViewResponse, download_stored
+
+pages = Blueprint("group_link", __name__, url_prefix=f"{recipients.PATH}/<token>")
+pages.after_request(keep_url_private)
+
+
+def _refuse() -> ViewResponse:
+    return render_template("funding/preparation/group_link_refused.html"), HTTPStatus.GONE
+
+
+def _list_open_files(meeting_id: int) -> tuple[list[PointFile], bool]:
+    """Return the files that a link opens, and whether any is withheld."""
+    sent = [file for file in queries.list_point_files(db.session(), meeting_id) if file.sent_under]
+    withheld = recipients.list_withheld(db.session(), [file.file_version for file in sent])
+    return [file for file in sent if file.file_version.sha256 not in withheld], bool(withheld)
+
+
+@pages.get("")
+@requires(PUBLIC)
+def papers(token: str) -> ViewResponse:
+    session = db.session()
+    if (recipient := recipients.resolve_link(session, token)) is None:
+        return _refuse()
+    meeting = recipient.sending.meeting
+    files, has_withheld = _list_open_files(meeting.id)
+    text = ""
+    if (summons := queries.find_summons(session, meeting.id)) and not summons.file_version.is_erased:
+        if list_secret_files(session, [summons.file_version.sha256]):
+            has_withheld = True
+        else:
+            text = read_content(summons.file_version).decode()
+    return render_template(
+        "funding/preparation/group_link.html",
+        meeting=meeting,
+        text=text,
+        files=files,
+        has_withheld=has_withheld,
+        token=token,
+    )
+
+
+@pages.get("/bilaga/<int:file_id>")
+@requires(PUBLIC)
+def attachment(token: str, file_id: int) -> ViewResponse:
+    if (recipient := recipients.resolve_link(db.session(), token)) is None:
+        return _refuse()
+    files, _ = _list_open_files(recipient.sending.meeting_id)
+    return download_stored(db.or_404({file.file_version_id: file.file_version for file in files}.get(file_id)))

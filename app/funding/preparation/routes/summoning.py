@@ -1,0 +1,180 @@
+"""The office's pages for a group's summons and notes."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from flask import flash, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.send_check import check_before_send
+from app.documents.screening import queries as screening
+from app.documents.screening.services import approve_findings
+from app.funding.applications import routes
+from app.funding.applications.models import GroupMeeting
+from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
+from app.funding.preparation import documents, queries
+from app.funding.preparation.domain import Occasion, SendingKind
+from app.funding.preparation.forms.summoning import AdditionsForm, NotesForm, PlanForm
+from app.funding.preparation.models import GroupPoint
+from app.funding.preparation.routes.group_meetings import get_meeting_or_404
+from app.funding.preparation.services import planning, recipients, summoning
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.hooks import Task
+from app.kernel.database import db, editing, secrecy
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, coerce_id
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text.swedish import format_day
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.queries import find_duty_done
+
+_ONE = "/grupper/<int:meeting_id>"
+_ROW_ACTIONS = {
+    "move_up": planning.move_point_up,
+    "remove_point": planning.remove_point,
+    "remove_file": planning.remove_file,
+    "remove_guest": planning.remove_guest,
+}
+
+
+@routes.pages.route(f"{_ONE}/kallelse", methods=GET_POST)
+@requires(KEEP_GROUPS)
+def group_summons(meeting_id: int) -> ViewResponse:
+    """Write a group's summons. Every button saves the whole page first."""
+    session = db.session()
+    meeting = get_meeting_or_404(meeting_id)
+    points = queries.list_points(session, meeting_id)
+    draft = summoning.draft_summons(session, meeting)
+    shown = str(editing.content_version([draft.fingerprint, draft.names]))
+    form = PlanForm.for_meeting(meeting, points)
+    additions = AdditionsForm.for_points(points)
+    if form.is_submitted():
+        if all([form.validate(), additions.validate()]) and form.run_service(_save, meeting, points, form, additions):
+            if request.form.get("do") == "send":
+                return _send(meeting, is_read=request.form.get("shown") == shown)
+            return flash_and_redirect("Kallelsen är sparad.", ".group_summons", meeting_id=meeting_id)
+        form.general_errors += [message for _, message in additions.summary_errors]
+        if any(upload.filename for _, upload in request.files.items(multi=True)):
+            form.general_errors.append("Välj bilagorna igen.")
+    uploads = [file.file_version for file in queries.list_point_files(session, meeting_id)]
+    findings = recipients.list_findings(session, uploads)
+    return form.render(
+        "funding/preparation/group_summons.html",
+        meeting=meeting,
+        points=points,
+        additions=additions,
+        draft=draft,
+        shown=shown,
+        numbers=queries.list_case_numbers(session, meeting_id),
+        guests=queries.list_guests(session, meeting_id),
+        findings={screening.finding_key(finding): finding for finding in findings},
+        withheld=recipients.list_withheld(session, uploads),
+        is_secret=bool(secrecy.list_grounds(session, meeting)),
+        can_send=meeting.held_on >= clock.today() and not meeting.is_cancelled,
+        check=check_before_send(session),
+    )
+
+
+def _save(
+    session: Session, meeting: GroupMeeting, points: Sequence[GroupPoint], form: PlanForm, additions: AdditionsForm
+) -> None:
+    actor = require_actor()
+    queries.lock_group_meeting(session, meeting.id)
+    planning.save_plan(
+        session,
+        actor=actor,
+        meeting=meeting,
+        version=form.expected_version,
+        occasion=form.to_dataclass(Occasion),
+        headings={point: form[name].data for point in points if (name := f"heading{point.id}") in request.form},
+    )
+    if reason := additions.release_reason.data:
+        findings = recipients.list_findings(session, [file.file_version for point in points for file in point.files])
+        read = [finding for finding in findings if screening.finding_key(finding) in request.form.getlist("finding")]
+        approve_findings(session, actor=actor, findings=read, reason=reason)
+    for point in points:
+        for upload in filter(None, additions[f"files{point.id}"].data or ()):
+            planning.add_file(session, actor=actor, point=point, filename=upload.filename, content=upload.read())
+    planning.add_points(session, actor=actor, meeting=meeting, headings=(additions.new_points.data or "").splitlines())
+    if email := additions.guest_email.data:
+        planning.add_guest(session, actor=actor, meeting=meeting, name=additions.guest_name.data or "", email=email)
+    action, _, row_id = request.form.get("do", "").partition(":")
+    if action in _ROW_ACTIONS:
+        _ROW_ACTIONS[action](session, actor=actor, meeting=meeting, row_id=coerce_id(row_id))
+    if action == "remove_guest":
+        summoning.dismiss_former(session, meeting)
+
+
+def _send(meeting: GroupMeeting, *, is_read: bool) -> ViewResponse:
+    """Send in a transaction of its own, so that a refusal loses nothing that was typed or uploaded."""
+    form = Form()
+    if not is_read:
+        form.add_domain_error(DomainError("group.summons_changed"))
+    elif count := form.run_for_result(summoning.send_summons, actor=require_actor(), meeting_id=meeting.id):
+        flash(f"Kallelsen är diarieförd och skickas till {count} mottagare.", "success")
+    form.flash_errors()
+    return redirect_to(".group_summons", meeting_id=meeting.id)
+
+
+@routes.pages.post(f"{_ONE}/stall-in")
+@requires(KEEP_GROUPS)
+def group_meeting_cancel(meeting_id: int) -> ViewResponse:
+    """Call a meeting off, or hold it after all."""
+    form = Form()
+    if request.form.get("do") == "reinstate":
+        form.run_on_submit(summoning.reinstate_meeting, meeting_id=meeting_id)
+    elif count := form.run_for_result(summoning.cancel_meeting, actor=require_actor(), meeting_id=meeting_id):
+        flash(f"{count} mottagare får besked med e-post.", "success")
+    form.flash_errors()
+    return redirect_to(".group_meeting", meeting_id=meeting_id)
+
+
+@routes.pages.route(f"{_ONE}/anteckningar", methods=GET_POST)
+@requires(KEEP_GROUPS)
+def group_notes(meeting_id: int) -> ViewResponse:
+    """Show the notes as they will be sent; on POST, send them."""
+    session = db.session()
+    meeting = get_meeting_or_404(meeting_id)
+    draft = summoning.draft_notes(session, meeting)
+    form = NotesForm(version=editing.content_version([draft.fingerprint, draft.names]))
+    if not meeting.is_consultation or find_duty_done(session, meeting.held_on.year, DutyKind.CONSULTATION):
+        del form.marks_duty
+    count = len(draft.newcomers)
+    if form.run_on_submit(summoning.send_notes, meeting_id=meeting_id):
+        sent = f" och skickas till {count} mottagare" if count else ""
+        return flash_and_redirect(f"Anteckningarna är diarieförda{sent}.", ".group_meeting", meeting_id=meeting_id)
+    return form.render(
+        "funding/preparation/group_notes.html",
+        meeting=meeting,
+        draft=draft,
+        d=documents.build_notes_context(session, meeting),
+        new_files=[file.file_version for file in queries.list_point_files(session, meeting_id) if not file.sent_under],
+        is_secret=bool(secrecy.list_grounds(session, meeting)),
+        check=check_before_send(session),
+    )
+
+
+@routes.pages.get(f"{_ONE}/fil/<int:file_id>")
+@requires(READ_GROUPS)
+def group_file(meeting_id: int, file_id: int) -> ViewResponse:
+    """Download the notes or a point's file. Only the office reads what has not been sent."""
+    get_meeting_or_404(meeting_id)
+    sees_drafts = require_actor().may(KEEP_GROUPS)
+    attached = queries.list_point_files(db.session(), meeting_id)
+    readable = [file.file_version for file in attached if file.sent_under or sees_drafts]
+    if notes := queries.find_sending(db.session(), meeting_id, SendingKind.NOTES):
+        readable.append(notes.file_version)
+    return routes.download_file_or_404(next((file for file in readable if file.id == file_id), None))
+
+
+def list_update_tasks(session: Session, today: date) -> list[Task]:
+    return [
+        Task(
+            f"Skicka den uppdaterade kallelsen till {meeting.name} den {format_day(meeting.held_on)}",
+            url_for("applications.group_summons", meeting_id=meeting.id),
+            today,
+        )
+        for meeting in queries.list_summoned_meetings(session, today)
+        if summoning.is_update_due(session, meeting)
+    ]

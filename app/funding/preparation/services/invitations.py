@@ -1,0 +1,51 @@
+"""A group's meeting in people's calendars. Invitations and feeds share its UID (RFC 5546)."""
+
+from datetime import date, datetime
+
+from icalendar import Event
+from sqlalchemy.orm import Session
+
+from app.funding.applications.models import GroupMeeting
+from app.funding.applications.policies import KEEP_GROUPS
+from app.funding.preparation import queries
+from app.kernel.core import clock, days
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
+
+
+def _build_event(meeting: GroupMeeting, *, is_cancelled: bool) -> Event:
+    """Calendars are shared, so the event has neither the points nor a personal link."""
+    event = Event()
+    event.add("uid", meeting.calendar_uid)
+    event.add("sequence", meeting.calendar_sequence)
+    event.add("dtstamp", clock.now())
+    event.add("dtstart", datetime.combine(meeting.held_on, db.require(meeting.starts_at), clock.STOCKHOLM))
+    event.add("dtend", datetime.combine(meeting.held_on, db.require(meeting.ends_at), clock.STOCKHOLM))
+    event.add("summary", f"Inställt: {meeting.name}" if meeting.is_cancelled else meeting.name)
+    event.add("location", meeting.place)
+    event.add("status", "CANCELLED" if is_cancelled else "CONFIRMED")
+    if meeting.digital_link and not is_cancelled:
+        event.add("description", meeting.digital_link)
+    return event
+
+
+def add_invitation(message: OutboxMessage, meeting: GroupMeeting, *, sender: str, is_cancelled: bool = False) -> None:
+    is_invited = message.recipient != meeting.calendar_organiser.lower()  # an organiser cannot be invited
+    event = _build_event(meeting, is_cancelled=is_cancelled)
+    event.add("organizer", f"mailto:{meeting.calendar_organiser}", parameters={"CN": sender})
+    if is_invited:
+        event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": "FALSE"})
+    message.calendar_method = "CANCEL" if is_cancelled else "REQUEST" if is_invited else "PUBLISH"
+    calendar = days.new_calendar("sammantraden", message.calendar_method)
+    calendar.add_component(event)
+    message.calendar = days.serialize_calendar(calendar)
+
+
+def list_feed_events(session: Session, owner: Actor, since: date) -> list[Event]:
+    body_ids = None if owner.may(KEEP_GROUPS) else [body_id for _, body_id in owner.seats if body_id]
+    return [
+        _build_event(meeting, is_cancelled=meeting.is_cancelled)
+        for meeting in queries.list_group_meetings(session, body_ids)
+        if meeting.starts_at and meeting.held_on >= since
+    ]

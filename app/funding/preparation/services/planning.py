@@ -1,0 +1,122 @@
+"""What a group's summons says: time and place, points, files and guests."""
+
+import hashlib
+import uuid
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.funding.applications.models import GroupMeeting
+from app.funding.preparation import queries
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.models import GroupGuest, GroupPoint, PointFile
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, db, editing
+
+_record_audit = audit_log.Recorder("group_meeting")
+_LABELS = {"starts_at": "Börjar", "ends_at": "Slutar", "place": "Plats", "digital_link": "Länk till mötet"}
+
+
+def require_not_cancelled(meeting: GroupMeeting) -> GroupMeeting:
+    if meeting.is_cancelled:
+        raise DomainError("group.cancelled", day=meeting.held_on.isoformat())
+    return meeting
+
+
+def make_calendar_uid() -> str:
+    return f"{uuid.uuid4()}@klubba"
+
+
+def save_plan(
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: GroupMeeting,
+    version: int,
+    occasion: Occasion,
+    headings: Mapping[GroupPoint, str],
+) -> None:
+    occasion.validate()
+    if occasion.starts_at is None and meeting.calendar_sequence:
+        raise DomainError("group.hours_missing", field="starts_at")
+    texts = [(f"heading{point.id}", f"Punkt {point.position}", text, point.heading) for point, text in headings.items()]
+    if editing.save(session, meeting, asdict(occasion), version=version, labels=_LABELS, texts=texts) is None:
+        return
+    for point, heading in headings.items():
+        point.heading = heading
+    meeting.calendar_uid = meeting.calendar_uid or make_calendar_uid()
+    _record_audit(session, actor, meeting, "plan", "ändrade i kallelsen")
+
+
+def add_points(session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str]) -> None:
+    """Add the headings that the meeting does not have, so that a repeated post adds nothing."""
+    stored = [point.heading for point in queries.list_points(session, meeting.id)]
+    added = [heading for heading in dict.fromkeys(map(str.strip, headings)) if heading and heading not in stored]
+    for position, heading in enumerate(added, start=len(stored) + 1):
+        session.add(GroupPoint(meeting_id=meeting.id, position=position, heading=heading))
+        _record_audit(session, actor, meeting, "plan", f"lade till punkt {position}")
+
+
+def move_point_up(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
+    points = queries.list_points(session, meeting.id)
+    point = db.or_404(next((point for point in points if point.id == row_id), None))
+    index = points.index(point)
+    points.insert(max(index - 1, 0), points.pop(index))
+    _renumber(points)
+    _record_audit(session, actor, meeting, "plan", "ändrade punkternas ordning")
+
+
+def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
+    points = queries.list_points(session, meeting.id)
+    point = db.or_404(next((point for point in points if point.id == row_id), None))
+    if point.note:
+        raise DomainError("group.point_has_note")
+    file_ids = [file.file_version_id for file in point.files]
+    points.remove(point)
+    session.delete(point)
+    _renumber(points)
+    _record_audit(session, actor, meeting, "plan", f"tog bort punkt {point.position}")
+    files.files_detached(session, actor, file_ids)
+
+
+def _renumber(points: Sequence[GroupPoint]) -> None:
+    for position, point in enumerate(points, start=1):
+        point.position = position
+
+
+def add_file(session: Session, *, actor: Actor, point: GroupPoint, filename: str, content: bytes) -> None:
+    media_type = files.validate_upload(filename, content)
+    if hashlib.sha256(content).hexdigest() not in {file.file_version.sha256 for file in point.files}:
+        version = files.store(
+            session,
+            actor=actor,
+            kind="bilaga",
+            title=filename,
+            filename=filename,
+            media_type=media_type,
+            content=content,
+        )
+        point.files.append(PointFile(file_version=version))
+
+
+def remove_file(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
+    """Take a file off its point. No link opens it any more, but one that was sent stays in the register."""
+    file = db.or_404(next((file for file in queries.list_point_files(session, meeting.id) if file.id == row_id), None))
+    file.point.files.remove(file)
+    _record_audit(session, actor, meeting, "plan", f"tog bort fil {file.file_version_id}")
+    files.files_detached(session, actor, [file.file_version_id])
+
+
+def add_guest(session: Session, *, actor: Actor, meeting: GroupMeeting, name: str, email: str) -> None:
+    if all(guest.email != email.lower() for guest in queries.list_guests(session, meeting.id)):
+        session.add(GroupGuest(meeting_id=meeting.id, name=name, email=email.lower()))
+        _record_audit(session, actor, meeting, "plan", "lade till en gäst")
+
+
+def remove_guest(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
+    guests = {guest.id: guest for guest in queries.list_guests(session, meeting.id)}
+    session.delete(db.or_404(guests.get(row_id)))
+    _record_audit(session, actor, meeting, "plan", "tog bort en gäst")

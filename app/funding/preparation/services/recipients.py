@@ -1,0 +1,92 @@
+"""Who gets a group's summons and notes, and what their personal links open (rules O3, GDPR)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import timedelta
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.domain import hash_token
+from app.association.accounts.queries import find_user_by_email
+from app.association.organisation import queries as organisation
+from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.services import Holder, LinkKind, replace_token
+from app.documents.screening import queries as screening
+from app.documents.screening.domain import FileFinding
+from app.documents.secrecy.queries import list_secret_files
+from app.funding.applications.models import GroupMeeting
+from app.funding.applications.notifications import Recipient
+from app.funding.preparation import queries
+from app.funding.preparation.models import GroupRecipient
+from app.kernel.core import clock
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+PATH = "/svara/grupp"  # the proxy does not log /svara/
+_LINK_TERM = timedelta(days=60)  # after the meeting, or after a later sending
+
+
+def list_recipients(session: Session, meeting: GroupMeeting) -> list[Recipient]:
+    """List today's group, or the members, and the guests. Those who cannot be e-mailed have no address."""
+    today = clock.today()
+    if meeting.is_consultation:
+        people = [
+            (row.member_name, row.email or row.registrar_email or "")
+            for row in organisation.list_member_boards(session, today)
+        ]
+    else:
+        people = [
+            (row.name, row.email) for row in organisation.list_seats_on(session, body_id=meeting.body_id, day=today)
+        ]
+    people += [(guest.name, guest.email) for guest in queries.list_guests(session, meeting.id)]
+    return [Recipient(name, email.lower() if organisation.may_email(session, email) else "") for name, email in people]
+
+
+def map_names(people: Iterable[Recipient | GroupRecipient]) -> dict[str, str]:
+    """Return the names by address, so that a shared mailbox gets one e-mail."""
+    return {person.email: person.name for person in people if person.email}
+
+
+def map_holders(session: Session, meeting: GroupMeeting) -> dict[str, str]:
+    """Return the names, by address, of those who hold a summons and may still be e-mailed."""
+    summons = queries.find_summons(session, meeting.id)
+    return map_names(
+        row for row in (summons.recipients if summons else ()) if organisation.may_email(session, row.email)
+    )
+
+
+def resolve_link(session: Session, token: str) -> GroupRecipient | None:
+    """Return the owner of a link, for as long as she would be summoned."""
+    recipient = queries.find_recipient(session, hash_token(token))
+    if recipient is None:
+        return None
+    if (user := find_user_by_email(session, recipient.email)) and user.closed_at:
+        return None
+    meeting = recipient.sending.meeting
+    last_day = max(meeting.held_on, clock.local_date(recipient.sending.sent_at)) + _LINK_TERM
+    is_summoned = recipient.email in map_names(list_recipients(session, meeting))
+    return recipient if is_summoned and clock.today() <= last_day else None
+
+
+def list_findings(session: Session, uploads: Iterable[FileVersion]) -> list[FileFinding]:
+    findings = screening.list_file_findings(session, {file.sha256: file.filename for file in uploads})
+    return screening.list_unapproved_findings(session, findings)
+
+
+def list_withheld(session: Session, uploads: Sequence[FileVersion]) -> set[str]:
+    """Return the checksums of the files that are read only after logging in."""
+    secret = list_secret_files(session, [file.sha256 for file in uploads])
+    return secret | {finding.sha256 for finding in list_findings(session, uploads)}
+
+
+def list_link_kinds() -> list[LinkKind]:
+    return [LinkKind(LinkShape(f"{PATH}/<token>"), "till mötets handlingar", _find_holder)]
+
+
+def _find_holder(session: Session, token: str) -> Holder | None:
+    row = resolve_link(session, token)
+    return Holder(row.name, row.email, row, partial(replace_token, PATH, row)) if row else None

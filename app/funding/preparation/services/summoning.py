@@ -1,0 +1,335 @@
+"""Sending a group's summons, cancellation and notes. Each is registered in the meeting's case (rule O2).
+
+They name an application only by its number, since guests and recused members get them too (rule PREP).
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.organisation import queries as organisation
+from app.association.outgoing.services import check_typed_text
+from app.association.personal_links.services import replace_token
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.documents.files import services as files
+from app.documents.kinds import GRUPPRAPPORT
+from app.funding.applications.models import GroupMeeting
+from app.funding.preparation import documents, queries
+from app.funding.preparation.domain import SendingKind
+from app.funding.preparation.models import GroupRecipient, GroupSending
+from app.funding.preparation.services import links, recipients
+from app.funding.preparation.services.invitations import add_invitation
+from app.funding.preparation.services.planning import require_not_cancelled
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+from app.kernel.mail.outbox import to_attachment
+from app.kernel.mail.templating import Email, queue_rendered, render_email, render_text
+from app.kernel.text.stored_text import spell_out_links
+from app.meetings.calendar import services as calendar
+from app.meetings.calendar.domain import DutyKind
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+_record_audit = audit_log.Recorder("group_meeting")
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """What would be sent now, and to whom."""
+
+    text: str
+    names: dict[str, str]  # by address
+    unreachable: list[str]
+    fingerprint: str
+    earlier: GroupSending | None
+
+    @property
+    def is_sent(self) -> bool:
+        return self.earlier is not None and self.earlier.fingerprint == self.fingerprint
+
+    @property
+    def newcomers(self) -> dict[str, str]:
+        """Those who have not got this version."""
+        reached = recipients.map_names(self.earlier.recipients) if self.earlier and self.is_sent else {}
+        return {address: name for address, name in self.names.items() if address not in reached}
+
+
+def _build_draft(session: Session, meeting: GroupMeeting, text: str, earlier: GroupSending | None) -> Draft:
+    people = recipients.list_recipients(session, meeting)
+    file_ids = [file.file_version_id for file in queries.list_point_files(session, meeting.id)]
+    fingerprint = hashlib.sha256(json.dumps([text, file_ids]).encode()).hexdigest()
+    unreachable = [person.name for person in people if not person.email]
+    return Draft(text, recipients.map_names(people), unreachable, fingerprint, earlier)
+
+
+def draft_summons(session: Session, meeting: GroupMeeting) -> Draft:
+    text = render_text(
+        "funding/preparation/email/_agenda.txt",
+        meeting=meeting,
+        points=queries.list_points(session, meeting.id),
+        numbers=queries.list_case_numbers(session, meeting.id),
+    )
+    return _build_draft(session, meeting, text, queries.find_summons(session, meeting.id))
+
+
+def draft_notes(session: Session, meeting: GroupMeeting) -> Draft:
+    context = documents.build_notes_context(session, meeting)
+    text = json.dumps([context[name] for name in ("motesdag", "plats", "narvarande", "franvarande", "ovrigt")])
+    return _build_draft(session, meeting, text, queries.find_sending(session, meeting.id, SendingKind.NOTES))
+
+
+def is_update_due(session: Session, meeting: GroupMeeting) -> bool:
+    """Say whether a coming meeting has been summoned, and somebody lacks what now applies."""
+    is_coming = meeting.held_on >= clock.today() and not (meeting.is_cancelled or meeting.file_version_id)
+    if not (meeting.calendar_sequence and is_coming) or queries.find_sending(session, meeting.id, SendingKind.NOTES):
+        return False
+    return bool(draft_summons(session, meeting).newcomers)
+
+
+def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
+    """Send the summons to those who lack this version, and return to how many."""
+    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    if meeting.held_on < clock.today():
+        raise DomainError("group.has_been")
+    if meeting.starts_at is None:
+        raise DomainError("group.hours_missing")
+    draft = draft_summons(session, meeting)
+    names = _require_newcomers(draft)
+    # The digits in a video meeting's link are no personnummer.
+    check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
+    dismiss_former(session, meeting)
+    holders = recipients.map_holders(session, meeting)
+    meeting.calendar_sequence += 1
+    # The organiser stays, or calendars take an update for somebody else's meeting.
+    meeting.calendar_organiser = (
+        meeting.calendar_organiser or organisation.get_association(session).email or "kansliet@klubba.invalid"
+    )
+    if draft.earlier and draft.is_sent:
+        sending = draft.earlier
+    else:
+        title = "Uppdaterad kallelse" if draft.earlier else "Kallelse"
+        sending = _register_text(session, actor, meeting, SendingKind.SUMMONS, title, draft.text, draft.fingerprint)
+        _register_files(session, actor, meeting)
+    application_links = _issue_application_links(session, meeting, names)
+    for address, name in names.items():
+        email = render_email(
+            "funding/preparation/email/summons.txt",
+            group=meeting.name,
+            day=meeting.held_on,
+            is_update=address in holders,
+            agenda=draft.text,
+            link=_issue_link(sending, address, name),
+            application_link=application_links.get(address),
+        )
+        _queue(session, sending, email, {address: name})
+    _record_audit(session, actor, meeting, "summon", f"skickade kallelsen till {len(names)} mottagare")
+    return len(names)
+
+
+def dismiss_former(session: Session, meeting: GroupMeeting) -> None:
+    """Take a coming meeting out of the calendars of those who are no longer summoned."""
+    summons = queries.find_summons(session, meeting.id)
+    if summons is None or meeting.held_on < clock.today():
+        return
+    names = recipients.map_names(recipients.list_recipients(session, meeting))
+    former = {key: name for key, name in recipients.map_holders(session, meeting).items() if key not in names}
+    for row in summons.recipients:
+        row.is_dismissed = row.email in former
+    session.flush()
+    session.expire(summons, ["recipients"])
+    if former:
+        meeting.calendar_sequence += 1
+        _queue(session, summons, _render_cancellation(summons), former, is_cancelled=True)
+
+
+def cancel_meeting(session: Session, *, actor: Actor, meeting_id: int) -> int:
+    """Call a meeting off, and return how many are told. Its applications wait for another meeting."""
+    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    rounds = queries.list_meeting_rounds(session, meeting.id)
+    has_notes = meeting.file_version_id or queries.find_sending(session, meeting.id, SendingKind.NOTES)
+    if has_notes or any(round_.position for round_ in rounds):
+        raise DomainError("group.was_held")
+    for round_ in rounds:
+        round_.meeting = None
+    meeting.is_cancelled = True
+    _record_audit(session, actor, meeting, "cancel", "ställde in mötet")
+    summons = queries.find_summons(session, meeting.id)
+    if summons is None or meeting.held_on < clock.today():
+        return 0
+    holders = recipients.map_holders(session, meeting)
+    meeting.calendar_sequence += 1
+    email = _render_cancellation(summons)
+    sending = _register_text(session, actor, meeting, SendingKind.CANCELLATION, "Inställt möte", email.text)
+    _queue(session, sending, email, holders, is_cancelled=True)
+    return len(holders)
+
+
+def reinstate_meeting(session: Session, *, actor: Actor, meeting_id: int) -> None:
+    meeting = queries.lock_group_meeting(session, meeting_id)
+    meeting.is_cancelled = False
+    _record_audit(session, actor, meeting, "reinstate", "angav att mötet ska hållas")
+
+
+def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: bool = False) -> int:
+    """Make the notes in Word, register them and send them to those who lack this version; return to how many."""
+    meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
+    if meeting.held_on > clock.today() or not meeting.present:
+        raise DomainError("group.notes_too_early")
+    draft = draft_notes(session, meeting)
+    names = _require_newcomers(draft) if draft.is_sent else draft.names
+    texts = [text for point in queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
+    texts += [meeting.place, meeting.present, meeting.other_points]
+    check_typed_text(session, "\n".join(map(spell_out_links, texts)), field="", about=())
+    sending = draft.earlier if draft.earlier and draft.is_sent else _register_notes(session, actor, meeting, draft)
+    for address, name in names.items():
+        email = render_email(
+            "funding/preparation/email/notes.txt",
+            group=meeting.name,
+            day=meeting.held_on,
+            version=sending.file_version.number,
+            link=_issue_link(sending, address, name),
+        )
+        _queue(session, sending, email, {address: name})
+    _record_audit(session, actor, meeting, "notes", f"skickade anteckningarna till {len(names)} mottagare")
+    if marks_duty and meeting.is_consultation:
+        day = meeting.held_on
+        reference = f"Ärende {meeting.case_number}"
+        calendar.mark_duty(
+            session, actor=actor, year=day.year, kind=DutyKind.CONSULTATION, done_on=day, reference=reference
+        )
+    return len(names)
+
+
+def _require_newcomers(draft: Draft) -> dict[str, str]:
+    if not draft.newcomers:
+        raise DomainError("group.already_sent" if draft.is_sent else "group.no_recipients")
+    return draft.newcomers
+
+
+def get_or_open_case_id(session: Session, actor: Actor, meeting: GroupMeeting) -> int:
+    if meeting.case is None:
+        what = meeting.name if meeting.is_consultation else f"Möte i {meeting.name}"
+        meeting.case = register.open_case(session, actor=actor, heading=f"{what} {meeting.held_on}")
+    return meeting.case.id
+
+
+def _register(session: Session, actor: Actor, meeting: GroupMeeting, title: str, file: FileVersion) -> None:
+    register.register_record(
+        session,
+        actor=actor,
+        case_id=get_or_open_case_id(session, actor, meeting),
+        content=f"{title}, {meeting.name} {meeting.held_on}",
+        direction=RecordDirection.OUT,
+        counterpart="Medlemmarna" if meeting.is_consultation else meeting.name,
+        file_version_ids=[file.id],
+    )
+
+
+def _add_sending(
+    session: Session, meeting: GroupMeeting, kind: SendingKind, file: FileVersion, fingerprint: str
+) -> GroupSending:
+    sending = GroupSending(
+        meeting=meeting,
+        kind=kind,
+        held_on=meeting.held_on,
+        sent_at=clock.now(),
+        file_version=file,
+        fingerprint=fingerprint,
+    )
+    session.add(sending)
+    session.flush()
+    return sending
+
+
+def _register_text(
+    session: Session,
+    actor: Actor,
+    meeting: GroupMeeting,
+    kind: SendingKind,
+    title: str,
+    text: str,
+    fingerprint: str = "",
+) -> GroupSending:
+    filename = f"{title} {meeting.held_on}.txt"
+    file = files.store_message(session, actor=actor, title=title, filename=filename, content=text.encode(), sources=())
+    _register(session, actor, meeting, title, file)
+    sending = _add_sending(session, meeting, kind, file, fingerprint)
+    files.link_sources(session, file, [(sending, "")])
+    return sending
+
+
+def _register_notes(session: Session, actor: Actor, meeting: GroupMeeting, draft: Draft) -> GroupSending:
+    get_or_open_case_id(session, actor, meeting)  # the document prints its number
+    file = files.render_and_store(
+        session,
+        GRUPPRAPPORT,
+        documents.build_notes_context(session, meeting),
+        actor=actor,
+        filename=documents.build_report_filename(meeting, "Anteckningar"),
+        after=draft.earlier.file_version if draft.earlier else None,
+    )
+    _register(session, actor, meeting, "Anteckningar", file)
+    _register_files(session, actor, meeting)
+    return _add_sending(session, meeting, SendingKind.NOTES, file, draft.fingerprint)
+
+
+def _register_files(session: Session, actor: Actor, meeting: GroupMeeting) -> None:
+    """Give each new file a record of its own, so that it can be marked or erased alone."""
+    for file in queries.list_point_files(session, meeting.id):
+        if file.sent_under is None:
+            _register(session, actor, meeting, f"Bilaga till punkt {file.point.position}", file.file_version)
+        file.sent_under = file.point.position
+
+
+def _issue_link(sending: GroupSending, address: str, name: str) -> str:
+    recipient = GroupRecipient(email=address, name=name)
+    link = replace_token(recipients.PATH, recipient)
+    sending.recipients.append(recipient)
+    return link
+
+
+def _issue_application_links(session: Session, meeting: GroupMeeting, names: Mapping[str, str]) -> dict[str, str]:
+    """Return links to the meeting's applications, by address, for those who speak for a member. Guests get none."""
+    rounds = [round_ for round_ in queries.list_open_rounds(session) if round_.meeting_id == meeting.id]
+    member_ids = {opinion.member_organisation_id for round_ in rounds for opinion in round_.opinions}
+    return {
+        seat.email.lower(): links.issue_link(session, rounds, seat)
+        for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
+        if seat.member_organisation_id in member_ids and seat.email.lower() in names
+        if not queries.has_closed_login(session, seat.person_id)
+    }
+
+
+def _render_cancellation(summons: GroupSending) -> Email:
+    return render_email("funding/preparation/email/cancelled.txt", meeting=summons.meeting, day=summons.held_on)
+
+
+def _queue(
+    session: Session, sending: GroupSending, email: Email, names: Mapping[str, str], *, is_cancelled: bool = False
+) -> None:
+    sender = accounts.get_sender_name(session)
+    is_notes = sending.kind is SendingKind.NOTES
+    for address, name in names.items():
+        message = queue_rendered(
+            session,
+            email,
+            sender=sender,
+            address=address,
+            name=name,
+            subject_type=sending.__tablename__,
+            subject_id=sending.id,
+            attachments=[to_attachment(sending.file_version)] if is_notes else (),
+        )
+        if not is_notes:
+            add_invitation(message, sending.meeting, sender=sender, is_cancelled=is_cancelled)

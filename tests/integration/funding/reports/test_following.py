@@ -1,0 +1,44 @@
+"""A group that follows an initiative reads its approved reports."""
+
+import pytest
+from sqlalchemy import select
+
+from app.association.register.models import Record
+from tests.factories.reports import create_initiative, send_report
+from tests.integration.funding.preparation.test_summoning import mark
+
+LIST = "/insatser/gruppens"
+FIRST = f"{LIST}/1/1"
+
+
+@pytest.fixture
+def initiative(db_session, world, office, as_user):
+    initiative = create_initiative(db_session, office, year=2016)
+    send_report(db_session, office, initiative, accept=True)
+    as_user(world.director).post("/insatser/1/grupp", data={"body_id": world.group.id})
+    return initiative
+
+
+def test_the_group_reads_approved_reports_and_nothing_else(initiative, db_session, world, office, as_user):
+    send_report(db_session, office, initiative)
+    reader = as_user(world.group_users[0])
+
+    assert LIST in reader.get("/ansokningar/grupper").tree.xpath("//main//a/@href")
+    assert reader.get(LIST).tree.xpath("//main//ul[@class='link-list']//a/@href") == [FIRST]
+    words = reader.get(FIRST).words
+    assert ("Resultat och mål" in words, "Sjukdom eller vård" in words) == (True, False)
+    assert "Sjukdom eller vård" in as_user(world.director).get("/insatser/1/rapporter/1").words
+    addresses = (FIRST, f"{LIST}/1/2", "/insatser/1", "/insatser/1/rapporter/2")
+    assert [reader.get(address).status_code for address in addresses] == [200, 404, 404, 404]
+
+    as_user(world.director).post("/insatser/1/grupp", data={"body_id": 0})
+    assert reader.get(FIRST).status_code == 404
+
+
+def test_a_secret_report_or_initiative_is_closed_to_the_group(initiative, db_session, world, as_user):
+    reader = as_user(world.group_users[0])
+
+    mark(db_session.scalars(select(Record).order_by(Record.id.desc())).first())
+    assert (reader.get(FIRST).status_code, initiative.name in reader.get(LIST).words) == (404, True)
+    mark(initiative.case)
+    assert initiative.name not in reader.get(LIST).words
