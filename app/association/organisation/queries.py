@@ -62,7 +62,8 @@ class PageHead(NamedTuple):
 
     @property
     def hidden(self) -> frozenset[Feature]:
-        return frozenset(map(Feature, self.hidden_features))
+        stored = frozenset(map(Feature, self.hidden_features))
+        return stored | {Feature.SURVEYS} if Feature.YEAR in stored else stored  # 1.0.0 had one switch for both
 
     def uses(self, feature: str) -> bool:
         """Return whether a feature is turned on."""

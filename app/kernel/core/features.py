@@ -18,6 +18,7 @@ class Feature(StrEnum):
     APPLICATIONS = "applications"
     MONEY = "money"
     YEAR = "year"
+    SURVEYS = "surveys"
 
 
 # The board decides applications and adopts the annual report, which is made from the books.
@@ -25,6 +26,7 @@ class Feature(StrEnum):
 REQUIRES: Mapping[Feature, tuple[Feature, ...]] = {
     Feature.APPLICATIONS: (Feature.MEETINGS,),
     Feature.YEAR: (Feature.MEETINGS, Feature.MONEY),
+    Feature.SURVEYS: (Feature.YEAR,),
 }
 
 # The features that a package, module or function needs. The longest matching name applies, and
@@ -38,6 +40,8 @@ FEATURES_BY_NAME: Mapping[str, AbstractSet[Feature]] = {
     "app.funding.rulings.routes.frame": {Feature.APPLICATIONS, Feature.MONEY},
     "app.finance": {Feature.MONEY},
     "app.reporting": {Feature.YEAR},
+    "app.reporting.surveys": {Feature.SURVEYS},
+    "app.reporting.indicators": {Feature.SURVEYS},
     "app.site.public": {Feature.MEETINGS},
 }
 

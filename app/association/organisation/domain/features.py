@@ -12,14 +12,14 @@ LABELS = {
     Feature.APPLICATIONS: "Ansökningar och insatser",
     Feature.MONEY: "Budget och bokföring",
     Feature.YEAR: "Verksamhetsår",
+    Feature.SURVEYS: "Enkäter och indikatorer",
 }
 DESCRIPTIONS = {
     Feature.MEETINGS: "Kallelse, protokoll, justering och anslag.",
     Feature.APPLICATIONS: ("Utlysning, beredning, beslut, rapporter och utbetalningar. Kräver Möten."),
     Feature.MONEY: "Medlemsbidrag, budget, ram för insatser, egna projekt och uppföljning mot bokföringen.",
-    Feature.YEAR: (
-        "Sammanträdesplan, årsredovisning, enkäter, indikatorer och mål. Kräver Möten samt Budget och bokföring."
-    ),
+    Feature.YEAR: "Sammanträdesplan, årsredovisning och mål. Kräver Möten samt Budget och bokföring.",
+    Feature.SURVEYS: "De nationella frågorna tillhör NNS och får användas med dess medgivande. Kräver Verksamhetsår.",
 }
 
 SENTENCES = {

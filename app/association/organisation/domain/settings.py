@@ -122,7 +122,7 @@ _FEATURES = {
     "Överenskommelser": Feature.APPLICATIONS,
     "Allmänna villkor i överenskommelser": Feature.APPLICATIONS,
     "Rapporter": Feature.APPLICATIONS,
-    "smallest_answers": Feature.YEAR,
+    "smallest_answers": Feature.SURVEYS,
     "Verksamhetsår": Feature.YEAR,
 }
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, current_app, flash, render_template, url_for
 from werkzeug.exceptions import HTTPException
 
+from app.association.organisation.queries import get_hidden_features
 from app.finance.books import queries as books
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import STATE_TAGS
@@ -16,6 +17,7 @@ from app.finance.budget.queries import require_budget_year
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, Statements, checks
 from app.kernel.core import clock
+from app.kernel.core.features import Feature
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -244,7 +246,8 @@ def _list_links_during_year(year_status: Year, closing: Statements | None) -> It
         yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
     if closing and closing.kind is PaperKind.INTERIM:
         yield _build_statements_link("Delårsbokslut", year, closing)
-    yield PanelLink("Indikatorer", url_if_allowed("indicators.year", year=year))
+    if Feature.SURVEYS not in get_hidden_features(db.session()):
+        yield PanelLink("Indikatorer", url_if_allowed("indicators.year", year=year))
     if facts.wants_interim or PaperKind.INTERIM in year_status.documents:
         yield _build_document_link(year_status, PaperKind.INTERIM)
 

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from app.association.organisation import queries, services
+from app.association.organisation.queries import get_association
 from app.association.organisation.services.features import choose_features, unless_hidden
 from app.association.reminders import services as reminders
 from app.kernel.core.actor import Role
@@ -124,3 +125,22 @@ def test_applicants_are_not_listed_with_the_office(browser, new_client, sign_in)
     sign_in(new_client(), Role.APPLICANT)
 
     assert list_office() == before != []
+
+
+def test_surveys_have_their_own_switch_which_an_old_post_leaves_with_the_year(browser, db_session):
+    chosen = {"features": ["meetings", "applications", "money", "year"]}
+    shown = []
+    for values in (browser.get(PAGE).form() | chosen, chosen):
+        assert browser.post(PAGE, data=values).status_code == 303
+        page = browser.get(
+            browser.get("/oversikt").tree.xpath("//nav//a[.='Verksamhetsår']/@href")[0], follow_redirects=True
+        )
+        shown.append({"Enkäter", "Indikatorer"} & set(page.tree.xpath("//a/text()")))
+
+    assert shown == [set(), {"Enkäter", "Indikatorer"}]
+
+
+def test_surveys_stay_off_where_the_year_was_turned_off_before_they_had_a_switch(browser, db_session):
+    get_association(db_session).hidden_features = ["year"]
+
+    assert browser.get(PAGE).form()["features"] == ["meetings", "applications", "money"]

@@ -118,7 +118,7 @@ def test_setup_creates_everything_only_at_the_last_step(client: HtmlClient, db_s
     response = submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD)
     assert response.location == "/oversikt"
     assert client.get("/oversikt").status_code == 200
-    assert queries.get_hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
+    assert queries.get_hidden_features(db_session) == {Feature.MONEY, Feature.YEAR, Feature.SURVEYS}
     assert queries.get_charter(db_session).appeal_court == "Umeå"
     group = queries.find_preparatory_group(db_session, date(2017, 2, 15))
     assert group.name == "Utvecklingsgruppen"
