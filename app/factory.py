@@ -64,6 +64,7 @@ from app.kernel.http import authz, base_url, health_page, logs, menu, metrics_pa
 from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda
+from app.meetings.attendance_list import wiring as attendance_list
 from app.meetings.calendar import wiring as calendar
 from app.meetings.corrections import wiring as corrections
 from app.meetings.legacy_minutes import wiring as legacy_minutes
@@ -134,6 +135,7 @@ PACKAGES = (
     review,
     signing,
     corrections,
+    attendance_list,
     after_meeting,
     elections,
     own_duties,

@@ -101,7 +101,7 @@ def init_app(app: Flask) -> None:
         permission=policies.READ_MEETINGS,
         covers=(  # their pages are parts of a meeting
             *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
-            *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after."),
+            *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after.", "attendance_list."),
         ),
     )
     in_frozen_text.subscribe(map_frozen_marks)

@@ -1,0 +1,1 @@
+"""Attendance at signed meetings as a workbook, for whoever pays arvoden."""

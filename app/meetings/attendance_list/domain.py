@@ -1,0 +1,74 @@
+"""One row for each person who was at a meeting. The payer has the rates, and decides which time counts. Pure."""
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from app.kernel.core.actor import is_auditor, is_office, permission
+from app.kernel.text.swedish import capfirst, format_time
+from app.kernel.text.table_writer import Row
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.sentences import describe_change
+from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
+
+EXPORT_ATTENDANCE = permission("attendance.export", is_office, is_auditor)
+
+HEADER = (
+    *("Datum", "Organ", "Namn", "Medlem", "Roll", "Tjänstgjorde", "Deltog", "Justerare"),
+    *("Öppnat kl.", "Avslutat kl.", "Sammanträdets minuter", "Varav ajournering", "Anmärkning"),
+)
+_MOVEMENTS = {ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT}
+_MINUTE, _DAY = timedelta(minutes=1), timedelta(days=1)
+
+
+def iter_rows(facts: MinutesFacts, *, is_corrected: bool) -> Iterator[Row]:
+    hours = facts.hours
+    attester_ids = {person.signing_stand_in_id or person.id for person in facts.attesters}
+    remarks = [f"sammanträdet hölls {hours.dates}"] if hours.several_days else []
+    remarks += ["protokollet har en rättelse"] if is_corrected else []
+    for person in filter(facts.table.ever_present, facts.attendees):
+        movements = [describe_change(facts, change) for change in person.changes if change.kind in _MOVEMENTS]
+        yield (
+            facts.held_on,
+            facts.body_name,
+            person.name,
+            person.member_organisation,
+            CAPACITY_WORDS[person.capacity],
+            _describe_service(facts, person),
+            "På plats" if person.mode is Mode.IN_ROOM else "På distans",
+            "Ja" if person.id in attester_ids else "Nej",
+            format_time(hours.starts_at),
+            format_time(hours.ends_at),
+            *count_minutes(facts),
+            capfirst("; ".join([*movements, *remarks])),
+        )
+
+
+def _describe_service(facts: MinutesFacts, person: Attendee) -> str:
+    places = sorted({place for place, _ in facts.table.places_served(person)})
+    if not places:
+        return "Nej"
+    return "Ja" if len(places) == facts.table.places else f"Ja, {facts.spans(places)}"
+
+
+def count_minutes(facts: MinutesFacts) -> tuple[int | None, int | None]:
+    """Return the length without the time between its days, and its breaks. None if a night is not recorded."""
+    hours = facts.hours
+    nights = [
+        (datetime.combine(each.starts_on, each.starts_at), datetime.combine(each.resumes_on, each.ends_at))
+        for each in facts.day_breaks
+    ]
+    pauses = timedelta()
+    for pause in facts.breaks:
+        start = datetime.combine(facts.held_on, pause.starts_at)
+        end = datetime.combine(facts.held_on + _DAY if pause.over_night else facts.held_on, pause.ends_at)
+        if pause.over_night and hours.several_days:
+            nights.append((start, end))
+        else:
+            pauses += end - start
+    recorded_days = sum((end.date() - start.date()).days for start, end in nights)
+    if hours.several_days and recorded_days != (hours.last_day - hours.held_on).days:
+        return None, None
+    length = datetime.combine(hours.last_day, hours.ends_at) - datetime.combine(hours.held_on, hours.starts_at)
+    length -= sum((end - start for start, end in nights), timedelta())
+    return length // _MINUTE, pauses // _MINUTE
