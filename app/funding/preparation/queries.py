@@ -43,6 +43,7 @@ from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
+from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 BRIEF = "beredningsunderlag"
@@ -562,6 +563,17 @@ def find_summons(session: Session, meeting_id: int) -> GroupSending | None:
     """Return the summons that people hold; none after a cancellation."""
     latest = find_sending(session, meeting_id, SendingKind.SUMMONS, SendingKind.CANCELLATION)
     return latest if latest and latest.kind is SendingKind.SUMMONS else None
+
+
+def is_email_outdated(session: Session, message: OutboxMessage) -> bool:
+    """Whether a later sending or a move has overtaken an e-mail about a group's meeting."""
+    if message.subject_type != GroupSending.__tablename__:
+        return False
+    sending = session.get_one(GroupSending, message.subject_id)
+    return (
+        sending is not find_sending(session, sending.meeting_id, *SendingKind)
+        or sending.held_on != sending.meeting.held_on
+    )
 
 
 def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.bounces.services import outdated
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
@@ -56,3 +57,4 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(meeting_link.pages)
     link_kinds.subscribe(recipients.list_link_kinds)
     feed_events.subscribe(invitations.list_feed_events)
+    outdated.subscribe(queries.is_email_outdated)

@@ -173,7 +173,7 @@ class StoredFile(Protocol):
         """Value of the Content-Type header."""
 
 
-def _refuse_if_secret(file: StoredFile, approval: secrecy.Approval | None) -> None:
+def refuse_if_secret(file: StoredFile, approval: secrecy.Approval | None) -> None:
     """The door for files: one that is secret does not exist for a visitor without a login (rule O3)."""
     if approval is None and current_actor() is None and secrecy.map_file_grounds(db.session(), [file.sha256]):
         raise NotFound
@@ -181,13 +181,13 @@ def _refuse_if_secret(file: StoredFile, approval: secrecy.Approval | None) -> No
 
 def download_stored(file: StoredFile, approval: secrecy.Approval | None = None) -> Response:
     """Send a stored file unchanged, as an attachment under its own name."""
-    _refuse_if_secret(file, approval)
+    refuse_if_secret(file, approval)
     return download(get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
 
 
 def stream_stored(file: StoredFile) -> Response:
     """Stream a stored file as an attachment without loading it into memory."""
-    _refuse_if_secret(file, None)
+    refuse_if_secret(file, None)
     response = download(b"", filename=file.filename, media_type=file.media_type)
     stream = get_storage().open(file.sha256)
     response.response = wrap_file(request.environ, stream)

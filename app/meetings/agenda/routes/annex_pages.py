@@ -85,6 +85,7 @@ def read_shared(annex: AnnexRow) -> tuple[bytes, str, str]:
 def send_annex(annex: AnnexRow) -> Response:
     if annex.media_type not in emails.MEDIA_TYPES:
         return web.download_stored(annex)
+    web.refuse_if_secret(annex, None)
     content, filename, media_type = read_shared(annex)
     return web.download(content, filename=filename, media_type=media_type)
 

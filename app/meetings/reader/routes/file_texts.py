@@ -9,6 +9,7 @@ from flask import current_app
 from jinja2 import Template
 from markupsafe import Markup
 
+from app.documents import file_text
 from app.documents.file_text.domain.uploads import NOT_READ_YET, FileText, ScannedText
 from app.documents.files import domain as files
 from app.kernel.database.storage import get_storage
@@ -50,7 +51,7 @@ def _read(source: _Source) -> FileText | None:
 
 
 def get_template() -> Template:
-    return current_app.jinja_env.get_template("documents/file_text/_blocks.html")
+    return current_app.jinja_env.get_template(file_text.TEMPLATE)
 
 
 @lru_cache(maxsize=_CACHE_SIZE)

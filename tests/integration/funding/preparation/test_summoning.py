@@ -335,3 +335,12 @@ def test_a_members_feed_has_her_groups_meeting_with_the_invitations_id(summons, 
     events = Calendar.from_ical(new_client().get(f"/kalender/egen/{token}.ics").data).walk("VEVENT")
 
     assert [event["uid"] for event in events] == [read_event(summons)["uid"]]
+
+
+def test_a_summons_for_the_old_day_is_not_sent_again(summons, office, outbox):
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+    messages = [summons, outbox()[-1]]
+    for message in messages:
+        message.failed_at = message.created_at
+
+    assert [office.post(f"/brev/{message.id}/igen").status_code for message in messages] == [422, 303]
