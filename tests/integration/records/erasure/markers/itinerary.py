@@ -300,6 +300,19 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(
         OFFICE, "SELECT '/forbundet/styrdokument/' || max(id) FROM governing_document", values={"release_reason": "{}"}
     ),
+    Visit(
+        OFFICE,
+        "SELECT '/meddelande/arende/' || max(case_id) FROM governing_document",
+        via={
+            "Skicka meddelandet": {
+                "subject": "Reglerna",
+                "text": "Se bilagan.",
+                "to_0": f"{CHAIR}@klubba.example",
+                "case_files": "SELECT max(file_version_id) FROM governing_version",
+            }
+        },
+        values={"release_reason": "{}"},
+    ),
     states.add_committee,
     Visit(OFFICE, COMMITTEE_MEMBER, values={"appointed_by": "{}"}),
 ]
