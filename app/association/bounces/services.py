@@ -22,7 +22,10 @@ outdated: Hook[[Session, outbox.OutboxMessage], bool] = Hook()
 """Answers whether an undelivered letter says what no longer holds."""
 
 SENTENCES = {
-    "letters.outdated": "Meddelandet, eller en länk i det, gäller inte längre. Gör ett nytt utskick i stället.",
+    "letters.outdated": (
+        "Meddelandet är inaktuellt, eller har en länk som inte gäller för adressen. "
+        "Gör ett nytt utskick från den ansökan eller det möte som det gäller."
+    ),
     "letters.written_anew": "Meddelandet kom i retur och skickas på nytt från utskickets sida.",
 }
 

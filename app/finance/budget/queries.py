@@ -28,6 +28,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
+from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries as agenda_queries
 
 R = TypeVar("R")
@@ -318,6 +319,14 @@ def map_emails_by_member(session: Session, *, money: bool = False) -> dict[int, 
 def find_consultation(session: Session, year: int) -> Consultation | None:
     """Return the samråd about a year's budget."""
     return next(iter(_load_rows_for_year(session, Consultation, year)), None)
+
+
+def find_addressed_view(session: Session, message: OutboxMessage) -> models.MemberView | None:
+    """Return the member that an e-mail about a samråd went to."""
+    if message.subject_type != Consultation.__tablename__:
+        return None
+    views = session.scalars(select(models.MemberView).filter_by(consultation_id=message.subject_id))
+    return next((view for view in views if view.email.lower() == message.recipient.lower()), None)
 
 
 def load_consulted_plan(session: Session, consultation: Consultation) -> BudgetPlan:

@@ -2,6 +2,7 @@
 
 from flask import Flask
 
+from app.association.bounces.services import addressed_at
 from app.association.personal_links.services import link_kinds
 from app.association.register.services import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
@@ -24,6 +25,7 @@ _MENU_ITEMS = (
 def init_app(app: Flask) -> None:
     link_kinds.subscribe(returned_links.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
+    addressed_at.subscribe(consulting.find_address_page_url)
     for module in (routes, versions, contributions, consulting):
         app.register_blueprint(module.pages)
     budgeted.subscribe(queries.describe_adoption)

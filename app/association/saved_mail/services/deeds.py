@@ -50,5 +50,6 @@ def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, 
     is_own = proposal.facts.direction is not RecordDirection.IN and not proposal.unknown
     if is_own or letter.kind in {Kind.AUTOMATIC, Kind.BOUNCE}:
         return []
-    addresses = {letter.sender.email.lower(), *list_recipients_of_sent(session, letter.in_reply_to)} - {""}
+    sender = letter.sender.email.lower() if proposal.facts.direction is RecordDirection.IN else ""
+    addresses = {sender, *list_recipients_of_sent(session, letter.in_reply_to)} - {""}
     return [deed for deeds in offered(session, actor, Post(letter, sha256, addresses, case_id)) for deed in deeds]

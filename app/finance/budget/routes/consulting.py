@@ -3,7 +3,8 @@
 from collections.abc import Callable
 from datetime import timedelta
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template, request, url_for
+from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
 from app.documents.files.services import name_as_draft
@@ -23,6 +24,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
+from app.kernel.mail.outbox import OutboxMessage
 
 pages = Blueprint("consultation", __name__, url_prefix="/samrad")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
@@ -187,3 +189,9 @@ def proposal_by_link(token: str) -> ViewResponse:
     if list_secret_files(db.session(), [proposal.sha256]):
         raise NotFound
     return download_stored(proposal)
+
+
+def find_address_page_url(session: Session, message: OutboxMessage) -> str | None:
+    """Subscribes to ``addressed_at``."""
+    view = queries.find_addressed_view(session, message)
+    return url_for("consultation.send_again", year=view.consultation.year, member_id=view.member_id) if view else None

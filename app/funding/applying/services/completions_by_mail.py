@@ -138,7 +138,7 @@ def reopen_request(session: Session, *, actor: Actor, application_id: int, numbe
     if completion.due_on <= clock.today():
         completion.due_on = suggest_due_date(clock.today())
     advance_request(session, actor, completion, CompletionEvent.REOPEN, "ångrade kompletteringen med e-post")
-    content = f"Begäran om komplettering gäller fortfarande, svar senast {completion.due_on}"
+    content = f"Version {completion.before_number} var ingen komplettering, svar senast {completion.due_on}"
     register_in_case(session, actor, application, RecordDirection.OUT, content)
     email = render_email(
         "funding/applying/email/completion_reopened.txt",

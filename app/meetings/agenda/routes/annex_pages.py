@@ -49,6 +49,7 @@ def render_annex_page(meeting: Meeting, annex: AnnexRow, *, url: str, query: str
         paper=annex_text(meeting, annex)[0],
         url=url,
         query=query,
+        is_email=annex.media_type in emails.MEDIA_TYPES,
         has_pdf=pdf_sha256 is not None,
         pages=pages[:_MAX_PAGES],
         page_count=len(pages),

@@ -169,3 +169,12 @@ def test_the_address_of_somebody_who_has_left_is_refused(desk, outbox):
 
     assert "tillhör någon som har slutat" in refused.words
     assert outbox() == []
+
+
+def test_a_consultation_that_did_not_arrive_leads_to_the_members_address(desk, outbox):
+    desk.draft()
+    desk.fill(HOME, {f"email-{desk.ids[-1]}": "kansli@norrsele.example"})
+    (mail,) = outbox()
+    mail.failed_at = mail.created_at
+
+    assert f"{HOME}/medlemmar/{desk.ids[-1]}/lank" in desk.client.get("/brev").tree.xpath("//a/@href")
