@@ -76,6 +76,13 @@ def choose_agenda_day(due_on: date, meeting_days: Sequence[date], today: date) -
     return last if last - today <= _QUEUE_LEAD_TIME or last == min(meeting_days, default=None) else None
 
 
+def may_decide(clauses: Sequence[str]) -> bool:
+    """A § that seems to postpone in words leaves the duty open. The office can still mark it as done."""
+    return bool(clauses) and not any(
+        verb in clause.lower() for clause in clauses for verb in ("bordlägg", "återremitter")
+    )
+
+
 def choose_open_tag(due_on: date, today: date, *, is_ended: bool) -> tuple[str, str]:
     if is_ended:
         return "skipped", "Inte gjort"
@@ -88,7 +95,10 @@ SENTENCES = {
     "own_duty.far_off": "Ange ett datum mellan år {first} och {last}.",
     "own_duty.not_open": "Uppgiften är redan gjord eller avslutad.",
     "own_duty.no_evidence": "Skriv vad som har gjorts, eller välj en handling.",
-    "own_duty.decided": "Uppgiften är gjord genom en justerad paragraf. Det kan inte ångras.",
+    "own_duty.missed": (
+        "Uppgiften skulle ha gjorts senast {day} och kan inte flyttas förbi nästa tillfälle. "
+        "Markera den som gjord, eller avsluta den och lägg till en ny."
+    ),
     "own_duty.none_chosen": "Ange sista dag för minst en uppgift.",
 }
 

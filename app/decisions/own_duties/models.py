@@ -11,7 +11,6 @@ from app.association.accounts.models import Person
 from app.association.register.models import Case, Record
 from app.decisions.own_duties.domain import Recurrence, Schedule
 from app.kernel.database import holds, points, secrecy
-from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.meetings.agenda.models import WaitingMatter
 
@@ -68,8 +67,6 @@ class OwnDutyDone(Base):
 
     record: Mapped[Record | None] = relationship()
 
-
-freeze_once_set(OwnDutyDone, "paragraph_id", "duty_id", "number", "due_on", "done_on")
 
 secrecy.link(OwnDuty.case_id, OwnDuty.id)
 secrecy.link(WaitingMatter.own_duty_id, WaitingMatter.id)

@@ -84,12 +84,16 @@ def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts
     number, due_on = duty.next_occurrence
     if (facts.due_on, facts.recurrence) != (due_on, duty.recurrence):
         check_due_day(facts.due_on)
+        missed = duty.map_open_days(clock.today())
+        if due_on < clock.today() and facts.due_on >= missed.get(number + 1, date.max):
+            raise DomainError("own_duty.missed", field="due_on", day=due_on)
         duty.anchor_number = number
         duty.due_on = facts.due_on
         duty.recurrence = facts.recurrence
+    renamed = f" ”{duty.heading}” till ”{facts.heading}”" if facts.heading != duty.heading else ""
     _set_details(session, duty, facts)
     moved = f" och flyttade sista dag från {due_on} till {facts.due_on}" if facts.due_on != due_on else ""
-    _record_audit(session, actor, duty, "changed", f"ändrade uppgiften{moved}")
+    _record_audit(session, actor, duty, "changed", f"ändrade uppgiften{renamed}{moved}")
     for matter, *_ in queries.map_matters(session, duty).values():
         if matter.waits:
             matter.heading = queries.get_listed_heading(session, duty)
@@ -139,8 +143,9 @@ def mark_done(
 def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> None:
     _lock(session, duty)
     done = db.or_404(next((done for done in duty.completions if done.number == number), None))
-    if done.paragraph_id:
-        raise DomainError("own_duty.decided")
+    if done.paragraph_id:  # its words did not do the duty, which has to come up again
+        for matter in queries.map_matters(session, duty).get(number, [])[:1]:
+            matter.own_duty_id = None
     duty.completions.remove(done)
     _record_audit(session, actor, duty, "undone", f"ångrade att uppgiften med sista dag {done.due_on} är gjord")
     _sync_queue(session, duty)
@@ -206,7 +211,7 @@ def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinut
             facts = minutes.load_minutes(session, attested.meeting_id)
             signed = (each for each in facts.paragraphs if attested.paragraph_id in {None, each.id})
             paragraph = next((each for each in signed if item_id in {each.agenda_item_id, *dict(each.sub_items)}), None)
-            if paragraph and paragraph.clauses and paragraph.outcome not in RETURNS | UNDECIDED:
+            if paragraph and domain.may_decide(paragraph.clauses) and paragraph.outcome not in RETURNS | UNDECIDED:
                 done = OwnDutyDone(number=number, due_on=due_days[number], done_by="", paragraph_id=paragraph.id)
                 done.done_on = facts.day_of(paragraph.place)
                 duty.completions.append(done)

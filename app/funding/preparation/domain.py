@@ -121,6 +121,8 @@ SENTENCES = {
     ),
     "group.cancelled": "Mötet den {day} är inställt. Öppna det och välj Håll mötet ändå, eller välj en annan dag.",
     "group.was_held": "Mötet har rapport, skickade anteckningar eller ställningstaganden och kan inte ställas in.",
+    "group.notes_sent": "Mötet har hållits, och anteckningarna är skickade. Skapa ett nytt möte för en kommande dag.",
+    "group.before_summons": "Datumet ligger före den dag då kallelsen skickades. Kontrollera årtalet.",
     "group.has_been": "Mötet har redan varit. Flytta det om datumet är fel.",
     "group.hours_missing": "Fyll i både när mötet börjar och när det slutar. Kalenderinbjudan behöver tiderna.",
     "group.ends_before_start": "Mötet måste sluta senare än det börjar.",

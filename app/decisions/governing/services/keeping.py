@@ -134,6 +134,10 @@ def register_version(session: Session, *, actor: Actor, document: GoverningDocum
     ruled_days = [signed.meeting_on for signed in list_signed(session, document.case_id) if signed.ruling]
     if decided_on in [document.meeting_on, *ruled_days]:
         raise DomainError("governing.in_minutes", field="decided_on")
+    if document.proposed_file and decided_on >= max(
+        (version.decided_on for version in document.versions), default=date.max
+    ):
+        raise DomainError("governing.proposed")
     file = _register_file(session, actor, document, decided.file, f"gäller från {first_day}")
     document.versions.append(
         GoverningVersion(file=file, applies_from=first_day, decided_on=decided_on, reference=decided.reference)

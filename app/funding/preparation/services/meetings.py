@@ -20,7 +20,7 @@ from app.funding.applications.queries import get_case_id
 from app.funding.applications.services import IN_OPINION, require_no_personal_numbers
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
-from app.funding.preparation.domain import Occasion
+from app.funding.preparation.domain import Occasion, SendingKind
 from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.services import recipients, summoning
 from app.funding.preparation.services.opinions import require_open_round
@@ -98,6 +98,11 @@ def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: da
     if held_on == earlier_day:
         return 0
     _require_free_day(session, meeting.body, held_on)
+    if held_on > clock.today() and queries.find_sending(session, meeting.id, SendingKind.NOTES):
+        raise DomainError("group.notes_sent", field="held_on")
+    summons = queries.find_summons(session, meeting.id)
+    if summons and held_on < clock.local_date(summons.sent_at):
+        raise DomainError("group.before_summons", field="held_on")
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
     meeting.held_on = held_on
     for round_ in queries.list_meeting_rounds(session, meeting.id):

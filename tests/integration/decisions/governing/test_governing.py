@@ -101,7 +101,8 @@ def test_a_tabled_version_changes_nothing_and_the_auditor_sees_what_applied_on_a
 
     office = as_user(world.director)
     assert read_on(office, "2017-06-01") == [OLD]
-    assert send(office, f"{path}/registrera", NEW, **DECIDED | {"decided_on": "2017-03-23"}).status_code == 422
+    for day in ("2017-03-22", "2017-03-23"):
+        assert send(office, f"{path}/registrera", NEW, **DECIDED | {"decided_on": day}).status_code == 422
     assert len(list_waiting(office, second)) == 1
     take_up_first(office, second)
     open_at(db_session, world, clock, second, NAME)

@@ -69,7 +69,20 @@ def test_a_yearly_duty_reaches_the_agenda_two_years_running_and_the_auditor_foll
         assert HEADING in "".join(auditor.get(address).tree.get_element_by_id(anchor).itertext())
         assert "att anta planen" in auditor.get(address).words
     assert len(auditor.get(path).tree.xpath("//main//a[contains(@href, '/protokoll#')]")) == 2
-    assert as_user(world.director).post(f"{path}/gjord/1/angra").status_code == 422
+
+    as_user(world.director).post(f"{path}/gjord/1/angra")
+    assert list_states(db_session, 2017) == [("2017-03-31", "Försenat")]
+    assert [row.part for row in db_session.scalars(select(WaitingMatter)) if row.waits] == [1]
+
+
+def test_a_duty_that_is_tabled_in_words_stays_open(db_session, world, office, clock):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    add(office, is_for_board="y", proposal="att bordlägga ärendet")
+    take_up_first(office, meeting)
+
+    decide(db_session, world, clock, meeting, HEADING)
+
+    assert list_states(db_session, 2017) == [("2017-03-31", "Aktuellt nu")]
 
 
 @pytest.mark.parametrize("outcome", [Outcome.TABLED, Outcome.REFERRED_BACK, Outcome.WITHDRAWN])
@@ -123,6 +136,7 @@ def test_a_late_one_hides_no_other_and_what_is_done_keeps_its_day(db_session, of
     path = add(office, due_on="2016-03-31")
     assert list_task_days(db_session, director, "2017-02-28") == ["2016-03-31"]
     assert list_task_days(db_session, director, "2017-03-01") == ["2016-03-31", "2017-03-31"]
+    assert send(office, f"{path}/andra", due_on="2017-03-31").status_code == 422
     done = f"{path}/gjord/1"
     form = office.get(done).form() | {"note": "Utan anmärkning"}
 

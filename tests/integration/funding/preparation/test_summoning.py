@@ -344,3 +344,12 @@ def test_a_summons_for_the_old_day_is_not_sent_again(summons, office, outbox):
         message.failed_at = message.created_at
 
     assert [office.post(f"/brev/{message.id}/igen").status_code for message in messages] == [422, 303]
+
+
+def test_a_meeting_is_not_moved_to_before_its_summons_or_ahead_once_its_notes_are_sent(summons, office, db_session):
+    office.post(f"{PAGE}/flytta", data={"held_on": "2016-02-16"})
+    press(office, PAGE, "notes", note1="Klart.")
+    office.post(NOTES, data=office.get(NOTES).form())
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+
+    assert db_session.scalar(select(GroupMeeting.held_on)) == date(2017, 2, 15)
