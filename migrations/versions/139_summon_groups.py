@@ -102,14 +102,19 @@ def upgrade() -> None:
     with op.batch_alter_table("group_meeting", schema=None) as batch_op:
         batch_op.add_column(sa.Column("starts_at", sa.Time(), nullable=True))
         batch_op.add_column(sa.Column("ends_at", sa.Time(), nullable=True))
-        batch_op.add_column(sa.Column("digital_link", sa.Text(), server_default="", nullable=False))
+        batch_op.add_column(sa.Column("digital_link", sa.Text(), nullable=True))
         batch_op.add_column(sa.Column("is_cancelled", sa.Boolean(), server_default=sa.false(), nullable=False))
         batch_op.add_column(sa.Column("case_id", sa.Integer(), nullable=True))
         batch_op.add_column(sa.Column("calendar_uid", sa.Text(), nullable=True))
         batch_op.add_column(sa.Column("calendar_sequence", sa.Integer(), server_default="0", nullable=False))
-        batch_op.add_column(sa.Column("calendar_organiser", sa.Text(), server_default="", nullable=False))
+        batch_op.add_column(sa.Column("calendar_organiser", sa.Text(), nullable=True))
         batch_op.create_index(batch_op.f("ix_group_meeting_case_id"), ["case_id"], unique=False)
         batch_op.create_foreign_key(batch_op.f("fk_group_meeting_case_id_case_file"), "case_file", ["case_id"], ["id"])
+
+    op.execute("UPDATE group_meeting SET digital_link = '', calendar_organiser = ''")
+    with op.batch_alter_table("group_meeting", schema=None) as batch_op:
+        batch_op.alter_column("digital_link", existing_type=sa.Text(), nullable=False)
+        batch_op.alter_column("calendar_organiser", existing_type=sa.Text(), nullable=False)
 
     with op.batch_alter_table("initiative", schema=None) as batch_op:
         batch_op.add_column(sa.Column("following_body_id", sa.Integer(), nullable=True))

@@ -485,15 +485,13 @@ class GroupMeeting(Base):
     version_id: Mapped[int] = mapped_column()
     starts_at: Mapped[time | None]
     ends_at: Mapped[time | None]
-    digital_link: Mapped[str] = mapped_column(
-        default="", server_default="", info=holds.typed("Länk till en grupps möte")
-    )
+    digital_link: Mapped[str] = mapped_column(default="", info=holds.typed("Länk till en grupps möte"))
     is_cancelled: Mapped[bool] = mapped_column(default=False, server_default=false())
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     calendar_uid: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     calendar_sequence: Mapped[int] = mapped_column(default=0, server_default="0")  # 0 until it is summoned
     calendar_organiser: Mapped[str] = mapped_column(
-        default="", server_default="", info=holds.kept("Avsändare av en grupps kalenderinbjudan", holds.Stays.RECIPIENT)
+        default="", info=holds.kept("Avsändare av en grupps kalenderinbjudan", holds.Stays.RECIPIENT)
     )
 
     body: Mapped[Body] = relationship()

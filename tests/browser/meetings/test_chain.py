@@ -286,4 +286,4 @@ def take_extract(helena):
 
 def extract_docx_text(docx):
     body = Document(io.BytesIO(docx)).element.body
-    return " ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))
+    return " ".join(run.text for run in body.xpath(".//w:r[w:t]"))  # with the hyphens that keep a date on one line

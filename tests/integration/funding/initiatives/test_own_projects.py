@@ -149,7 +149,12 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
             office.session, actor=office.actor, initiative=office.team, number=3, day=date(2018, 3, 1), reason="Sjukdom"
         )
     assert len(rules) > 20
-    assert shown[office.dialogue.id] == {"followup.initiative", "followup.describe", "books.initiative"}
+    assert shown[office.dialogue.id] == {
+        "followup.initiative",
+        "followup.describe",
+        "books.initiative",
+        "following.choose",
+    }
     assert shown[office.team.id] == {*shown[office.dialogue.id], "reports.report", "reports.word"}
     listed = office.client.get("/insatser").words
     assert "Teamet Eget projekt 2015-09-01 – 2017-12-31 – Pågår" in listed
