@@ -25,8 +25,8 @@ from tests.integration.documents.kinds.test_reading_pages import PAGES
 from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
 from tests.integration.site.search.test_files import run_worker
 from tests.support.page_lint import text_of
+from tests.unit.documents.file_text.test_uploads import TABLE, build_lease, save
 from tests.unit.meetings.packets.test_joining import build_pdf
-from tests.unit.meetings.reader.test_uploads import TABLE, build_lease, save
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
