@@ -29,10 +29,12 @@ def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
     if not actor.may(PLAN_MEETINGS):
         return []
     replies = list_open_replies_by_address(session, post.addresses, clock.today())
-    asked = [(queries.get_meeting(session, reply.meeting_id), reply) for reply in replies]
+    invitations = [(queries.get_meeting(session, reply.meeting_id), reply) for reply in replies]
     uid = post.letter.event and post.letter.event.uid
-    meant = [
-        (meeting, reply) for meeting, reply in asked if post.case_id == meeting.case_id or uid == meeting.calendar_uid
+    invitations_in_thread = [
+        (meeting, reply)
+        for meeting, reply in invitations
+        if post.case_id == meeting.case_id or uid == meeting.calendar_uid
     ]
     return [
         Deed(
@@ -43,7 +45,7 @@ def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
             run=partial(_record_reply, meeting, reply, answer),
             is_stated=answer is _find_stated_answer(post.letter, meeting, reply),
         )
-        for meeting, reply in meant or asked
+        for meeting, reply in invitations_in_thread or invitations
         for answer in (ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE)
     ]
 
