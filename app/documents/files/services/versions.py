@@ -5,7 +5,7 @@ from functools import partial
 from io import SEEK_END, BytesIO
 from typing import Any, BinaryIO, Protocol
 
-from sqlalchemy import event
+from sqlalchemy import delete, event
 from sqlalchemy.orm import Session, object_session
 
 from app.documents.files import domain, queries
@@ -107,6 +107,12 @@ def link_sources(session: Session, version: FileVersion, sources: Sequence[Sourc
         FileSource(file_version_id=version.id, table_name=row.__tablename__, row_id=row.id, column_name=column)
         for row, column in sources
     )
+
+
+def unlink_source(session: Session, source: Source) -> None:
+    """Note that a cell no longer holds the words of the files that were written from it."""
+    row, column = source
+    session.execute(delete(FileSource).filter_by(table_name=row.__tablename__, row_id=row.id, column_name=column))
 
 
 def link_attachments(session: Session, message: FileVersion, attachments: Sequence[FileVersion]) -> None:

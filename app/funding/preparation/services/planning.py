@@ -8,6 +8,7 @@ from dataclasses import asdict
 from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
+from app.documents.files.services.versions import unlink_source
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Occasion
@@ -46,7 +47,9 @@ def save_plan(
     if editing.save(session, meeting, asdict(occasion), version=version, labels=_LABELS, texts=texts) is None:
         return
     for point, heading in headings.items():
-        point.heading = heading
+        if heading != point.heading:
+            unlink_source(session, (point, "heading"))
+            point.heading = heading
     meeting.calendar_uid = meeting.calendar_uid or make_calendar_uid()
     _record_audit(session, actor, meeting, "plan", "ändrade i kallelsen")
 
@@ -76,6 +79,7 @@ def remove_point(session: Session, *, actor: Actor, meeting: GroupMeeting, row_i
         raise DomainError("group.point_has_note")
     file_ids = [file.file_version_id for file in point.files]
     points.remove(point)
+    unlink_source(session, (point, "heading"))  # SQLite gives its id to the next point
     session.delete(point)
     _renumber(points)
     _record_audit(session, actor, meeting, "plan", f"tog bort punkt {point.position}")

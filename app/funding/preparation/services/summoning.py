@@ -265,7 +265,8 @@ def _register_text(
     file = files.store_message(session, actor=actor, title=title, filename=filename, content=text.encode(), sources=())
     _register(session, actor, meeting, title, file)
     sending = _add_sending(session, meeting, kind, file, fingerprint)
-    files.link_sources(session, file, [(sending, "")])
+    points = queries.list_points(session, meeting.id) if kind is SendingKind.SUMMONS else []
+    files.link_sources(session, file, [(sending, ""), *((point, "heading") for point in points)])
     return sending
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from datetime import date
+from datetime import date, time
 from pathlib import Path
 
 import pytest
@@ -26,6 +26,10 @@ from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjusting, requesting
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.queries import list_points
+from app.funding.preparation.services import planning, summoning
+from app.funding.preparation.services.meetings import plan_meetings
 from app.funding.reports import services as reports
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_chain
@@ -77,6 +81,7 @@ def test_every_writer_of_a_text_file_has_a_test_here():
         "funding/applying/services/completions.py",
         "funding/applying/services/questions.py",
         "funding/payments/services/__init__.py",
+        "funding/preparation/services/summoning.py",
         "records/record_requests/services/answering.py",
     }
 
@@ -230,3 +235,22 @@ def test_reason_for_emailing_a_personnummer_is_erased(db_session, office, direct
     mail.mark_sent(outbox()[-1])
 
     erase_and_assert_no_trace(db_session, director, record if erased == "the record" else find_last_record(db_session))
+
+
+def test_a_groups_summons_and_its_cancellation_are_erased_everywhere(db_session, world, director, clock):
+    occasion = Occasion(time(13), time(15), "Rum 2")
+    days = [date(2017, 3, 1)]
+    (meeting,) = plan_meetings(db_session, actor=director, body_id=world.group.id, days=days, occasion=occasion)
+    about = {"actor": director, "meeting": meeting}
+    planning.add_points(db_session, headings=[f"{NAME} har {DIAGNOSIS}", "Läget", "Lokaler"], **about)
+    summoning.send_summons(db_session, actor=director, meeting_id=meeting.id)
+    summons = find_last_record(db_session)
+    _, reworded, removed = list_points(db_session, meeting.id)
+    planning.save_plan(db_session, version=meeting.version_id, occasion=occasion, headings={reworded: "Kön"}, **about)
+    planning.remove_point(db_session, row_id=removed.id, **about)
+    planning.add_points(db_session, headings=["Utbildning"], **about)
+    summoning.cancel_meeting(db_session, actor=director, meeting_id=meeting.id)
+
+    erase_and_assert_no_trace(db_session, director, summons, find_last_record(db_session))
+
+    assert [point.heading for point in list_points(db_session, meeting.id)] == [ERASED_TEXT, "Kön", "Utbildning"]
