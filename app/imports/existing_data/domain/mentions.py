@@ -40,12 +40,10 @@ class Mention(NamedTuple):
 
 
 VACANT = "Vakant"
-SECOND_VICE = "second_vice"
 _ORDINALS = ("första", "andra", "tredje", "fjärde", "femte", "sjätte", "sjunde", "åttonde")
 _CHAIR = r"ordf(?:örande[n]?|\.)?"
 _ROLES = (
-    (SECOND_VICE, rf"(?:2:?[ae]|andr[ae]) v(?:ice|\.)? ?{_CHAIR}"),
-    (Role.VICE_CHAIR, rf"(?:(?:1:?[ae]|först[ae]) )?(?:v(?:ice|\.)?[ -]?{_CHAIR}|vice)"),
+    (Role.VICE_CHAIR, rf"(?:(?:[12]:?[ae]|först[ae]|andr[ae]) )?(?:v(?:ice|\.)?[ -]?{_CHAIR}|vice)"),
     (Role.AUDITOR, r"\w*revisor\w*"),
     (Role.CHAIR, rf"(?:styrelse|förbunds)?{_CHAIR}"),
     (Role.SUBSTITUTE, r"ersätt(?:are|arna|aren|ande ledam\w+)|ers\.?|\w*suppleant\w*|suppl\.?"),

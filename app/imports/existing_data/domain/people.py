@@ -117,8 +117,6 @@ def _build_person_row(
     stated = people_lists.merge_facts(entry.own_facts, entry.above)
     facts, doubts = file_defaults | stated, dict(entry.doubts)
     role = facts.get(MentionKind.ROLE, "")
-    if role == mentions.SECOND_VICE:
-        role, doubts["role"] = Role.REGULAR, "Andre vice ordförande läggs in som ledamot."
     if not role and facts.get(MentionKind.ORDER) and MentionKind.ORDER in entry.own_facts:
         role = Role.SUBSTITUTE
     body = mentions.resolve_body_name(facts.get(MentionKind.BODY, context.board), context)

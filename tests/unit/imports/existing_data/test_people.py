@@ -172,14 +172,20 @@ def test_other_bodies_auditors_office_and_former_members_are_distinguished():
     )
 
     assert [(r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in person_rows] == [
-        ("seats", "Styrelsen", "regular", "Björkå kommun", False),
+        ("seats", "Styrelsen", "vice_chair", "Björkå kommun", False),
         ("vacant", "Styrelsen", "substitute", "Arbetsförmedlingen", False),
         ("seats", "LSG", "member", "", False),
         ("seats", "", "auditor", "", False),
         ("seats", "", "director", "", False),
         ("seats", "Styrelsen", "regular", "", True),
     ]
-    assert "Andre vice" in person_rows[0].doubts["role"]
+    assert "role" not in person_rows[0].doubts
+
+
+def test_the_board_may_have_two_vice_chairs():
+    rows = parse_rows("Namn;Uppdrag\nÅsa Ek;Förste vice ordförande\nBo Alm;Andre vice ordförande")
+
+    assert [(row["role"], row.left_out) for row in rows] == [("vice_chair", False)] * 2
 
 
 def test_unknown_role_is_kept_verbatim_and_must_be_chosen():
