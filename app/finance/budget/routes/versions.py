@@ -33,6 +33,8 @@ from app.kernel.http.web import GET_POST, ViewResponse, download, download_xlsx,
 from app.kernel.text import table_reader
 from app.kernel.text.swedish import format_day, join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.queries import find_duty_done
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -104,7 +106,6 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         adopted_version=adopted_version,
         this_year=clock.today().year,
         meetings=[meeting for meeting in case_meetings if meeting.held_on >= since],
-        consulted=queries.find_consultation(session, year),
         revision=queries.build_revision_table(session, plan),
         places=register.map_decision_urls(
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
@@ -112,6 +113,7 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         put_off=postponement,
         between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
+        **_build_consultation_context(session, year),
         **year_context,
         **(
             _build_warnings_context(session, plan)
@@ -119,6 +121,13 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
             else {"cautions": (), "equity": None, "has_ended_projects": False}
         ),
     )
+
+
+def _build_consultation_context(session: Session, year: int) -> dict[str, Any]:
+    """Build the template context with the written samråd, or else the mark that one was held."""
+    consultation = queries.find_consultation(session, year)
+    duty_done = None if consultation else find_duty_done(session, year - 1, DutyKind.CONSULTATION)
+    return {"consulted": consultation, "consultation_done": duty_done}
 
 
 def _build_warnings_context(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
@@ -245,12 +254,11 @@ def propose(year: int, number: int) -> ViewResponse:
     ):
         return flash_and_redirect("Budgeten står på dagordningen.", ".show", year=year, number=number)
     plan = queries.load_plan(session, budget)
-    consultation = queries.find_consultation(session, year)
     return form.render(
         "finance/budget/propose.html",
         row=budget,
         plan=plan,
-        consulted=consultation,
+        **_build_consultation_context(session, year),
         **_build_warnings_context(session, plan),
     )
 

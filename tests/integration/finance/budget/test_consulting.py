@@ -2,6 +2,7 @@
 
 import io
 import re
+from datetime import date
 
 import docx
 import pytest
@@ -14,6 +15,8 @@ from app.finance.budget.services import consulting
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Annex
+from app.meetings.calendar.domain import DutyKind
+from app.meetings.calendar.models import DutyDone
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from tests.factories.leaving import record_leaving
@@ -178,3 +181,14 @@ def test_a_consultation_that_did_not_arrive_leads_to_the_members_address(desk, o
     mail.failed_at = mail.created_at
 
     assert f"{HOME}/medlemmar/{desk.ids[-1]}/lank" in desk.client.get("/brev").tree.xpath("//a/@href")
+
+
+def test_a_consultation_held_at_a_meeting_is_named_instead_of_urged(desk):
+    desk.draft()
+    pages = ("/budget/2018/1", "/budget/2018/1/styrelsen")
+    assert ["ska få yttra sig" in desk.client.get(page).words for page in pages] == [True, True]
+    desk.session.add(DutyDone(year=2017, kind=DutyKind.CONSULTATION, done_on=date(2017, 2, 1), reference="Ärende 7"))
+
+    for page in pages:
+        words = desk.client.get(page).words
+        assert ("ska få yttra sig" in words, "1 februari 2017 (Ärende 7)" in words) == (False, True)
