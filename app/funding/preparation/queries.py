@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
@@ -47,6 +47,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 BRIEF = "beredningsunderlag"
+NOTES_TASK_TERM = timedelta(days=30)  # after the meeting
 
 
 def find_latest_round(session: Session, application_id: int) -> Preparation | None:
@@ -584,10 +585,21 @@ def list_meeting_ids_with_notes(session: Session) -> set[int]:
     return set(session.scalars(select(GroupSending.meeting_id).filter_by(kind=SendingKind.NOTES)))
 
 
-def list_summoned_meetings(session: Session, since: date) -> Sequence[GroupMeeting]:
-    return db.execute(session, _select_summoned(since=since)).scalars().all()
+def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeting]:
+    return db.execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
 
 
 @db.prepared
-def _select_summoned(*, since: date) -> db.Statement:
-    return _select_meetings().where(GroupMeeting.calendar_sequence > 0, GroupMeeting.held_on >= since)
+def _select_summoned(*, today: date, since: date) -> db.Statement:
+    return _select_meetings().where(may_need_sending(today, since))
+
+
+def may_need_sending(today: date, since: date) -> ColumnElement[bool]:
+    """Build a condition: a summoned meeting is coming, or was held lately with points and has no notes sent."""
+    lacks_notes = and_(
+        GroupMeeting.held_on >= since,
+        ~GroupMeeting.is_cancelled,
+        exists().where(GroupPoint.meeting_id == GroupMeeting.id),
+        ~exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSending.kind == SendingKind.NOTES),
+    )
+    return and_(GroupMeeting.calendar_sequence > 0, or_(GroupMeeting.held_on >= today, lacks_notes))

@@ -13,6 +13,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall, GroupMeeting
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
+from app.funding.preparation.queries import NOTES_TASK_TERM, may_need_sending
 from app.kernel.database import db
 
 
@@ -29,19 +30,20 @@ def select_unregistered_case_ids() -> Select[int | None]:
 
 def check_rare_tasks(session: Session, today: date) -> tuple[bool, bool, bool]:
     """Say in one statement whether a question waits, a change of a call may be untold, and a group is summoned."""
-    has_questions, has_changed_calls, has_summonses = db.execute(session, _select_rare_tasks(today=today)).one()
+    statement = _select_rare_tasks(today=today, since=today - NOTES_TASK_TERM)
+    has_questions, has_changed_calls, has_summonses = db.execute(session, statement).one()
     return bool(has_questions), bool(has_changed_calls), bool(has_summonses)
 
 
 @db.prepared
-def _select_rare_tasks(*, today: date) -> db.Statement:
+def _select_rare_tasks(*, today: date, since: date) -> db.Statement:
     questions = select(Question.id).where(Question.answered_at.is_(None))
     unsettled = (
         select(EarlierCall.id)
         .join(EarlierCall.application)
         .where(~EarlierCall.is_settled, Application.state.in_(sorted(domain.ONGOING)))
     )
-    summoned = select(GroupMeeting.id).where(GroupMeeting.calendar_sequence > 0, GroupMeeting.held_on >= today)
+    summoned = select(GroupMeeting.id).where(may_need_sending(today, since))
     return select(questions.exists(), unsettled.exists(), summoned.exists())
 
 

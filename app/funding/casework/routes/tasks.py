@@ -27,7 +27,7 @@ from app.funding.casework.queries.tasks import (
     list_waiting_applications,
 )
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.routes.summoning import list_update_tasks
+from app.funding.preparation.routes.summoning import list_sending_tasks
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.routes import differences
 from app.kernel.core import clock
@@ -59,7 +59,7 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
         if has_changed_calls:
             tasks += _list_changed_call_tasks(session, today)
         if has_summonses:
-            tasks += list_update_tasks(session, today)
+            tasks += list_sending_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from datetime import date
 from typing import TYPE_CHECKING, Any, Self, cast
 
@@ -21,6 +22,7 @@ from app.funding.preparation.forms import STANCE_BY_WORD
 from app.funding.preparation.forms.summoning import OccasionFields
 from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.services import meetings, positions
+from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import (
@@ -35,7 +37,7 @@ from app.kernel.http.forms import (
     TextField,
     ValidationError,
 )
-from app.kernel.text.parsing import ParseError, parse_near_date
+from app.kernel.text.parsing import ParseError, parse_date, parse_near_date
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -160,9 +162,16 @@ class NewMeetingForm(OccasionFields):
     def validate_more_days(self, field: LongTextField) -> None:
         for line in filter(str.strip, (field.data or "").splitlines()):
             try:
-                self.other_days = [*self.other_days, parse_near_date(line)]
+                self.other_days = [*self.other_days, self._parse_day(line)]
             except ParseError as error:
                 raise ValidationError(f"”{line}”: {error}") from error
+
+    def _parse_day(self, line: str) -> date:
+        """A day later in the first meeting's year needs no year."""
+        with suppress(ParseError):
+            if (first := self.held_on.data) and (day := parse_date(line, year=first.year)) >= first:
+                return day
+        return parse_near_date(line)
 
     @classmethod
     def for_bodies(cls, bodies: Iterable[Body], board: Body) -> NewMeetingForm:
@@ -179,6 +188,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
     autosaved = True
+    stores_early_default = False  # whether "everybody is present" is stored before the meeting's day
 
     place = TextField("Plats")
     seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
@@ -278,7 +288,11 @@ class GroupMeetingForm(NumbersForm, EditForm):
     def save(self, session: Session, meeting: GroupMeeting) -> None:
         """Save the meeting's own fields, without the positions."""
         save = self.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
-        save(session, actor=require_actor(), meeting_id=meeting.id, **self.service_kwargs)
+        values = self.service_kwargs
+        is_default = not values["absent"] and not (self.others.data or "").strip()
+        if is_default and meeting.held_on > clock.today() and not self.stores_early_default:
+            values["present"] = ""  # the group may change before it meets
+        save(session, actor=require_actor(), meeting_id=meeting.id, **values)
 
 
 def _format_attendee(seat: SeatRow) -> str:

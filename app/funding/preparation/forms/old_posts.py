@@ -220,6 +220,7 @@ class OldMeetingForm(GroupMeetingForm):
     """The meeting's own fields, with its date."""
 
     autosaved = False
+    stores_early_default = True
     meeting: GroupMeeting
 
     held_on = DateField("Datum")

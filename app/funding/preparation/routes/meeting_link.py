@@ -47,6 +47,8 @@ def papers(token: str) -> ViewResponse:
         "funding/preparation/group_link.html",
         meeting=meeting,
         text=text,
+        is_moved=summons is not None and summons.held_on != meeting.held_on,
+        video_link=meeting.digital_link if meeting.digital_link in text.split() else "",  # never an unsent one
         files=files,
         has_withheld=has_withheld,
         token=token,

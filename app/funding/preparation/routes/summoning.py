@@ -81,13 +81,14 @@ def _save(
 ) -> None:
     actor = require_actor()
     queries.lock_group_meeting(session, meeting.id)
+    headings = {point: form[name].data for point in points if (name := f"heading{point.id}") in request.form}
     planning.save_plan(
         session,
         actor=actor,
         meeting=meeting,
         version=form.expected_version,
         occasion=form.to_dataclass(Occasion),
-        headings={point: form[name].data for point in points if (name := f"heading{point.id}") in request.form},
+        headings=headings,
     )
     if reason := additions.release_reason.data:
         findings = recipients.list_findings(session, [file.file_version for point in points for file in point.files])
@@ -96,7 +97,8 @@ def _save(
     for point in points:
         for upload in filter(None, additions[f"files{point.id}"].data or ()):
             planning.add_file(session, actor=actor, point=point, filename=upload.filename, content=upload.read())
-    planning.add_points(session, actor=actor, meeting=meeting, headings=(additions.new_points.data or "").splitlines())
+    lines = (additions.new_points.data or "").splitlines()
+    planning.add_points(session, actor=actor, meeting=meeting, headings=lines, seen=headings)
     if email := additions.guest_email.data:
         planning.add_guest(session, actor=actor, meeting=meeting, name=additions.guest_name.data or "", email=email)
     action, _, row_id = request.form.get("do", "").partition(":")
@@ -148,6 +150,7 @@ def group_notes(meeting_id: int) -> ViewResponse:
         "funding/preparation/group_notes.html",
         meeting=meeting,
         draft=draft,
+        is_too_early=summoning.is_too_early_for_notes(meeting),
         d=documents.build_notes_context(session, meeting),
         new_files=[file.file_version for file in queries.list_point_files(session, meeting_id) if not file.sent_under],
         is_secret=bool(secrecy.list_grounds(session, meeting)),
@@ -168,13 +171,14 @@ def group_file(meeting_id: int, file_id: int) -> ViewResponse:
     return routes.download_file_or_404(next((file for file in readable if file.id == file_id), None))
 
 
-def list_update_tasks(session: Session, today: date) -> list[Task]:
-    return [
-        Task(
-            f"Skicka den uppdaterade kallelsen till {meeting.name} den {format_day(meeting.held_on)}",
-            url_for("applications.group_summons", meeting_id=meeting.id),
-            today,
-        )
-        for meeting in queries.list_summoned_meetings(session, today)
-        if summoning.is_update_due(session, meeting)
-    ]
+def list_sending_tasks(session: Session, today: date) -> list[Task]:
+    tasks = []
+    for meeting in queries.list_summoned_meetings(session, today):
+        name = f"{meeting.name} den {format_day(meeting.held_on)}"
+        if meeting.held_on < today:
+            href = url_for("applications.group_meeting", meeting_id=meeting.id)
+            tasks.append(Task(f"Skicka anteckningarna från {name}", href))
+        elif summoning.is_update_due(session, meeting):
+            href = url_for("applications.group_summons", meeting_id=meeting.id)
+            tasks.append(Task(f"Skicka den uppdaterade kallelsen till {name}", href, today))
+    return tasks

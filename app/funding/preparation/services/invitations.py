@@ -14,7 +14,7 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 
 
-def _build_event(meeting: GroupMeeting, *, is_cancelled: bool) -> Event:
+def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool) -> Event:
     """Calendars are shared, so the event has neither the points nor a personal link."""
     event = Event()
     event.add("uid", meeting.calendar_uid)
@@ -22,7 +22,7 @@ def _build_event(meeting: GroupMeeting, *, is_cancelled: bool) -> Event:
     event.add("dtstamp", clock.now())
     event.add("dtstart", datetime.combine(meeting.held_on, db.require(meeting.starts_at), clock.STOCKHOLM))
     event.add("dtend", datetime.combine(meeting.held_on, db.require(meeting.ends_at), clock.STOCKHOLM))
-    event.add("summary", f"Inställt: {meeting.name}" if meeting.is_cancelled else meeting.name)
+    event.add("summary", f"Inställt: {title}" if meeting.is_cancelled else title)
     event.add("location", meeting.place)
     event.add("status", "CANCELLED" if is_cancelled else "CONFIRMED")
     if meeting.digital_link and not is_cancelled:
@@ -32,7 +32,8 @@ def _build_event(meeting: GroupMeeting, *, is_cancelled: bool) -> Event:
 
 def add_invitation(message: OutboxMessage, meeting: GroupMeeting, *, sender: str, is_cancelled: bool = False) -> None:
     is_invited = message.recipient != meeting.calendar_organiser.lower()  # an organiser cannot be invited
-    event = _build_event(meeting, is_cancelled=is_cancelled)
+    title = f"{meeting.name}, {sender}" if meeting.is_consultation else meeting.name
+    event = _build_event(meeting, title, is_cancelled=is_cancelled)
     event.add("organizer", f"mailto:{meeting.calendar_organiser}", parameters={"CN": sender})
     if is_invited:
         event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": "FALSE"})
@@ -45,7 +46,7 @@ def add_invitation(message: OutboxMessage, meeting: GroupMeeting, *, sender: str
 def list_feed_events(session: Session, owner: Actor, since: date) -> list[Event]:
     body_ids = None if owner.may(KEEP_GROUPS) else [body_id for _, body_id in owner.seats if body_id]
     return [
-        _build_event(meeting, is_cancelled=meeting.is_cancelled)
+        _build_event(meeting, meeting.name, is_cancelled=meeting.is_cancelled)
         for meeting in queries.list_group_meetings(session, body_ids)
         if meeting.starts_at and meeting.held_on >= since
     ]

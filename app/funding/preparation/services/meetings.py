@@ -105,6 +105,7 @@ def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: da
         raise DomainError("group.before_summons", field="held_on")
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
     meeting.held_on = held_on
+    summoning.redate_case(session, actor, meeting, earlier_day)
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         if round_.open and round_.due_on and round_.due_on > held_on:
             round_.due_on = held_on

@@ -2,7 +2,8 @@
 
 import hashlib
 import uuid
-from collections.abc import Iterable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import asdict
 
 from sqlalchemy.orm import Session
@@ -16,6 +17,8 @@ from app.funding.preparation.models import GroupGuest, GroupPoint, PointFile
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, editing
+from app.kernel.text.cleaning import BULLET
+from app.meetings.agenda.domain.agenda import strip_heading_number
 
 _record_audit = audit_log.Recorder("group_meeting")
 _LABELS = {"starts_at": "Börjar", "ends_at": "Slutar", "place": "Plats", "digital_link": "Länk till mötet"}
@@ -54,13 +57,22 @@ def save_plan(
     _record_audit(session, actor, meeting, "plan", "ändrade i kallelsen")
 
 
-def add_points(session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str]) -> None:
-    """Add the headings that the meeting does not have, so that a repeated post adds nothing."""
-    stored = [point.heading for point in queries.list_points(session, meeting.id)]
-    added = [heading for heading in dict.fromkeys(map(str.strip, headings)) if heading and heading not in stored]
+def add_points(
+    session: Session, *, actor: Actor, meeting: GroupMeeting, headings: Iterable[str], seen: Collection[GroupPoint] = ()
+) -> None:
+    """Add a point for each line. A repeated post finds them all among the points it has not seen, and adds nothing."""
+    stored = queries.list_points(session, meeting.id)
+    added = [_strip_list_mark(line) for line in map(str.strip, headings) if line]
+    if Counter(added) <= Counter(point.heading for point in stored if point not in seen):
+        return
     for position, heading in enumerate(added, start=len(stored) + 1):
         session.add(GroupPoint(meeting_id=meeting.id, position=position, heading=heading))
         _record_audit(session, actor, meeting, "plan", f"lade till punkt {position}")
+
+
+def _strip_list_mark(line: str) -> str:
+    bullet = BULLET.match(line)
+    return strip_heading_number(line[bullet.end() :] if bullet else line) or line
 
 
 def move_point_up(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:

@@ -9,6 +9,7 @@ import hashlib
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -128,6 +129,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
             group=meeting.name,
             day=meeting.held_on,
             is_update=address in holders,
+            is_consultation=meeting.is_consultation,
             agenda=draft.text,
             link=_issue_link(sending, address, name),
             application_link=application_links.get(address),
@@ -181,10 +183,14 @@ def reinstate_meeting(session: Session, *, actor: Actor, meeting_id: int) -> Non
     _record_audit(session, actor, meeting, "reinstate", "angav att mötet ska hållas")
 
 
+def is_too_early_for_notes(meeting: GroupMeeting) -> bool:
+    return meeting.held_on > clock.today() or not meeting.present
+
+
 def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: bool = False) -> int:
     """Make the notes in Word, register them and send them to those who lack this version; return to how many."""
     meeting = require_not_cancelled(queries.lock_group_meeting(session, meeting_id))
-    if meeting.held_on > clock.today() or not meeting.present:
+    if is_too_early_for_notes(meeting):
         raise DomainError("group.notes_too_early")
     draft = draft_notes(session, meeting)
     names = _require_newcomers(draft) if draft.is_sent else draft.names
@@ -197,6 +203,7 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
             "funding/preparation/email/notes.txt",
             group=meeting.name,
             day=meeting.held_on,
+            is_consultation=meeting.is_consultation,
             version=sending.file_version.number,
             link=_issue_link(sending, address, name),
         )
@@ -219,9 +226,26 @@ def _require_newcomers(draft: Draft) -> dict[str, str]:
 
 def get_or_open_case_id(session: Session, actor: Actor, meeting: GroupMeeting) -> int:
     if meeting.case is None:
-        what = meeting.name if meeting.is_consultation else f"Möte i {meeting.name}"
-        meeting.case = register.open_case(session, actor=actor, heading=f"{what} {meeting.held_on}")
+        meeting.case = register.open_case(session, actor=actor, heading=_build_case_heading(meeting, meeting.held_on))
     return meeting.case.id
+
+
+def _build_case_heading(meeting: GroupMeeting, day: date) -> str:
+    return f"{meeting.name} {day}" if meeting.is_consultation else f"Möte i {meeting.name} {day}"
+
+
+def redate_case(session: Session, actor: Actor, meeting: GroupMeeting, earlier_day: date) -> None:
+    """Put a moved meeting's day in its case's heading, unless the office has reworded it."""
+    if (case := meeting.case) and case.heading == _build_case_heading(meeting, earlier_day):
+        register.edit_case(
+            session,
+            actor=actor,
+            case_id=case.id,
+            version=case.version_id,
+            heading=_build_case_heading(meeting, meeting.held_on),
+            counterpart=case.counterpart,
+            responsible_id=case.responsible_id,
+        )
 
 
 def _register(session: Session, actor: Actor, meeting: GroupMeeting, title: str, file: FileVersion) -> None:

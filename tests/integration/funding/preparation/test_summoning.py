@@ -8,13 +8,16 @@ import pytest
 from icalendar import Calendar
 from sqlalchemy import select
 
+from app.association.accounts.queries import get_sender_name
 from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.register.models import Record
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import SendingKind
+from app.funding.preparation.services.summoning import send_notes
 from app.kernel.core.clock import STOCKHOLM
+from app.kernel.core.errors import DomainError
 from app.meetings.calendar.models import DutyDone
 from app.meetings.calendar.services import create_feed_token
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, member
@@ -67,7 +70,7 @@ def mark(row):
 @pytest.fixture
 def planned(office, world):
     press(office, NEW, body_id=world.group.id, **OCCASION)
-    press(office, SUMMONS, new_points="Läget\n\nUtbildning\nLäget", guest_name="Greta Gäst", guest_email=GUEST)
+    press(office, SUMMONS, new_points="Läget\n\nUtbildning", guest_name="Greta Gäst", guest_email=GUEST)
 
 
 @pytest.fixture
@@ -298,7 +301,7 @@ def test_no_note_is_lost_when_the_points_change(planned, office, db_session):
 
 
 def test_corrected_notes_are_a_new_version_and_the_meeting_stays_held(planned, office, db_session, as_user, world):
-    assert press(office, NOTES).status_code == 422
+    assert office.post(NOTES).status_code == 422
     press(office, PAGE, note1="Tio deltagare.")
     old = office.get(NOTES).form()
     press(office, NOTES)
@@ -320,6 +323,12 @@ def test_a_consultation_goes_to_the_members_and_can_mark_the_years_duty(office, 
     press(office, SUMMONS, "send", new_points="Budget 2018")
     assert {row.recipient for row in outbox()} == {f"medlem{number}@medlem.example" for number in range(1, 6)}
     assert outbox()[0].heading == "Kallelse: Medlemssamråd 15 februari"
+    assert "inte vidare" not in outbox()[0].body
+    assert read_event(outbox()[0])["summary"] == f"Medlemssamråd, {get_sender_name(db_session)}"
+    words = press(office, PAGE, "notes").words
+    assert ("Fyll i närvaron" in words, "Skicka anteckningarna" in words) == (True, False)
+    with pytest.raises(DomainError, match=r"group\.notes_too_early"):
+        send_notes(db_session, actor=member(world, 0), meeting_id=1)
     press(office, PAGE, others="Ann Ek, Norrsele kommun")
     press(office, NOTES, marks_duty="y")
     press(office, PAGE, "report")
@@ -353,3 +362,66 @@ def test_a_meeting_is_not_moved_to_before_its_summons_or_ahead_once_its_notes_ar
     office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
 
     assert db_session.scalar(select(GroupMeeting.held_on)) == date(2017, 2, 15)
+
+
+def test_an_early_note_does_not_make_a_leaver_present(planned, office, db_session, world):
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+    press(office, PAGE, note1="Att ta upp.")
+    assert db_session.scalar(select(GroupMeeting.present)) == ""
+    seat = db_session.scalars(select(Seat).filter_by(person_id=world.group_users[0].person_id)).one()
+    seat.valid_to = date(2017, 2, 14)
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-02-15"})
+    press(office, PAGE, "notes")
+
+    assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 4
+
+
+def test_changed_attendance_and_an_old_post_are_stored_before_the_day(planned, office, db_session):
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+    names = office.get(PAGE).form()["seated"]
+    attendance = select(GroupMeeting.present, GroupMeeting.absent)
+    press(office, PAGE, seated=names[1:])
+    assert db_session.execute(attendance).one() == ("\n".join(names[1:]), names[0])
+
+    version = db_session.scalar(select(GroupMeeting.version_id))
+    office.post(PAGE, data={"version": version, "held_on": "2017-03-01", "seated": names})
+    assert db_session.execute(attendance).one() == ("\n".join(names), "")
+
+
+def test_a_pasted_agenda_loses_its_marks_but_no_line(planned, office, db_session):
+    form = office.get(SUMMONS).form() | {"new_points": "1. Öppnande\n• Ekonomi\n2)\tPlan (5 min)\n• Ekonomi\n3 nya"}
+    assert [office.post(SUMMONS, data=form).status_code for _ in range(2)] == [303, 303]
+    press(office, SUMMONS, new_points="Ekonomi")
+
+    headings = [point.heading for point in queries.list_points(db_session, 1)]
+    assert headings[2:] == ["Öppnande", "Ekonomi", "Plan (5 min)", "Ekonomi", "3 nya", "Ekonomi"]
+
+
+def test_the_notes_are_a_task_until_they_are_sent_or_thirty_days_pass(summons, office, db_session):
+    task = "Skicka anteckningarna från"
+    days = [date(2017, 3, 17), date(2017, 3, 18)]
+    assert [len(queries.list_summoned_meetings(db_session, day)) for day in days] == [1, 0]
+    assert task not in office.get("/oversikt").words
+    db_session.get(GroupMeeting, 1).held_on = date(2017, 2, 14)
+    assert task in office.get("/oversikt").words
+    press(office, PAGE, "notes")
+    press(office, NOTES)
+    assert task not in office.get("/oversikt").words
+
+
+def test_the_personal_page_and_the_case_follow_a_move(summons, office, new_client, db_session):
+    video_links = "//a[text()='Anslut till mötet']/@href"
+    assert new_client().get(find_link(summons)).tree.xpath(video_links) == [VIDEO]
+    press(office, SUMMONS, digital_link="https://video.example/utkast")
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+
+    page = new_client().get(find_link(summons))
+    assert ("flyttat till onsdag 1 mars" in page.words, page.tree.xpath(video_links)) == (True, [])
+    assert list_records(db_session)[0].case.heading == "Möte i LSG 2017-03-01"
+
+
+def test_later_dates_get_the_first_meetings_year(office, world, db_session):
+    press(office, NEW, body_id=world.group.id, **OCCASION, more_days="3 juni\n20 december")
+
+    days = [str(row.held_on) for row in queries.list_group_meetings(db_session)]
+    assert days == ["2017-12-20", "2017-06-03", "2017-02-15"]
