@@ -70,7 +70,7 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
     Raises:
         DomainError: ``agreement.no_initiative`` for an extension of something that has none;
             ``initiative.other_direction`` when it would change the direction (rule TYPE);
-            ``change.paid`` (rule CHANGE).
+            ``change.paid_since`` (rule CHANGE).
     """
     application = applications.get_application(session, signed.application_id)
     if queries.find_initiative_for_application(session, application.id) is not None:

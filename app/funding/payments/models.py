@@ -270,6 +270,11 @@ class Payment(Base):
         return dict(sorted(sum_by_key((part.year, part.ore) for part in self.parts).items()))
 
     @property
+    def changes_a_year(self) -> bool:
+        """Whether it changes what is paid for some year, as a set-off between years does although its total is 0."""
+        return any(self.by_year.values())
+
+    @property
     def name(self) -> str:
         """The Swedish label in lists: "Rekvisition 3", or the kind of payment."""
         return f"Rekvisition {self.request.number}" if self.request else KIND_WORDS[self.kind]

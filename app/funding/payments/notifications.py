@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
@@ -68,13 +69,15 @@ def queue_void_request(session: Session, payment: Payment, *, requester: str, en
     queue_reminder_email(session, ReminderEmail(people, email), payment.initiative)
 
 
-def format_claim(claim: RepaymentClaim) -> str:
+def format_claim(claim: RepaymentClaim, calculation: Sequence[tuple[str, int]]) -> str:
     """Return the wording of the claim's e-mail, for the register."""
-    return render_text("funding/payments/email/_claim.txt", claim=claim)
+    return render_text("funding/payments/email/_claim.txt", claim=claim, calculation=calculation)
 
 
 def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date) -> ReminderEmail:
-    email = render_email("funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim)
+    email = render_email(
+        "funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim, calculation=()
+    )
     return ReminderEmail(reports.list_initiative_recipients(session, claim.initiative), email)
 
 

@@ -1,4 +1,4 @@
-"""The attendance of a period, from signed minutes only."""
+"""The attendance of a period, from signed minutes and from meetings that could not be held."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -9,15 +9,18 @@ from sqlalchemy.orm import Session
 from app.kernel.text.table_writer import Row
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.attendance_list.domain import iter_rows
+from app.meetings.attendance_list.domain import HEADER, iter_rows
 from app.meetings.corrections.queries import list_meeting_corrections
-from app.meetings.minutes.domain.terms import ATTESTED
+from app.meetings.minutes.domain.terms import ATTESTED, CAPACITY_WORDS
+from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import load_minutes
+from app.meetings.minutes.queries.writing import list_attendances
 
 
 def list_meetings(session: Session, first: date, last: date, body_id: int) -> Sequence[Meeting]:
     """List the period's meetings that are not called off; with 0 for the body, those of all."""
-    statement = select(Meeting).where(Meeting.held_on.between(first, last), Meeting.state != MeetingState.CANCELLED)
+    is_not_called_off = (Meeting.state != MeetingState.CANCELLED) | Meeting.not_held_cause.is_not(None)
+    statement = select(Meeting).where(Meeting.held_on.between(first, last), is_not_called_off)
     if body_id:
         statement = statement.filter_by(body_id=body_id)
     return session.scalars(statement.order_by(Meeting.held_on, Meeting.id)).all()
@@ -29,10 +32,25 @@ def list_rows(session: Session, meetings: Sequence[Meeting]) -> list[Row]:
         if meeting.state in ATTESTED:
             is_corrected = bool(list_meeting_corrections(session, meeting.id))
             rows += iter_rows(load_minutes(session, meeting.id), is_corrected=is_corrected)
+        elif meeting.not_held_cause:
+            rows += (_build_not_held_row(meeting, comer) for comer in list_attendances(session, meeting.id))
     return rows
+
+
+def _build_not_held_row(meeting: Meeting, comer: Attendance) -> Row:
+    """Only who came is recorded, so the other cells are empty."""
+    cells: dict[str, date | str] = {
+        "Datum": meeting.held_on,
+        "Organ": meeting.body.name,
+        "Namn": comer.person.name,
+        "Medlem": comer.member_organisation.name if comer.member_organisation else "",
+        "Roll": CAPACITY_WORDS[comer.capacity],
+        "Anmärkning": "Kom, men sammanträdet kunde inte hållas",
+    }
+    return tuple(cells.get(heading) for heading in HEADER)
 
 
 def list_left_out(meetings: Sequence[Meeting]) -> list[Row]:
     """Name the meetings whose minutes are not signed, so that nobody's arvode is forgotten."""
-    unsigned = (meeting for meeting in meetings if meeting.state not in ATTESTED)
+    unsigned = (meeting for meeting in meetings if meeting.state not in ATTESTED and not meeting.not_held_cause)
     return [(meeting.held_on, meeting.body.name, "Ingår inte: saknar justerat protokoll") for meeting in unsigned]

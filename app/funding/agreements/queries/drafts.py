@@ -20,7 +20,7 @@ from app.funding.agreements.queries import in_force
 from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import GRANTED, budget
-from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid, sum_by_year
+from app.funding.applications.domain.changes import Change, Line, Topic, sum_by_year
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
@@ -317,10 +317,7 @@ def check_not_below_paid(session: Session, application: Application) -> list[Dom
     if not (change and current):
         return []
     after = ruling_queries.get_grant_after_change(session, application, change)
-    shortfalls = list_lines_below_paid(
-        change.before.amounts, after.amounts, current.compute_minimum_amounts(change, after)
-    )
-    return [DomainError("change.paid", **details) for details in shortfalls]
+    return [DomainError("change.paid_since", **details) for details in current.list_shortfalls(change, after)]
 
 
 def _check_lines_match_decision(session: Session, application: Application, terms: Terms) -> list[DomainError]:

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -67,6 +68,11 @@ class InForce:
         minimums.update({line: ore for line, ore in self.released.items() if line in self.paid or not ends_initiative})
         minimums.subtract(late_moves)
         return minimums
+
+    def list_shortfalls(self, change: Change, after: Grant) -> list[dict[str, Any]]:
+        """List the details of each line that a change would leave below what it must keep."""
+        minimums = self.compute_minimum_amounts(change, after)
+        return list(changes.list_lines_below_paid(change.before.amounts, after.amounts, minimums))
 
     def is_written_by(self, actor: Actor) -> bool:
         """Return whether the actor is one of the owner's writers, not just a commenter."""

@@ -84,6 +84,10 @@ SENTENCES = {
         "För {text} {year} är {paid} redan utbetalt, flyttat eller återfört. Låt minst så mycket "
         "stå kvar, eller be kansliet återkräva medlen eller makulera sin post på raden."
     ),
+    "change.paid_since": (
+        "För {text} {year} är {paid} redan utbetalt, flyttat eller återfört, men beslutet lämnar {remaining}. "
+        "Mellanskillnaden på {shortfall} behöver först betalas tillbaka, eller posten stoppas eller makuleras."
+    ),
     "change.whole": (
         "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen ska vara andra."
     ),
@@ -396,8 +400,15 @@ def list_lines_below_paid(
     """Yield the ``change.paid`` details of each line lowered below its paid amount."""
     for (text, year), ore in before.items():
         minimum_ore = min(ore, paid.get((text, year), 0))
-        if after.get((text, year), 0) < minimum_ore:
-            yield {"text": text, "year": year, "paid": format_kronor(minimum_ore)}
+        remaining_ore = after.get((text, year), 0)
+        if remaining_ore < minimum_ore:
+            yield {
+                "text": text,
+                "year": year,
+                "paid": format_kronor(minimum_ore),
+                "remaining": format_kronor(remaining_ore),
+                "shortfall": format_kronor(minimum_ore - remaining_ore),
+            }
 
 
 def _describe_date_error(change: Change, after: Grant) -> str:

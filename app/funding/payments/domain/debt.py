@@ -72,6 +72,32 @@ class Debt:
         """The requestable öre after the set-off."""
         return self.account.left - self.set_off
 
+    def explain_claim(self, ore: int) -> list[tuple[str, int]]:
+        """List the steps from the final report to a new claim, after the set-off. Empty if nothing is left to claim."""
+        if not self.unclaimed:
+            return []
+        account = self.account
+        covered = account.paid - self.owed - self.waived
+        accepted = sum(line.used or 0 for line in account.lines)
+        deductions = [
+            ("Avgår, godtas inte", account.disallowed),
+            ("Avgår, utöver budgeten för en kostnad", accepted - covered),
+        ]
+        adjustments = [
+            ("Avgår, efterskänkt", self.waived),
+            ("Avgår, redan återkrävt", self.claimed),
+            ("Tillkommer enligt skälet ovan", ore - self.unclaimed),
+        ]
+        return [
+            ("Använt enligt slutrapporten", sum(line.reported for line in account.lines)),
+            *((label, amount) for label, amount in deductions if amount),
+            ("Förbundet ersätter", covered),
+            ("Utbetalt, efter återbetalningar", account.paid),
+            ("Avgår, det som förbundet ersätter", covered),
+            *((label, amount) for label, amount in adjustments if amount),
+            ("Att återbetala", ore),
+        ]
+
     def list_set_off_parts(self) -> list[GrantedPart]:
         return compute_set_off(self.account, self.allocate_unclaimed(self.set_off))
 

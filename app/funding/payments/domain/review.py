@@ -20,3 +20,9 @@ def describe_early_money(amounts: Mapping[Key, int], this_year: int) -> str:
     """Return "336 000 kr för 2028" for what is requested for later years, or ""."""
     by_year = sum_by_key((key.year, ore) for key, ore in amounts.items() if key.year > this_year)
     return join_words([f"{format_kronor(ore)} för {year}" for year, ore in sorted(by_year.items())])
+
+
+def is_same_invoice(first: str, second: str) -> bool:
+    """Compare two invoice numbers by their letters and digits. A missing number matches nothing."""
+    first, second = ("".join(filter(str.isalnum, number)).casefold() for number in (first, second))
+    return bool(first) and first == second

@@ -25,7 +25,7 @@ from app.funding.payments.domain.account import (
     spread_over_lines,
 )
 from app.funding.payments.domain.debt import Debt
-from app.funding.payments.domain.review import describe_early_money
+from app.funding.payments.domain.review import describe_early_money, is_same_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.queries import debts
@@ -480,6 +480,10 @@ def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -
     for other in queries.list_requests(session, payment_request.initiative):
         shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
         is_identical = (other.amounts, other.purpose) == (payment_request.amounts, payment_request.purpose)
-        if other.payment and not other.payment.struck_on and (shared_files or is_identical):
+        if not other.payment or other.payment.struck_on:
+            continue
+        if is_same_invoice(other.invoice_number, payment_request.invoice_number):
+            yield f"Rekvisition {other.number} på {other.amount_words} hade samma fakturanummer."
+        if shared_files or is_identical:
             duplicate_kind = "underlag" if shared_files else "belopp och text"
             yield f"Rekvisition {other.number} hade samma {duplicate_kind}."

@@ -257,7 +257,13 @@ def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -
 
 
 def _create_claim(
-    session: Session, adjustment: Adjustment, account: Account, claim: Claim, changes: Sequence[LineChange] = ()
+    session: Session,
+    adjustment: Adjustment,
+    account: Account,
+    claim: Claim,
+    changes: Sequence[LineChange] = (),
+    *,
+    settles: bool = False,
 ) -> None:
     """Validate a claim, then save, register and e-mail it. Several may be open, together for at most what is paid."""
     debt = Debt(account, debts.list_open_claims(session, adjustment.initiative))
@@ -284,7 +290,8 @@ def _create_claim(
         due_on=claim.due_on,
         years=[ClaimYear(year=year, ore=ore, disallowed_ore=disallowed[year]) for year, ore in years.items()],
     )
-    send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim, changes)
+    calculation = debt.explain_claim(claim.ore) if settles else []
+    send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim, changes, calculation=calculation)
 
 
 def send_claim(
@@ -293,6 +300,8 @@ def send_claim(
     initiative: Initiative,
     claim: RepaymentClaim,
     changes: Sequence[LineChange] = (),
+    *,
+    calculation: Sequence[tuple[str, int]] = (),
 ) -> None:
     """Save a new claim, register it in the case and mail it to the owner. The ``changes`` have the same reason."""
     session.add(claim)
@@ -302,10 +311,12 @@ def send_claim(
     services.record_account_change(
         session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
     )
-    title, text = "Begäran om återbetalning", notifications.format_claim(claim)
+    title, text = "Begäran om återbetalning", notifications.format_claim(claim, calculation)
     sources: list[Source] = [(claim, "note"), *((change, "note") for change in changes if claim.note)]
     services.register_outgoing_text(session, actor, initiative, title, text, sources)
-    email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
+    email = render_email(
+        "funding/payments/email/claim.txt", initiative=initiative, claim=claim, calculation=calculation
+    )
     notifications.queue_to_owner(session, initiative, email)
 
 
@@ -392,7 +403,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     log_text = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
     _log_adjustment(session, adjustment, "settled", log_text)
     if claim:
-        _create_claim(session, adjustment, account, claim, changes)
+        _create_claim(session, adjustment, account, claim, changes, settles=True)
     if account.left:
         email = render_email(
             "funding/payments/email/balance_left.txt", initiative=adjustment.initiative, ore=account.left

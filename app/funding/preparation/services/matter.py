@@ -19,8 +19,9 @@ from app.funding.payments.services import adjusting
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import agenda, rounds, taking_up
 from app.funding.rulings import queries
-from app.funding.rulings.domain import OUTCOMES, Ruling, describe_unfunded_end, terms
+from app.funding.rulings.domain import OUTCOMES, Ruling, terms
 from app.funding.rulings.queries.agenda import find_placement
+from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.funding.rulings.services import decisions, proposals, revisions
@@ -150,9 +151,7 @@ class ApplicationMatter(Matter):
 
     def list_cautions(self, ruling: MatterRuling) -> list[str]:
         lines = queries.list_applied_lines(self.session, self.application.id)
-        matter = queries.build_matter(self.application)
-        sentence = describe_unfunded_end(self._to_application_ruling(ruling), matter, lines)
-        return [sentence] if sentence else []
+        return list_ruling_cautions(self.session, self.application, self._to_application_ruling(ruling), lines)
 
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
         return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))

@@ -69,6 +69,7 @@ def report(initiative_id: int, number: int) -> ViewResponse:
         schedule=schedule,
         number=number,
         initiative=schedule.initiative,
+        refused={line: refusal.ore for line, refusal in version.refusals.items() if refusal.ore},
         d=omit_participant_counts(db.require(version.file_version.data)),
         **(results.values if results else {}),
     )

@@ -9,12 +9,13 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, application_view, redirect_to_page
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, describe_unfunded_end, get_full_amounts
+from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import Position, draft_proposal
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import find_difference, find_placement
+from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
@@ -81,13 +82,13 @@ def _render_ruling_page(template: str, application: Application, form: RulingFor
     session = db.session()
     ruling = _get_preview_ruling(application, form)
     frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
-    matter = queries.build_matter(application)
+    cautions = list_ruling_cautions(session, application, ruling, form.lines) if ruling else []
     return form.render(
         template,
         application=application,
         lines=form.lines,
         clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
-        unfunded_end=capfirst(describe_unfunded_end(ruling, matter, form.lines)) if ruling else "",
+        cautions=list(map(capfirst, cautions)),
         frame=frame_years,
         full=get_full_amounts(form.lines),
         previewed=form.is_submitted() and ruling is not None,

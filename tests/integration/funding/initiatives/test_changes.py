@@ -13,7 +13,7 @@ from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.services import audit
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.queries.drafts import build_default_terms
+from app.funding.agreements.queries.drafts import build_default_terms, check_not_below_paid
 from app.funding.applications import services as application_services
 from app.funding.applications.domain import ApplicationEvent, ApplicationKind, DecisionKind, WriterPart
 from app.funding.applications.domain.changes import Topic
@@ -27,12 +27,14 @@ from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import OwnDescription
 from app.funding.payments import queries as payments
+from app.funding.payments.domain.account import Key
 from app.funding.payments.models import LineChange
-from app.funding.payments.services.adjusting import Adjustment, release_to_frame
+from app.funding.payments.services.adjusting import Adjustment, record_earlier_payment, release_to_frame
 from app.funding.preparation.services import rounds, sheet
+from app.funding.preparation.services.matter import ApplicationMatter
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as time
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.text.json_files import ImportRefused
 from tests.factories import board
 from tests.factories.applications import full_answers
@@ -489,3 +491,29 @@ def test_a_granted_initiative_is_not_rewritten_as_an_own_project(story):
         )
 
     assert initiative.name == "Vägen vidare"
+
+
+def test_a_change_that_payments_have_overtaken_is_cautioned_with_the_amounts(story):
+    session = story.session
+    story.run("2017-05-02")
+    change = story.send(story.write("years", {"ore_2017_1": "100 000", "ore_2018_1": "200 000"}))
+    matter = ApplicationMatter(session, change)
+    ruling = board.build_ruling(session, change)
+
+    def pay(kronor):
+        entry = Adjustment(story.actor, story.initiative, payments.get_account_version(session, story.initiative), "")
+        record_earlier_payment(session, entry, amounts={Key("Medfinansiering", 2017): kronor * KR}, day=time.today())
+
+    pay(100_000)
+    assert matter.list_cautions(ruling) == []
+    pay(20_000)
+
+    caution = (
+        "sänker Medfinansiering 2017 till 100 000 kr, men 120 000 kr är redan utbetalt, flyttat eller återfört. "
+        "Insatsägaren kan behöva betala tillbaka 20 000 kr innan överenskommelsen kan skickas."
+    )
+    assert list(map(collapse_whitespace, matter.list_cautions(ruling))) == [f"beslutet {caution}"]
+    assert caution in collapse_whitespace(story.office.get(f"/ansokningar/{change.id}/forslag").words)
+    story.decide(change)
+    (error,) = check_not_below_paid(session, change)
+    assert "lämnar 100 000 kr. Mellanskillnaden på 20 000 kr" in collapse_whitespace(format_error(error))

@@ -12,6 +12,7 @@ from sqlalchemy import select
 from app.association.register.domain import RecordDirection
 from app.association.reminders.models import Arrival
 from app.funding.payments.domain import RequestState
+from app.funding.payments.routes.requesting import list_approver_warnings
 from app.funding.payments.services import requesting
 from tests.factories.economy import KR, STAFF
 from tests.integration.funding.payments.cashier import PERSONAL_NUMBER, TODAY, Cashier
@@ -203,3 +204,16 @@ def test_a_payment_is_listed_once_paid_and_unpaid(cashier):
         ("payment_request.unpay", "registrerade att rekvisitionen inte är betald: Retur"),
     ]
     assert effects.mail == ["Rekvisition 1 är utbetald", "Rekvisition 1 är inte utbetald"]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_warned"), [("F-107", "f 107", True), ("F-107", "F-108", False), ("", "", False)]
+)
+def test_the_reviewer_is_warned_of_a_repeated_invoice_number(cashier, db_session, first, second, is_warned):
+    earlier = cashier.step(requesting.mark_request_checked, cashier.send(4_000, invoice_number=first))
+    cashier.step(requesting.approve_request, earlier, cashier.director)
+    later = cashier.send(3_000, invoice_number=second)
+
+    warnings = list_approver_warnings(db_session, cashier.clerk, later, cashier.account)
+
+    assert ("Rekvisition 1 på 4 000 kr hade samma fakturanummer." in " ".join(" ".join(warnings).split())) is is_warned

@@ -4,6 +4,8 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register.models import Record
+from app.funding.reports.domain.acceptance import Refusal
+from tests.factories.economy import KR, STAFF, create_financed_initiative
 from tests.factories.reports import create_initiative, send_report
 from tests.integration.funding.preparation.test_summoning import mark
 
@@ -42,3 +44,17 @@ def test_a_secret_report_or_initiative_is_closed_to_the_group(initiative, db_ses
     assert (reader.get(FIRST).status_code, initiative.name in reader.get(LIST).words) == (404, True)
     mark(initiative.case)
     assert initiative.name not in reader.get(LIST).words
+
+
+def test_the_group_sees_a_refused_amount_but_not_the_reason(db_session, world, office, clock, as_user):
+    clock.stop("2017-02-15T12:00")
+    initiative, _ = create_financed_initiative(db_session, world)
+    initiative.following_body_id = world.group.id
+    clock.stop("2017-09-01T12:00")
+    statement = {STAFF: Refusal(700 * KR, "En privat resa.")}
+    send_report(db_session, office, initiative, {STAFF: 9_000 * KR}, accept=True, statement=statement)
+
+    words = " ".join(as_user(world.group_users[0]).get(f"{LIST}/{initiative.id}/1").words.split())
+
+    assert f"{STAFF}: 700 kr av det som redovisas som använt godtas inte" in words
+    assert "privat resa" not in words

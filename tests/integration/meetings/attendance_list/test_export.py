@@ -7,10 +7,12 @@ from io import BytesIO
 import openpyxl
 import pytest
 
+from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.attendance_list.domain import count_minutes, iter_rows
 from app.meetings.minutes.domain.facts import Break, DayBreak
 from app.meetings.minutes.domain.presence import Change
 from app.meetings.minutes.domain.terms import ChangeKind, Mode
+from app.meetings.minutes.services.not_held import record_not_held
 from tests.factories import cycle
 
 FIRST = cycle.HELD
@@ -69,3 +71,15 @@ def test_one_who_leaves_early_is_noted_and_one_who_is_absent_has_no_row(facts):
     (row,) = iter_rows(replace(facts, attendees=(early, replace(other, present=False))), is_corrected=True)
 
     assert (*row[5:7], row[-1]) == ("Ja, §§ 1–2", "På distans", "Gick efter § 2 kl. 10.15; protokollet har en rättelse")
+
+
+def test_those_who_came_to_a_meeting_that_could_not_be_held_are_listed(db_session, world, clock, as_user):
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    clock.stop(f"{FIRST}T15:00")
+    chair = world.chair.person
+    record_not_held(db_session, actor=None, meeting=meeting, cause=NotHeldCause.NO_QUORUM, came_ids=[chair.id])
+
+    (row,) = download(as_user(world.director))
+
+    assert (row["Datum"].date(), row["Namn"], row["Roll"]) == (FIRST, chair.name, "ordförande")
+    assert (row["Sammanträdets minuter"], row["Anmärkning"]) == (None, "Kom, men sammanträdet kunde inte hållas")

@@ -1,0 +1,32 @@
+"""What to know before a ruling is proposed or signed. Nothing here blocks it."""
+
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from app.funding.agreements.queries.in_force import find_in_force_in_chain
+from app.funding.applications.models import Application
+from app.funding.rulings.domain import GRANTING, AppliedLine, Ruling, compute_grant_after, describe_unfunded_end
+from app.funding.rulings.queries import build_matter
+
+_BELOW_PAID = (
+    "beslutet sänker {text} {year} till {remaining}, men {paid} är redan utbetalt, flyttat eller återfört. "
+    "Insatsägaren kan behöva betala tillbaka {shortfall} innan överenskommelsen kan skickas."
+)
+
+
+def list_ruling_cautions(
+    session: Session, application: Application, ruling: Ruling, lines: Sequence[AppliedLine]
+) -> list[str]:
+    """Warn of years left without money, and of a change that payments have overtaken (rule CHANGE)."""
+    matter = build_matter(application)
+    if sentence := describe_unfunded_end(ruling, matter, lines):
+        return [sentence]
+    change = application.form.change
+    if change is None or ruling.kind not in GRANTING:
+        return []
+    current = find_in_force_in_chain(session, application)
+    if current is None or application in current.applications:  # once agreed, its baseline is out of date
+        return []
+    after = compute_grant_after(change, matter, ruling, lines)
+    return [_BELOW_PAID.format(**details) for details in current.list_shortfalls(change, after)]
