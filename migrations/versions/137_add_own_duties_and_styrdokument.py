@@ -88,6 +88,10 @@ def upgrade() -> None:
         sa.Column("paragraph_label", sa.Text(), nullable=False),
         sa.Column("reference", sa.Text(), nullable=False),
         sa.Column("is_correction", sa.Boolean(), nullable=False),
+        sa.Column("wording_check_id", sa.Integer(), nullable=True),
+        sa.ForeignKeyConstraint(
+            ["wording_check_id"], ["own_duty.id"], name=op.f("fk_governing_version_wording_check_id_own_duty")
+        ),
         sa.ForeignKeyConstraint(
             ["document_id"], ["governing_document.id"], name=op.f("fk_governing_version_document_id_governing_document")
         ),

@@ -4,7 +4,8 @@ from app.association.register import services as register
 from app.association.register.domain import PROVISION_EXAMPLE, Confidentiality
 from app.kernel.core.clock import today
 from app.meetings.agenda.services import summoning
-from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import outcomes, rulings, writing
 from tests.factories import cycle
 from tests.support.page_lint import text_of
 
@@ -28,6 +29,12 @@ def open_at(session, world, clock, meeting, heading):
     cycle.open_with_duties(session, world, meeting)
     (paragraph,) = (each for each in cycle.load_minutes_facts(session, meeting).paragraphs if each.heading == heading)
     return at | {"paragraph_id": paragraph.id}
+
+
+def write_clauses(session, at, *clauses):
+    row = session.get_one(Paragraph, at["paragraph_id"])
+    writing.save_paragraph(session, **at, version=row.version_id, heading=row.heading, clauses=clauses, confirmed=True)
+    rulings.confirm_text(session, **at)
 
 
 def finish(session, world, meeting):

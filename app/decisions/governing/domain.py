@@ -55,6 +55,7 @@ SENTENCES = {
     "governing.by_members": "Förbundsordningen antas av medlemmarna och kan inte fastställas av styrelsen.",
     "governing.repealed": "Dokumentet är upphävt. Lägg till ett nytt, eller ta bort datumet om det var ett misstag.",
     "governing.proposed": "En ny version är föreslagen. Återta förslaget först.",
+    "governing.proposed_annex": "Bilagan är den version som ska fastställas. Välj Byt ut förslaget under Styrdokument.",
     "governing.in_minutes": "Styrelsen behandlade dokumentet den dagen. Det är den justerade paragrafen som gäller.",
     "governing.adopted": "Versionen är fastställd i en justerad paragraf och kan inte tas bort.",
     "governing.not_adopted": "Versionen är registrerad av kansliet. Ta bort den och registrera den rätta.",

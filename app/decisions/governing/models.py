@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case, Record
 from app.decisions.governing.domain import GoverningKind
+from app.decisions.own_duties.models import OwnDuty
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import freeze_once_set
@@ -38,6 +39,14 @@ class GoverningDocument(Base):
     proposed_file: Mapped[FileVersion | None] = relationship()
     versions: Mapped[list[GoverningVersion]] = relationship(cascade="all, delete-orphan")
 
+    def has_correction(self, version: GoverningVersion) -> bool:
+        return any(other.is_correction and other.record_id == version.record_id for other in self.versions)
+
+    def has_other_wording(self, version: GoverningVersion) -> bool:
+        """Say whether the version's file is, or may be, something else than the board decided."""
+        check = version.wording_check
+        return check is not None and (not check.completions or self.has_correction(version))
+
 
 class GoverningVersion(Base):
     """A version that the gate has put into effect (it has a record), or that the office has registered."""
@@ -53,8 +62,10 @@ class GoverningVersion(Base):
     paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     reference: Mapped[str] = mapped_column(default="", info=holds.typed("Beslut om ett styrdokument"))
     is_correction: Mapped[bool] = mapped_column(default=False)  # the same §'s file, with the board's changes
+    wording_check_id: Mapped[int | None] = mapped_column(ForeignKey(OwnDuty.id))  # if the § may have changed the file
 
     file: Mapped[FileVersion] = relationship()
+    wording_check: Mapped[OwnDuty | None] = relationship()
 
 
 freeze_once_set(

@@ -18,6 +18,11 @@ from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, secrecy
+from app.meetings.agenda.models import AgendaItem, Annex
+from app.meetings.agenda.queries.shared_annexes import list_withdrawn_file_ids
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import load_minutes
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +71,26 @@ def list_waiting(session: Session) -> Sequence[GoverningDocument]:
     return session.scalars(statement.order_by(GoverningDocument.id)).all()
 
 
+def is_proposal(session: Session, annex: Annex) -> bool:
+    """Say whether the annex is the proposed file, under the item that would adopt it."""
+    statement = select(AgendaItem).join(GoverningDocument, GoverningDocument.case_id == AgendaItem.case_id)
+    is_this = AgendaItem.id == annex.agenda_item_id, GoverningDocument.proposed_file_id == annex.file_version_id
+    item = session.scalar(statement.where(*is_this))
+    return bool(item and item.ruling)
+
+
+def is_adopted_as_sent(session: Session, document: GoverningDocument, paragraph_id: int) -> bool:
+    """Say whether the § has the proposed file, no file from the table, and no words beside its ruling."""
+    facts = load_minutes(session, session.get_one(Paragraph, paragraph_id).meeting_id)
+    (paragraph,) = (row for row in facts.paragraphs if row.id == paragraph_id)
+    file_ids = {annex.file_version_id for annex in paragraph.annexes}
+    return (
+        document.proposed_file_id in file_ids - list_withdrawn_file_ids(session, facts.meeting_id)
+        and not any(annex.paragraph_id for annex in paragraph.annexes)
+        and not compute_decision(facts, paragraph).has_own_words
+    )
+
+
 def list_versions(session: Session, reader: Actor | None, documents: Sequence[GoverningDocument]) -> list[VersionRow]:
     """List the documents' versions, each one's latest first."""
     checksums = {version.file.sha256 for document in documents for version in document.versions}
@@ -82,7 +107,8 @@ def list_versions(session: Session, reader: Actor | None, documents: Sequence[Go
         first_days = {version: version.applies_from for version in versions if version.record_id not in stopped}
         periods = dict(zip(first_days, compute_periods(list(first_days.values()), document.repealed_on), strict=True))
         for version in reversed(versions):
-            is_readable = version.file.sha256 not in secret
+            is_withheld = document.has_other_wording(version) and not READ_REGISTER.allows(reader)
+            is_readable = version.file.sha256 not in secret and not is_withheld
             rows.append(
                 VersionRow(document, version, periods.get(version), is_readable, stopped.get(version.record_id, ""))
             )
@@ -101,7 +127,7 @@ def list_delegation_rules(session: Session, reader: Actor, day: date) -> list[Ve
 
 
 def list_published(session: Session, today: date) -> list[VersionRow]:
-    """The one gate to the web: public, in force, not secret, and with every finding approved."""
+    """The one gate to the web: public, in force, as decided, not secret, and with every finding approved."""
     rows = list_applying(session, None, today, today, GoverningDocument.is_public.is_(True))
     return [row for row in rows if row.is_readable and not list_findings(session, [row.version.file])]
 

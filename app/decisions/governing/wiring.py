@@ -5,10 +5,11 @@ from flask import Flask
 from app.association.register import services as register
 from app.association.register.services.readers import exposures
 from app.decisions.governing import domain, queries, routes
-from app.decisions.governing.services import keeping, matter
+from app.decisions.governing.services import keeping, matter, wording
 from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors
 from app.kernel.http import menu
+from app.meetings.agenda.services.annexes import annex_leaving
 
 
 def init_app(app: Flask) -> None:
@@ -17,6 +18,7 @@ def init_app(app: Flask) -> None:
     register.matter_of_case.subscribe(matter.find_governing_matter)
     register.matters_waiting.subscribe(matter.list_waiting_matters)
     register.case_panels.subscribe(routes.build_case_panel)
+    annex_leaving.subscribe(wording.refuse_removal)
     exposures.subscribe(keeping.list_exposures)
     outgoing_files.subscribe(queries.select_public_file_ids)
     menu.add_item(

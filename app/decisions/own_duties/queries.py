@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session, joinedload
@@ -14,12 +14,16 @@ from app.decisions.own_duties import domain
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
-from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.calendar.domain import DutyOccurrence, DutyParagraph
+from app.meetings.minutes.domain.facts import ParagraphFacts
 from app.meetings.minutes.domain.terms import format_label, label_to_anchor
 from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import load_minutes
 
 _RECORD_CHOICES = 100
+_SIGNED = (MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL)
 _IS_ACTIVE = OwnDuty.ended_on.is_(None) & (
     (OwnDuty.recurrence != domain.Recurrence.NEVER)
     | ~select(OwnDutyDone.id)
@@ -117,6 +121,23 @@ def map_matters(session: Session, duty: OwnDuty) -> dict[int, list[WaitingMatter
                 break
             chain.append(returned)
     return matters
+
+
+class Treatment(NamedTuple):
+    paragraph: ParagraphFacts
+    decided_on: date
+
+
+def find_treatment(session: Session, meeting_id: int, item_id: int) -> Treatment | None:
+    facts = load_minutes(session, meeting_id)
+    matches = (row for row in facts.paragraphs if item_id in {row.agenda_item_id, *dict(row.sub_items)})
+    return next((Treatment(paragraph, facts.day_of(paragraph.place)) for paragraph in matches), None)
+
+
+def find_signed_treatment(session: Session, matter: WaitingMatter) -> Treatment | None:
+    statement = select(AgendaItem).filter_by(id=matter.agenda_item_id).join(AgendaItem.meeting)
+    item = session.scalar(statement.where(Meeting.state.in_(_SIGNED)))
+    return find_treatment(session, item.meeting_id, item.id) if item else None
 
 
 def list_record_choices(session: Session, duty: OwnDuty) -> Sequence[Record]:

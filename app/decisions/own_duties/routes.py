@@ -86,6 +86,7 @@ def show(duty_id: int) -> ViewResponse:
         matters={
             number: chain[-1] for number, chain in queries.map_matters(session, duty).items() if number in open_days
         },
+        unanswered=services.map_unanswered(session, duty),
         may_keep=require_actor().may(KEEP_DUTIES),
         entries=audit_log.list_entries(session, duty),
     )
@@ -113,6 +114,10 @@ def edit(duty_id: int) -> ViewResponse:
 @requires(KEEP_DUTIES)
 def mark_done(duty_id: int, number: int) -> ViewResponse:
     duty = queries.get_duty(db.session(), duty_id)
+    if request.form.get("do") == "paragraph":
+        with db.transaction() as session:
+            services.accept_paragraph(session, actor=require_actor(), duty=duty, number=number)
+        return flash_and_redirect("Uppgiften är markerad som gjord.", ".show", duty_id=duty_id)
     due_on = services.map_open_days(duty).get(number)
     form = DoneForm(done_on=clock.today())
     if due_on is None and not form.is_submitted():
@@ -145,7 +150,8 @@ def end(duty_id: int) -> ViewResponse:
 @requires(KEEP_DUTIES)
 def requeue(duty_id: int) -> ViewResponse:
     with db.transaction() as session:
-        services.requeue(session, duty=queries.get_duty(session, duty_id))
+        duty = queries.get_duty(session, duty_id)
+        services.requeue(session, actor=require_actor(), duty=duty, number=request.form.get("number", type=int))
     return flash_and_redirect("Uppgiften ska till styrelsen igen.", ".show", duty_id=duty_id)
 
 
@@ -163,13 +169,15 @@ def list_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     tasks = []
     for duty in queries.list_active(session) if actor.may(KEEP_DUTIES) else ():
         agenda_days = {matter.part: matter.not_before for matter in duty.matters if matter.waits}
+        unanswered = services.map_unanswered(session, duty)
         for number, last_day in services.map_open_days(duty).items():
             due_on = last_day
+            rule = "ange om styrelsens beslut avslutar uppgiften" if number in unanswered else ""
             if agenda_day := agenda_days.get(number):
                 due_on = agenda_day - timedelta(days=organisation.get_charter(session).summons_days)
-            if due_on - today <= domain.TASK_LEAD_TIME:
+                rule = "ska med i kallelsen"
+            if number in unanswered or due_on - today <= domain.TASK_LEAD_TIME:
                 href = url_for("own_duties.show", duty_id=duty.id, _anchor=f"gang-{number}")
-                rule = "ska med i kallelsen" if agenda_day else ""
                 is_mine = duty.responsible_id == actor.person_id
                 tasks.append(Task(queries.get_listed_heading(session, duty), href, due_on, rule, mine=is_mine))
     return tasks

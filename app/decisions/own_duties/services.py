@@ -11,6 +11,7 @@ from app.association.organisation.services.duties import Duty, SoleHolder
 from app.decisions.own_duties import domain, queries
 from app.decisions.own_duties.domain import Recurrence
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
+from app.decisions.own_duties.queries import Treatment
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -22,8 +23,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.endings import RETURNS, UNDECIDED
+from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE, RETURNS, UNDECIDED
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 _record_audit = audit_log.Recorder("own_duty")
@@ -41,7 +41,7 @@ class DutyFacts:
     responsible_id: int | None = None
 
 
-def add_duty(session: Session, *, actor: Actor, facts: DutyFacts, case_id: int | None = None) -> OwnDuty:
+def add_duty(session: Session, *, actor: Actor | None, facts: DutyFacts, case_id: int | None = None) -> OwnDuty:
     check_due_day(facts.due_on)
     duty = OwnDuty(case_id=case_id, due_on=facts.due_on, recurrence=facts.recurrence)
     _set_details(session, duty, facts)
@@ -151,11 +151,13 @@ def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> 
     _sync_queue(session, duty)
 
 
-def requeue(session: Session, *, duty: OwnDuty) -> None:
-    """Let the occurrences wait again that the office has struck from the waiting matters."""
+def requeue(session: Session, *, actor: Actor, duty: OwnDuty, number: int | None = None) -> None:
+    """Let the struck occurrences wait again, and the one with this number if its signed § has not done it."""
     _lock(session, duty)
-    for chain in queries.map_matters(session, duty).values():
-        if chain[-1].dropped_at:
+    unanswered = map_unanswered(session, duty).keys() & {number}
+    for part, chain in queries.map_matters(session, duty).items():
+        if chain[-1].dropped_at or part in unanswered:
+            _record_audit(session, actor, duty, "requeued", "angav att uppgiften ska till styrelsen igen")
             chain[0].own_duty_id = None
     _sync_queue(session, duty)
 
@@ -200,25 +202,51 @@ def _sync_queue(session: Session, duty: OwnDuty) -> None:
 
 
 def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
-    """Record the occurrences that the newly signed §§ have decided."""
+    """Record the occurrences whose proposals the newly signed §§ have adopted."""
     for duty in queries.list_active(session):
         _lock(session, duty)
         due_days = map_open_days(duty)
         for number, chain in queries.map_matters(session, duty).items():
-            item_id = chain[-1].agenda_item_id
-            if number not in due_days or item_id is None:
+            if number not in due_days or chain[-1].agenda_item_id is None:
                 continue
-            facts = minutes.load_minutes(session, attested.meeting_id)
-            signed = (each for each in facts.paragraphs if attested.paragraph_id in {None, each.id})
-            paragraph = next((each for each in signed if item_id in {each.agenda_item_id, *dict(each.sub_items)}), None)
-            if paragraph and domain.may_decide(paragraph.clauses) and paragraph.outcome not in RETURNS | UNDECIDED:
-                done = OwnDutyDone(number=number, due_on=due_days[number], done_by="", paragraph_id=paragraph.id)
-                done.done_on = facts.day_of(paragraph.place)
-                duty.completions.append(done)
-                _record_audit(session, None, duty, "done", f"registrerade att uppgiften är gjord i {paragraph.label}")
-            elif paragraph and attested.paragraph_id is None:
-                chain[0].own_duty_id = None  # nothing else brings it back
+            treatment = queries.find_treatment(session, attested.meeting_id, chain[-1].agenda_item_id)
+            if treatment is None or attested.paragraph_id not in {None, treatment.paragraph.id}:
+                continue
+            paragraph = treatment.paragraph
+            clauses = [clause for clause in paragraph.clauses if clause != IMMEDIATE_CLAUSE]
+            if paragraph.outcome in RETURNS | UNDECIDED:
+                if attested.paragraph_id is None:
+                    chain[0].own_duty_id = None  # nothing else brings it back
+            elif domain.is_done_by(clauses, paragraph.proposal or split_att_clauses(duty.proposal.splitlines())):
+                _record_treatment(session, None, duty, number, treatment)
         _sync_queue(session, duty)
+
+
+def accept_paragraph(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> None:
+    """Record the office's answer that a signed § with other words than the proposal has done the duty."""
+    _lock(session, duty)
+    treatment = map_unanswered(session, duty).get(number)
+    if treatment is None:
+        raise DomainError("own_duty.not_open")
+    _record_treatment(session, actor, duty, number, treatment)
+    _sync_queue(session, duty)
+
+
+def map_unanswered(session: Session, duty: OwnDuty) -> dict[int, Treatment]:
+    """Map the occurrences that are still open after a signed § to that §."""
+    numbers = {matter.part for matter in duty.matters if matter.agenda_item_id} & map_open_days(duty).keys()
+    chains = queries.map_matters(session, duty) if numbers else {}
+    treatments = {
+        number: queries.find_signed_treatment(session, chains[number][-1]) for number in numbers & chains.keys()
+    }
+    return {number: treatment for number, treatment in treatments.items() if treatment}
+
+
+def _record_treatment(session: Session, actor: Actor | None, duty: OwnDuty, number: int, treatment: Treatment) -> None:
+    paragraph = treatment.paragraph
+    days = {"due_on": map_open_days(duty)[number], "done_on": treatment.decided_on}
+    duty.completions.append(OwnDutyDone(number=number, done_by="", paragraph_id=paragraph.id, **days))
+    _record_audit(session, actor, duty, "done", f"registrerade att uppgiften är gjord i {paragraph.label}")
 
 
 def list_handovers() -> list[Duty]:

@@ -2,7 +2,9 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
-from typing import Any, Concatenate, ParamSpec, Self, TypeVar
+from functools import cached_property
+from io import SEEK_END
+from typing import IO, Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
 from flask import session as cookie
@@ -178,7 +180,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         """Validate a POST, rejecting a double submit; autosave may skip invalid fields."""
         if not super().validate_on_submit(extra_validators):
             return bool(self.is_submitted()) and self.skip_invalid_fields()
-        if self.prevent_double_submit and cookie.pop("made", None) == _hash_post():
+        if self.prevent_double_submit and cookie.pop("made", None) == self._post_hash:
             self.general_errors.append(_DOUBLE_SUBMIT_MESSAGE)
             return False
         return True
@@ -236,7 +238,12 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def _on_success(self) -> None:
         """Remember this POST in the session, if double submits are to be rejected."""
         if self.prevent_double_submit:
-            cookie["made"] = _hash_post()
+            cookie["made"] = self._post_hash
+
+    @cached_property
+    def _post_hash(self) -> int:
+        """Taken once, since a service may close the uploads."""
+        return _hash_post()
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
         """Add the prefilled fields that differ from their stored values to the conflict."""
@@ -321,8 +328,15 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 def _hash_post() -> int:
     """Hash the POST to detect a double submit. The CSRF token varies, so skip it."""
     posted = [pair for pair in request.form.items(multi=True) if pair[0] != "csrf_token"]
-    files = [upload.filename for _, upload in request.files.items(multi=True)]
+    files = [(upload.filename, _measure(upload.stream)) for _, upload in request.files.items(multi=True)]
     return editing.content_version([request.path, posted, files])
+
+
+def _measure(stream: IO[bytes]) -> int:
+    position = stream.tell()
+    size = stream.seek(0, SEEK_END)
+    stream.seek(position)
+    return size
 
 
 def _belongs_to(name: str, field: Field) -> bool:

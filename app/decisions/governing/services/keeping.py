@@ -13,6 +13,7 @@ from app.association.register.services.readers import Exposure, Rows
 from app.decisions.governing import domain, queries
 from app.decisions.governing.domain import GoverningKind
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.governing.services import wording
 from app.decisions.governing.services.matter import GoverningMatter, record_audit
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import list_deciding
@@ -156,6 +157,7 @@ def correct_file(
     document.versions.append(GoverningVersion(file=stored, is_correction=True, **decision))
     sentence = f"laddade upp en rättad fil för versionen från {version.applies_from}"
     record_audit(session, actor, document, "corrected", sentence)
+    wording.follow_correction(session, actor, document, version)
 
 
 def remove_version(session: Session, *, actor: Actor, document: GoverningDocument, version: GoverningVersion) -> None:
@@ -165,6 +167,7 @@ def remove_version(session: Session, *, actor: Actor, document: GoverningDocumen
     sentence = f"tog bort en felregistrerad version från {version.applies_from}"
     record_audit(session, actor, document, "removed", sentence, file_version_id=version.file_version_id)
     document.versions.remove(version)
+    wording.follow_correction(session, actor, document, version)
 
 
 def _lock_for_proposal(session: Session, document: GoverningDocument) -> GoverningMatter:

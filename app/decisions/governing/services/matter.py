@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -11,13 +12,15 @@ from app.association.register.domain import AgendaMatter, DecisionRecorded, Matt
 from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, TermType, Verdict
 from app.decisions.governing import queries
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.governing.services import wording
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import Effect, Matter, format_citation, place_on_agenda
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.queries import earlier
+from app.meetings.agenda.queries import earlier, find_item_about_case
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -32,7 +35,14 @@ def find_governing_matter(session: Session, case_id: int) -> Matter | None:
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
-    return tuple(GoverningMatter(session, document).build_proposal() for document in queries.list_waiting(session))
+    """One whose first day has passed while it waited must be proposed again, so that nobody backdates it unawares."""
+    return tuple(
+        replace(
+            GoverningMatter(session, document).build_proposal(),
+            lacks="Förslag med ny första dag saknas" if db.require(document.proposed_from) < clock.today() else "",
+        )
+        for document in queries.list_waiting(session)
+    )
 
 
 def _name_version(file: FileVersion) -> str:
@@ -130,7 +140,9 @@ class GoverningMatter(Matter):
         self.session.refresh(self.document, with_for_update={"of": GoverningDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
-        place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=self.build_proposal())
+        item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
+        proposal = replace(self.build_proposal(), background=item.background if item else "")
+        place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
         self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)
@@ -149,6 +161,7 @@ class GoverningMatter(Matter):
                 decided_on=signed.meeting_on,
                 record_id=signed.record_id,
                 paragraph_label=signed.paragraph_label,
+                wording_check=wording.add_check_if_in_doubt(self.session, document, signed),
             )
             document.versions.append(version)
         self.await_ruling(None)

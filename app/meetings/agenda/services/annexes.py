@@ -8,6 +8,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title, strip_annex_number
 from app.documents.files.queries import get_file_version
 from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, Meeting
@@ -16,6 +17,9 @@ from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_
 from app.meetings.agenda.services.marks import keep_annex_mark
 
 _record_audit = audit_log.Recorder("agenda")
+
+annex_leaving: Hook[[Session, Annex], None] = Hook()
+"""Called before the office removes an annex. A subscriber refuses with a DomainError."""
 
 
 def add_annex(
@@ -172,6 +176,7 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     """Remove an annex from the meeting; its file is kept only if it has been sent."""
     ensure_agenda_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
+    annex_leaving(session, annex)
     keep_annex_mark(session, annex)
     with changing_annexes(session, meeting):
         session.delete(annex)

@@ -10,6 +10,7 @@ from app.association.register.domain.rulings import Verdict
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.governing.domain import Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.governing.services.matter import list_waiting_matters
 from app.decisions.matters.domain import AppealCourse, AppealOutcome
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.queries.appeals import list_signed_paragraphs
@@ -17,14 +18,14 @@ from app.decisions.matters.services import appeals, audit, find_matter
 from app.decisions.matters.services.signed import check_correction
 from app.decisions.own_duties.models import OwnDuty
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.models import Annex
+from app.meetings.agenda.models import AgendaItem, Annex, WithdrawnAnnex
 from app.meetings.agenda.services import annexes
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.rulings import set_ruling
 from app.records.archive.queries import rows as archive
 from app.records.erasure.domain import Protection
 from app.records.erasure.queries.protection import find_file_protection
-from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first
+from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
 from tests.factories.meetings import create_meeting
 from tests.factories.office_files import pdf
 
@@ -170,6 +171,63 @@ def test_after_an_adoption_come_a_corrected_file_a_rejection_and_an_annulment(
     course = AppealCourse(date(2017, 4, 3), outcome=AppealOutcome.ANNULLED)
     appeals.record_appeal(db_session, actor=director, decision=decision, course=course)
     assert read_on(office, "2017-06-01") == [OLD]
+
+
+@pytest.mark.parametrize("doubt", ["words", "file at the table", "withdrawn"])
+def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
+    db_session, world, office, as_user, new_client, clock, doubt
+):
+    def read_as_others():
+        return read(new_client(), "/styrdokument") + read(as_user(world.chair), LIST)
+
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    propose(office, path, meeting, day="2017-03-23")
+    at = open_at(db_session, world, clock, meeting, NAME)
+    if doubt == "words":
+        write_clauses(db_session, at, "punkt 4 stryks")
+    elif doubt == "withdrawn":
+        db_session.add(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=get_document(db_session).proposed_file_id))
+    else:
+        upload = {"title": "Ny lydelse", "filename": "Ny.pdf", "content": THIRD, "secrecy": ""}
+        annexes.add_paragraph_annex(
+            db_session, **at, item_id=list_annexes(db_session, meeting)[0].agenda_item_id, **upload
+        )
+    finish(db_session, world, meeting)
+    office = as_user(world.director)
+    assert (read(as_user(world.auditor), LIST), read_as_others()) == ([NEW], [])
+
+    send(office, find_links(office, path, "Ladda upp rättad fil")[0], THIRD)
+    assert read_as_others() == [THIRD, THIRD]
+    assert len(find_links(as_user(world.chair), path, "Regler.pdf")) == 2
+    send(office, find_links(office, path, "Ta bort versionen")[0])
+    assert read_as_others() == []
+    (check,) = find_links(office, path, f"Kontrollera lydelsen i {NAME}")
+    send(office, f"{check}/gjord/1", note="Filen stämmer.")
+    assert read_as_others() == [NEW, NEW]
+
+
+def test_the_proposed_file_is_replaced_and_not_removed_and_the_background_stays(db_session, world, office, director):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    propose(office, path, meeting)
+    (annex,) = list_annexes(db_session, meeting)
+    item = db_session.get_one(AgendaItem, annex.agenda_item_id)
+    item.background = "Beloppen har setts över."
+
+    with pytest.raises(DomainError, match=r"governing\.proposed_annex"):
+        annexes.remove_annex(db_session, actor=director, meeting=meeting, number=annex.number)
+    assert propose(office, path, meeting, THIRD) == 303
+
+    assert [annex.file_version.number for annex in list_annexes(db_session, meeting)] == [2]
+    assert item.background == "Beloppen har setts över."
+
+
+def test_a_waiting_proposal_whose_first_day_has_passed_is_not_offered(db_session, office, clock):
+    propose(office, add(office).location, day="2017-02-15")
+    for is_held_back in (False, True):
+        assert [bool(matter.lacks) for matter in list_waiting_matters(db_session)] == [is_held_back]
+        clock.move(days=1)
 
 
 def test_a_proposal_is_replaced_moved_and_withdrawn(db_session, world, office):

@@ -15,7 +15,7 @@ from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import drop_matter, summoning
 from app.meetings.minutes.domain.terms import Outcome
-from tests.factories.deciding import decide, list_waiting, mark_secret, take_up_first
+from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
 from tests.factories.leaving import list_handover_links
 from tests.factories.meetings import create_meeting
 
@@ -40,6 +40,7 @@ def list_states(session, *years):
 
 
 def list_task_days(session, director, today):
+    session.commit()
     session.expire_all()
     with current_app.test_request_context():
         return [str(task.due) for task in routes.list_tasks(session, director, date.fromisoformat(today))]
@@ -85,6 +86,31 @@ def test_a_duty_that_is_tabled_in_words_stays_open(db_session, world, office, cl
     assert list_states(db_session, 2017) == [("2017-03-31", "Aktuellt nu")]
 
 
+@pytest.mark.parametrize(
+    ("clause", "answer", "done_days", "waiting"),
+    [("anta planen med en ändring", "gjord/1", [date(2017, 3, 23)], 0), ("vänta till hösten", "till-styrelsen", [], 1)],
+)
+def test_the_office_is_asked_about_other_words_than_the_proposal(
+    db_session, world, office, director, as_user, clock, clause, answer, done_days, waiting
+):
+    first, second = (create_meeting(db_session, world, held_on=date(2017, month, 23)) for month in (3, 5))
+    path = add(office, **FOR_BOARD, due_on="2017-05-20")
+    take_up_first(office, first)
+    write_clauses(db_session, open_at(db_session, world, clock, first, HEADING), clause)
+    office = as_user(world.director)
+    office.post(f"{path}/gjord/1", data={"do": "paragraph"})  # not signed yet
+    finish(db_session, world, first)
+    assert list_states(db_session, 2017) == [("2017-05-20", "Kommer")]
+    assert list_task_days(db_session, director, "2017-03-23") == ["2017-05-20"]
+
+    form = office.get(path).form(f"{path}/{answer}")
+    for _ in range(2):
+        office.post(f"{path}/{answer}", data=form)
+
+    assert db_session.scalars(select(OwnDutyDone.done_on).where(OwnDutyDone.paragraph_id > 0)).all() == done_days
+    assert len(list_waiting(office, second)) == waiting
+
+
 @pytest.mark.parametrize("outcome", [Outcome.TABLED, Outcome.REFERRED_BACK, Outcome.WITHDRAWN])
 def test_an_undecided_duty_waits_once_and_a_later_paragraph_does_it(db_session, world, office, as_user, clock, outcome):
     first, second = (create_meeting(db_session, world, held_on=date(2017, month, 23)) for month in (3, 5))
@@ -97,7 +123,8 @@ def test_an_undecided_duty_waits_once_and_a_later_paragraph_does_it(db_session, 
     office = as_user(world.director)
     assert len(list_waiting(office, second)) == 1
     take_up_first(office, second)
-    decide(db_session, world, clock, second, HEADING)
+    write_clauses(db_session, open_at(db_session, world, clock, second, HEADING), "anta planen")
+    finish(db_session, world, second)
     assert db_session.scalars(select(OwnDutyDone.done_on)).all() == [date(2017, 5, 23)]
 
 

@@ -1,0 +1,47 @@
+"""Whether the proposed file is what the board adopted. If its § leaves a doubt, the office gets a duty to check it."""
+
+from datetime import timedelta
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import DecisionRecorded
+from app.decisions.governing import queries
+from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.own_duties import services as own_duties
+from app.decisions.own_duties.models import OwnDuty
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.models import Annex
+
+_TIME_TO_CHECK = timedelta(days=7)
+_ADVICE = (
+    "Jämför filen med {label}. Ändrade styrelsen lydelsen, ladda upp en rättad fil under Styrdokument. "
+    "Markera annars uppgiften som gjord. Till dess visas filen bara för kansliet och revisorerna."
+)
+
+
+def refuse_removal(session: Session, annex: Annex) -> None:
+    """An item that lost the proposed file would still adopt it."""
+    if queries.is_proposal(session, annex):
+        raise DomainError("governing.proposed_annex")
+
+
+def add_check_if_in_doubt(session: Session, document: GoverningDocument, signed: DecisionRecorded) -> OwnDuty | None:
+    if signed.paragraph_id and queries.is_adopted_as_sent(session, document, signed.paragraph_id):
+        return None
+    note = _ADVICE.format(label=signed.paragraph_label)
+    facts = own_duties.DutyFacts(f"Kontrollera lydelsen i {document.name}", clock.today() + _TIME_TO_CHECK, note=note)
+    return own_duties.add_duty(session, actor=None, facts=facts, case_id=document.case_id)
+
+
+def follow_correction(session: Session, actor: Actor, document: GoverningDocument, version: GoverningVersion) -> None:
+    """A corrected file does the check, and the check is open again when the last one is removed."""
+    is_corrected = document.has_correction(version)
+    checks = (other.wording_check for other in document.versions if other.record_id == version.record_id)
+    for check in filter(None, checks):
+        if is_corrected and 1 in own_duties.map_open_days(check):
+            note = "En rättad fil är uppladdad."
+            own_duties.mark_done(session, actor=actor, duty=check, number=1, done_on=clock.today(), note=note)
+        elif check.completions and not is_corrected:
+            own_duties.undo_done(session, actor=actor, duty=check, number=check.completions[0].number)
