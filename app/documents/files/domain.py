@@ -225,10 +225,10 @@ def strip_annex_number(text: str) -> str:
     return _ANNEX_NUMBER.sub(r"\g<before>", text.strip()).strip()
 
 
-def choose_annex_title(title: str, filename: str) -> str:
+def choose_annex_title(title: str, filename: str, default: str = "Bilaga") -> str:
     """Return the typed title or else the filename's stem, without any annex number."""
     stem = PurePath(filename).stem.replace("_", " ")
-    return strip_annex_number(title) or strip_annex_number(stem) or "Bilaga"
+    return strip_annex_number(title) or strip_annex_number(stem) or default
 
 
 def get_extension(name: str) -> str:

@@ -52,7 +52,7 @@ def add_record(session: Session, actor: Actor | None, meeting: Meeting, matter: 
     matter.heading = reported.name_record(record.number)
     readable = [file for file, obstacle in map_obstacles(session, record).items() if not obstacle]
     for file in readable:
-        words = record.content if file is readable[0] else choose_annex_title("", file.filename)
+        words = record.content if file is readable[0] else choose_annex_title("", file.filename, record.content)
         paper = (reported.format_title(words, record.number), file.id, _choose_mark(session, record, file))
         annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[paper])
     for file_id in list_withdrawn_file_ids(session, meeting.id) & {file.id for file in readable}:
