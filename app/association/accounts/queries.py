@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, cast
+from typing import cast
 
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
@@ -125,7 +125,8 @@ class OpenSession:
             raise DomainError("outside.opened_with_eid")
 
 
-def _select_people() -> Select[*tuple[Any, ...]]:
+@db.prepared
+def _select_people() -> db.Statement:
     return (
         select(
             Person.id,

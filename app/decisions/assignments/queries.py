@@ -162,4 +162,9 @@ def list_history(session: Session, commission_id: int) -> Sequence[audit_log.Aud
 def list_for_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
     """List the commissions given at a meeting; memoized."""
     key = f"commissions of meeting {meeting_id}"
-    return db.memoize(session, key, lambda: list_commissions(session, Paragraph.meeting_id == meeting_id))
+    return db.memoize(session, key, lambda: _fetch_commissions(session, _select_for_meeting(meeting_id=meeting_id)))
+
+
+@db.prepared
+def _select_for_meeting(*, meeting_id: int) -> db.Statement:
+    return _select_commissions().where(Paragraph.meeting_id == meeting_id)

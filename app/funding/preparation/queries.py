@@ -472,8 +472,8 @@ def _count_ended_rounds() -> ColumnElement[int]:
     )
 
 
-def list_ready_for_board(session: Session) -> list[ReadyRow]:
-    """List applications ready for the board or with a group position, oldest first."""
+@db.prepared
+def _select_ready_for_board() -> db.Statement:
     proposed = exists().where(
         ApplicationDecision.application_id == Application.id,
         ApplicationDecision.stage == Stage.PROPOSAL,
@@ -482,7 +482,7 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
     has_position = Application.id.in_(
         select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))
     )
-    rows = session.execute(
+    return (
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
         .where(
             (Application.state == ApplicationState.READY_FOR_BOARD)
@@ -491,6 +491,11 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
         )
         .order_by(Application.id)
     )
+
+
+def list_ready_for_board(session: Session) -> list[ReadyRow]:
+    """List applications ready for the board or with a group position, oldest first."""
+    rows = db.execute(session, _select_ready_for_board())
     return [
         ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
         for row in rows

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import date, time
 
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
@@ -43,19 +44,23 @@ def find_previous_if_attested(session: Session, meeting: Meeting) -> tuple[Meeti
 
     With it come the ids of their files: with the signatures filled in, and as frozen.
     """
-    is_earlier = or_(
-        Meeting.held_on < meeting.held_on,
-        and_(Meeting.held_on == meeting.held_on, Meeting.starts_at < meeting.starts_at),
-    )
+    statement = _select_previous(body_id=meeting.body_id, held_on=meeting.held_on, starts_at=meeting.starts_at)
+    row = db.execute(session, statement).first()
+    return (row.Meeting, row.attested_id, row.frozen_id) if row else None
+
+
+@db.prepared
+def _select_previous(*, body_id: int, held_on: date, starts_at: time) -> db.Statement:
+    is_earlier = or_(Meeting.held_on < held_on, and_(Meeting.held_on == held_on, Meeting.starts_at < starts_at))
     previous_id = (
         select(Meeting.id)
-        .where(Meeting.body_id == meeting.body_id, Meeting.state != MeetingState.CANCELLED, is_earlier)
+        .where(Meeting.body_id == body_id, Meeting.state != MeetingState.CANCELLED, is_earlier)
         .order_by(Meeting.held_on.desc(), Meeting.starts_at.desc())
         .limit(1)
         .correlate(None)
         .scalar_subquery()
     )
-    row = session.execute(
+    return (
         select(
             Meeting,
             AttestedDocument.file_version_id.label("attested_id"),
@@ -65,8 +70,7 @@ def find_previous_if_attested(session: Session, meeting: Meeting) -> tuple[Meeti
         .join(AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id)
         .where(Meeting.id == previous_id, MinutesVersion.paragraph_id.is_(None))
         .limit(1)
-    ).first()
-    return (row.Meeting, row.attested_id, row.frozen_id) if row else None
+    )
 
 
 def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersion | None:

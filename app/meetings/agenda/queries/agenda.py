@@ -246,6 +246,11 @@ def list_item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]
 
     An autosave is included only when the entry before it is another user's.
     """
+    return execute(session, _select_item_events(item_id=item.id)).scalars().all()
+
+
+@prepared
+def _select_item_events(*, item_id: int) -> Statement:
     rows = (
         select(
             AuditEntry.id,
@@ -253,17 +258,17 @@ def list_item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]
             AuditEntry.user_id,
             func.lag(AuditEntry.user_id).over(order_by=AuditEntry.id).label("before"),
         )
-        .where(AuditEntry.subject_type == AgendaItem.__tablename__, AuditEntry.subject_id == item.id)
+        .where(AuditEntry.subject_type == AgendaItem.__tablename__, AuditEntry.subject_id == item_id)
         .subquery()
     )
     user_changed = rows.c.user_id.is_distinct_from(rows.c.before)
-    return session.scalars(
+    return (
         select(AuditEntry)
         .join(rows, rows.c.id == AuditEntry.id)
         .where(or_(rows.c.action != AUTOSAVED, user_changed))
         .order_by(AuditEntry.id.desc())
         .limit(MAX_ITEM_EVENTS)
-    ).all()
+    )
 
 
 def list_meetings_with_open_agenda(session: Session, day: date) -> Sequence[Meeting]:

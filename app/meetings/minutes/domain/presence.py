@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import time
 from enum import IntEnum
-from functools import cached_property
+from functools import cached_property, partial
 
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling, Run
@@ -209,9 +209,18 @@ class PresenceTable:
         """Return how many of the ordinary seats nobody holds; they count in the quorum's total."""
         return self.seats - sum(person.seated for person in self.attendees)
 
+    @cached_property
+    def _possible_leaders(self) -> list[Attendee]:
+        """Those who may chair or take the minutes at some §."""
+        return [
+            person
+            for person in self.attendees
+            if person.chairs or person.takes_minutes or person.changes or person.capacity is Capacity.VICE_CHAIR
+        ]
+
     def chair(self, place: int, question: str = "") -> Attendee | None:
         """Return who chairs a §: the person chosen for it, the chair, else the vice chair."""
-        fully_present = [p for p in self.attendees if self.presence_of(p, place, question) is Presence.WHOLE]
+        fully_present = [p for p in self._possible_leaders if self.presence_of(p, place, question) is Presence.WHOLE]
         chosen = _list_chosen_for_duty(fully_present, ChangeKind.CHAIRING, place, question)
         chairs = [person for person in fully_present if person.chairs]
         vice_chairs = [person for person in fully_present if person.capacity is Capacity.VICE_CHAIR]
@@ -224,7 +233,7 @@ class PresenceTable:
 
     def secretary(self, place: int, question: str = "") -> Attendee | None:
         """Return who takes the minutes of a place: the one chosen for it, else the secretary."""
-        present_people = [person for person in self.attendees if self.presence_of(person, place, question)]
+        present_people = [person for person in self._possible_leaders if self.presence_of(person, place, question)]
         chosen = _list_chosen_for_duty(present_people, ChangeKind.WRITING, place, question)
         return next(iter([*chosen, *(person for person in present_people if person.takes_minutes)]), None)
 
@@ -279,7 +288,9 @@ def build_presence_table(attendees: Sequence[Attendee], places: int, seats: int 
     people = tuple(attendees)
     filled = sum(person.seated for person in people)
     total = max(filled, seats or 0)
-    by_place = [_compute_question_presence(people, place, "", vacant=total - filled) for place in range(1, places + 1)]
+    compute = partial(_compute_question_presence, people, question="", vacant=total - filled)
+    has_changes = any(person.changes for person in people)
+    by_place = list(map(compute, range(1, places + 1))) if has_changes else [compute(1)] * places
     presence = {
         person.id: tuple(place_presence.presence[person.id] for place_presence in by_place) for person in people
     }

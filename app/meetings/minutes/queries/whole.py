@@ -386,7 +386,7 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
             annexes=tuple(annexes.get(_build_annex_key(row.agenda_item_id, row.id), ())),
             immediate_version=immediate_by_id.get(row.id),
             proposed_ruling=MatterRuling.from_json(joined.proposed_ruling),
-            deliberation=deliberations_by_id.get(row.id, facts.Deliberation()),
+            deliberation=deliberations_by_id.get(row.id, facts.NO_DELIBERATION),
             **_convert_written(row),
         )
         for place, (row, joined, number) in enumerate(zip(paragraphs, rows, numbers, strict=True), start=1)
