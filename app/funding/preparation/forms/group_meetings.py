@@ -188,7 +188,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
     autosaved = True
-    stores_early_default = False  # whether "everybody is present" is stored before the meeting's day
+    stores_early_default = False  # whether the ticks that Klubba has set are stored before the meeting's day
 
     place = TextField("Plats")
     seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
@@ -247,7 +247,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     def for_meeting(
         cls, meeting: GroupMeeting, seats: Sequence[SeatRow], points: Sequence[GroupPoint] = (), **options: Any
     ) -> Self:
-        """Build the form from a meeting; with no attendance recorded, everyone is ticked."""
+        """Build the form from a meeting; with nobody recorded as present, all but the absent are ticked."""
         names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
         recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
         unrecorded_names = [name for name in names if name not in recorded_lines]
@@ -256,8 +256,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
             for line in meeting.present.splitlines()
             if line.strip()
         ]
-        untouched = not present and not meeting.absent
-        seated = names if untouched else [name for name in names if name in present]
+        seated = [name for name in names if name in present] if present else unrecorded_names
         others = "\n".join(line for line in present if line not in names)
         fields = {
             f"note{point.id}": ProseField(f"Anteckning till punkt {point.position}", limit=20_000) for point in points
@@ -289,7 +288,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         """Save the meeting's own fields, without the positions."""
         save = self.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
         values = self.service_kwargs
-        is_default = not values["absent"] and not (self.others.data or "").strip()
+        is_default = not (self.others.data or "").strip()
         if is_default and meeting.held_on > clock.today() and not self.stores_early_default:
             values["present"] = ""  # the group may change before it meets
         save(session, actor=require_actor(), meeting_id=meeting.id, **values)

@@ -381,7 +381,8 @@ def test_changed_attendance_and_an_old_post_are_stored_before_the_day(planned, o
     names = office.get(PAGE).form()["seated"]
     attendance = select(GroupMeeting.present, GroupMeeting.absent)
     press(office, PAGE, seated=names[1:])
-    assert db_session.execute(attendance).one() == ("\n".join(names[1:]), names[0])
+    assert db_session.execute(attendance).one() == ("", names[0])
+    assert office.get(PAGE).form()["seated"] == names[1:]
 
     version = db_session.scalar(select(GroupMeeting.version_id))
     office.post(PAGE, data={"version": version, "held_on": "2017-03-01", "seated": names})
