@@ -12,14 +12,15 @@ import shutil
 import sys
 import tempfile
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from flask import Flask
 from PIL import Image, ImageOps
+from sqlalchemy.orm import Session
 from werkzeug.serving import make_server
 
 from app.config import ROOT
@@ -30,78 +31,81 @@ from app.kernel.core import clock
 from app.kernel.health import heartbeat
 from app.site.handbook.domain.chapters import PICTURE_HEIGHT, PICTURE_WIDTH
 from app.site.handbook.queries import PICTURE_FOLDER
+from tests.support import crowded
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
 
-TODAY = datetime(2018, 10, 17, 9, 40, tzinfo=clock.STOCKHOLM)
+TODAY = datetime(2026, 10, 14, 9, 40, tzinfo=clock.STOCKHOLM)
 FOLDER = ROOT / "docs" / "images"
 WIDTH, HEIGHT = 1280, 900
-# File name, who looks, address.
-PICTURES = (
-    ("overview", "helena", "/oversikt"),
-    ("editor", "helena", f"/sammantraden/{TODAY.date()}/protokoll/skriv?oppen=5"),
-    ("decisions", "", "/beslut"),
-)
 # The README's picture: a page, and beside it the first page of a Word document.
-FRONT_PAGE = f"/sammantraden/{(TODAY + timedelta(days=9)).date()}"
-FRONT_DOCUMENT = "/sammantraden/2016-11-18/protokoll.docx"
+FRONT_PAGE = f"/sammantraden/{TODAY.date()}/protokoll/skriv"
+FRONT_DOCUMENT = "/sammantraden/2026-09-11/protokoll.docx"
 _FRONT_GAP = 24
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 
 
 class Shot(NamedTuple):
-    """A picture in the handbook. The ids in the paths are those of the demonstration."""
+    """A picture of a page. The ids in the paths are those of the demonstration."""
 
     name: str
     login: str
     path: str
     scroll_to: str = ""  # a CSS selector
     typed: tuple[tuple[str, str], ...] = ()  # a field's name and its text
+    is_crowded: bool = False  # its state is only in the tests' version of the demonstration
 
 
+TOUR_PICTURES = (
+    Shot("tour-application", "helena", "/ansokningar/6"),
+    Shot("tour-group", "helena", "/ansokningar/grupper/2"),
+    Shot("tour-decision", "helena", "/sammantraden/2026-03-13/protokoll", scroll_to="h2:has-text('Stegen vidare')"),
+    Shot("tour-agreement", "helena", "/ansokningar/6/overenskommelse"),
+    Shot("tour-payment", "helena", "/insatser/6/rekvisitioner/2"),
+)
 HANDBOOK_PICTURES = (
     Shot("oversikt", "helena", "/oversikt"),
     Shot("forbundet", "helena", "/forbundet"),
-    Shot("sammantrade", "helena", "/sammantraden/2018-11-23"),
-    Shot("dagordning", "helena", "/sammantraden/2018-11-23/dagordning"),
-    Shot("kallelse", "helena", "/sammantraden/2018-11-23/kallelse"),
-    Shot("protokoll", "helena", "/sammantraden/2018-10-17/protokoll/skriv"),
-    Shot("justering", "jonas", "/sammantraden/2018-10-05/justering"),
-    Shot("anslag", "helena", "/sammantraden/2018-10-02/efter", scroll_to="#anslag"),
-    Shot("expediering", "helena", "/sammantraden/2018-10-02/efter"),
+    Shot("sammantrade", "helena", "/sammantraden/2026-12-09"),
+    Shot("dagordning", "helena", "/sammantraden/2026-12-09/dagordning"),
+    Shot("kallelse", "helena", "/sammantraden/2026-12-09/kallelse"),
+    Shot("protokoll", "helena", "/sammantraden/2026-10-14/protokoll/skriv"),
+    Shot("justering", "jonas", "/sammantraden/2026-10-06-presidiet/justering"),
+    Shot("anslag", "helena", "/sammantraden/2026-09-29/efter", is_crowded=True, scroll_to="#anslag"),
+    Shot("expediering", "helena", "/sammantraden/2026-09-29/efter", is_crowded=True),
     Shot("diarium", "helena", "/diarium"),
-    Shot("arende", "helena", "/diarium/9"),
-    Shot("handlingar", "karin", "/sammantraden/2018-10-26/las-handlingar"),
-    Shot("justera", "karin", "/sammantraden/2018-10-05/justering", scroll_to="#justera"),
-    Shot("yttrande", "david", "/ansokningar/11"),
+    Shot("arende", "helena", "/diarium/13"),
+    Shot("handlingar", "karin", "/sammantraden/2026-10-14/las-handlingar"),
+    Shot("justera", "karin", "/sammantraden/2026-10-06-presidiet/justering", scroll_to="#justera"),
+    Shot("yttrande", "david", "/ansokningar/15"),
     Shot("sok-medel", "", "/sok-medel/1"),
-    Shot("ansokan", "fatima", "/ansokningar/10"),
+    Shot("ansokan", "fatima", "/ansokningar/14"),
     Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),
-    Shot("handlaggning", "helena", "/ansokningar/11"),
-    Shot("forslag", "helena", "/ansokningar/5/forslag"),
-    Shot("overenskommelse", "helena", "/ansokningar/4/overenskommelse"),
+    Shot("handlaggning", "helena", "/ansokningar/15"),
+    Shot("forslag", "helena", "/ansokningar/9/forslag", is_crowded=True),
+    Shot("overenskommelse", "helena", "/ansokningar/8/overenskommelse", is_crowded=True),
     Shot("rapporter", "helena", "/rapporter"),
     Shot("utbetalningar", "helena", "/utbetalningar"),
-    Shot("budget", "helena", "/budget/2019"),
+    Shot("budget", "helena", "/budget/2027"),
     Shot("bokforing", "helena", "/bokforing"),
-    Shot("aret", "helena", "/aret/2019"),
-    Shot("revision", "margareta", "/aret/2017/revision"),
-    Shot("mal", "helena", "/mal/2018"),
-    Shot("enkat", "helena", "/enkater/2018/3"),
+    Shot("aret", "helena", "/aret/2027"),
+    Shot("revision", "margareta", "/aret/2024/revision"),
+    Shot("mal", "helena", "/mal/2026"),
+    Shot("enkat", "helena", "/enkater/2026/3"),
     Shot("import", "helena", "/forbundet/flytta-in"),
     Shot("mallar", "helena", "/forbundet/brevpapper"),
     Shot(  # last, since what is typed is saved
         "gruppmote",
         "helena",
         "/ansokningar/grupper/7",
-        typed=(("round7-ore_2019", "240 000"), ("round7-ore_2020", "320 000"), ("round8-ore_2019", "140 000")),
+        typed=(("round7-ore_2027", "240 000"), ("round7-ore_2028", "320 000"), ("round8-ore_2027", "140 000")),
     ),
 )
 
 
 def main() -> None:
-    """Regenerate the README's screenshots, or the handbook's if the argument says so."""
+    """Regenerate the pictures of the README and the tour, or the handbook's if the argument says so."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
     parser.add_argument("names", nargs="*", help="the handbook's pictures to take; all by default")
@@ -109,24 +113,30 @@ def main() -> None:
     if unknown := set(arguments.names) - {shot.name for shot in HANDBOOK_PICTURES}:
         parser.error(f"The handbook has no picture called {', '.join(sorted(unknown))}.")
     shots = [shot for shot in HANDBOOK_PICTURES if shot.name in arguments.names or not arguments.names]
-    with (
-        tempfile.TemporaryDirectory() as folder,
-        clock.frozen_at(TODAY),
-        _serve(_create_demo_app(Path(folder))) as address,
-        _launch_chromium() as chromium,
-    ):
-        if arguments.target == "handbook":
-            _take_handbook_pictures(chromium, address, shots)
-        else:
-            _take_readme_screenshots(chromium, address)
+    with clock.frozen_at(TODAY), _launch_chromium() as chromium:
+        if arguments.target == "readme":
+            with _serve_demonstration(loading.load) as address:
+                _take_front_picture(_open_page(chromium, address, "helena", WIDTH, HEIGHT))
+                _take_pictures(chromium, address, TOUR_PICTURES, FOLDER)
+            return
+        for is_crowded in sorted({shot.is_crowded for shot in shots}):
+            with _serve_demonstration(crowded.load if is_crowded else loading.load) as address:
+                chosen = [shot for shot in shots if shot.is_crowded == is_crowded]
+                _take_pictures(chromium, address, chosen, PICTURE_FOLDER)
 
 
-def _create_demo_app(folder: Path) -> Flask:
+@contextmanager
+def _serve_demonstration(load: Callable[[Session], None]) -> Iterator[str]:
+    with tempfile.TemporaryDirectory() as folder, _serve(_create_demo_app(Path(folder), load)) as address:
+        yield address
+
+
+def _create_demo_app(folder: Path, load: Callable[[Session], None]) -> Flask:
     """Return the application with the demonstration in a database of its own."""
     os.environ.pop("KLUBBA_CLOCK", None)
     app = bench.create_throwaway_app(folder)
     with bench.seeding_session(app) as session:
-        loading.load(session)
+        load(session)
         heartbeat.record(session, heartbeat.HeartbeatSource.WORKER)  # which `klubba run` would have started
     return app
 
@@ -166,19 +176,8 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
     return page
 
 
-def _take_readme_screenshots(chromium: Browser, base_url: str) -> None:
-    FOLDER.mkdir(parents=True, exist_ok=True)
-    _take_front_picture(_open_page(chromium, base_url, "helena", WIDTH, HEIGHT))
-    for name, login_key, page_path in PICTURES:
-        page = _open_page(chromium, base_url, login_key, WIDTH, HEIGHT)
-        if name == "editor":
-            _decide_first_paragraphs(page)
-        page.goto(page_path, wait_until="networkidle")
-        page.screenshot(path=FOLDER / f"{name}.png")
-        print(FOLDER / f"{name}.png")
-
-
 def _take_front_picture(page: Page) -> None:
+    _decide_first_paragraphs(page)
     page.goto(FRONT_PAGE, wait_until="networkidle")
     screen = Image.open(io.BytesIO(page.screenshot()))
     pdf = to_pdf(page.request.get(FRONT_DOCUMENT).body(), suffix=".docx")
@@ -191,7 +190,7 @@ def _take_front_picture(page: Page) -> None:
     print(FOLDER / "front.png")
 
 
-def _take_handbook_pictures(chromium: Browser, address: str, shots: Sequence[Shot]) -> None:
+def _take_pictures(chromium: Browser, address: str, shots: Sequence[Shot], folder: Path) -> None:
     pages = {
         login: _open_page(chromium, address, login, PICTURE_WIDTH, PICTURE_HEIGHT)
         for login in {shot.login for shot in shots}
@@ -207,14 +206,14 @@ def _take_handbook_pictures(chromium: Browser, address: str, shots: Sequence[Sho
             page.wait_for_selector("form[data-autosave]:not([data-unsaved])")
         if shot.scroll_to:
             page.locator(shot.scroll_to).first.evaluate("element => element.scrollIntoView()")
-        file = PICTURE_FOLDER / f"{shot.name}.webp"
+        file = folder / f"{shot.name}.webp"
         Image.open(io.BytesIO(page.screenshot())).save(file, quality=70, method=6)
         print(file)
 
 
 def _decide_first_paragraphs(page: Page) -> None:
     """Decide the first two §§ as proposed, so that the editor shows some progress."""
-    page.goto(f"/sammantraden/{TODAY.date()}/protokoll/skriv")
+    page.goto(FRONT_PAGE)
     for _ in range(2):
         with page.expect_navigation():
             page.get_by_role("button", name="Enligt förslaget").first.click()

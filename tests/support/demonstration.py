@@ -1,4 +1,4 @@
-"""The whole demonstration association, loaded once for all worker processes of a test run."""
+"""The crowded demonstration (crowded.py), loaded once for all worker processes of a test run."""
 
 from __future__ import annotations
 
@@ -14,10 +14,9 @@ from pathlib import Path
 from flask import Flask
 
 from app.config import ROOT
-from app.devtools.demo import loading
 from app.kernel.core import clock
 from app.kernel.database import db
-from tests.support import database, postgres
+from tests.support import crowded, database, postgres
 
 TODAY = datetime(2018, 10, 17, 9, 30, tzinfo=clock.STOCKHOLM)
 
@@ -47,12 +46,13 @@ def _hash_schema_and_script(file: Path) -> str:
     with closing(sqlite3.connect(file)) as connection:
         schema = connection.execute("SELECT sql FROM sqlite_master ORDER BY name").fetchall()
     sources = sorted([*(ROOT / "app/devtools").rglob("*.py"), *(ROOT / "demonstration").rglob("*.*")])
+    sources += sorted(Path(__file__).parent.glob("crowded.*"))
     return sha256(repr(schema).encode() + b"".join(path.read_bytes() for path in sources)).hexdigest()
 
 
 def _load(app: Flask, file: Path, today: datetime) -> None:
     with clock.frozen_at(today), app.app_context(), db.new_session() as session, db.committing(session):
-        loading.load(session)
+        crowded.load(session)
     app.extensions["engine"].dispose()
     with closing(sqlite3.connect(file)) as connection:
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")

@@ -1,4 +1,4 @@
-"""The demonstration association: an invented förbund with a year of meetings in every state.
+"""The demonstration association: an invented förbund with a year of meetings.
 
 What many calls of services begin with is unpacked from a typed dictionary, so mypy checks them all.
 """

@@ -4,7 +4,7 @@ from contextlib import AbstractContextManager
 from datetime import date, timedelta
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from app.decisions.extracts import queries as extracts_queries
@@ -14,10 +14,7 @@ from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
 from app.devtools.demo import frozen_on, meeting_events, people, workday_on_or_before
-from app.devtools.demo.plans import ITEMS
 from app.devtools.demo.play import Player
-from app.funding.rulings.services import letters
-from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
@@ -26,7 +23,6 @@ from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing
 from app.meetings.review import services as review
 
 _S = MeetingState
@@ -35,26 +31,14 @@ _CORRECTED_AFTER = timedelta(days=20)
 _MASKED_AFTER = timedelta(days=9)
 _READ_AFTER = timedelta(days=4)  # days from the meeting
 _EXTENSION = "Förlängning av tre insatser"
+_WRONG_AMOUNT = "212\u00a0000\u00a0kr"
 _ERROR = CorrectionRequest.of(
-    "212\u00a0000\u00a0kr",
-    "221\u00a0000\u00a0kr",
-    "Siffrorna kastades om när protokollet skrevs. I årsredovisningen står 221 000 kr.",
+    _WRONG_AMOUNT, "221\u00a0000\u00a0kr", "Siffrorna kastades om när protokollet skrevs. I underlaget står 221 000 kr."
 )
-# What each recipient of the plan of meetings gets; the one who is not named here still waits.
-_SENT: dict[str, tuple[DeliveryMethod, str]] = {
-    "Norsjö kommun": (DeliveryMethod.MAIL, "osten@klubba.example"),
-    "Region Västerbotten": (DeliveryMethod.MAIL, "karin@klubba.example"),
-    "Förbundets revisorer": (DeliveryMethod.LETTER, "Förbundets revisorer, Skellefteå kommun, 931 85 Skellefteå"),
-    "Samverkansteamet i Norsjö": (DeliveryMethod.LETTER, "Samverkansteamet, Storgatan 67, 935 81 Norsjö"),
-}
-_POSTED = "Förbundets revisorer"
 
 
 def play_post_meeting_events(player: Player) -> None:
-    """Play the demo's publishing, corrections, extracts, review and immediate attestation.
-
-    Recently attested minutes are left unpublished, for the demo's user to handle.
-    """
+    """Publish the finished minutes, mask one and correct one, and let the signers read the frozen ones."""
     session = player.session
     finished_meetings = select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))
     for meeting in session.scalars(finished_meetings.order_by(Meeting.held_on)).all():
@@ -63,20 +47,17 @@ def play_post_meeting_events(player: Player) -> None:
             _close_extracts(player, meeting)
     _mask_and_republish(player)
     _correct_and_republish(player)
-    for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.ATTESTED)):
-        _send_extracts(player, meeting)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.FROZEN)):
         _play_review(player, meeting)
-    _attest_immediately(player)
 
 
-def _get_last_attestation_day(player: Player, meeting: Meeting) -> date:
+def get_last_attestation_day(player: Player, meeting: Meeting) -> date:
     return max(attestation.attested_on for attestation in player.version(meeting).attestations)
 
 
 def _frozen_after_attestation(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
     """Freeze the clock on a workday the given time after the last signature."""
-    return frozen_on(workday_on_or_before(_get_last_attestation_day(player, meeting) + after))
+    return frozen_on(workday_on_or_before(get_last_attestation_day(player, meeting) + after))
 
 
 def _publish_minutes(player: Player, meeting: Meeting) -> None:
@@ -91,12 +72,12 @@ def _publish_minutes(player: Player, meeting: Meeting) -> None:
     )
 
 
-def _get_paragraph_by_heading(session: Session, heading: str, *states: MeetingState) -> tuple[Meeting, Paragraph]:
-    """Return the first § with a heading in a meeting in these states, and that meeting."""
+def get_paragraph(session: Session, condition: ColumnElement[bool], state: MeetingState) -> tuple[Meeting, Paragraph]:
+    """Return the first § that meets a condition in a meeting in this state, and that meeting."""
     rows = (
         select(Meeting, Paragraph)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
-        .where(Paragraph.heading == heading, Meeting.state.in_(states))
+        .where(condition, Meeting.state == state)
         .order_by(Meeting.held_on, Paragraph.position)
     )
     return db.require(session.execute(rows).first())
@@ -104,7 +85,7 @@ def _get_paragraph_by_heading(session: Session, heading: str, *states: MeetingSt
 
 def _mask_and_republish(player: Player) -> None:
     """Mask what can be read as somebody's illness, and publish the minutes once more."""
-    meeting, paragraph = _get_paragraph_by_heading(player.session, _EXTENSION, _S.FINAL)
+    meeting, paragraph = get_paragraph(player.session, Paragraph.heading == _EXTENSION, _S.FINAL)
     with _frozen_after_attestation(player, meeting, _MASKED_AFTER):
         public_minutes.mask_by_hand(
             **player.cast.office,
@@ -120,7 +101,7 @@ def _mask_and_republish(player: Player) -> None:
 
 def _correct_and_republish(player: Player) -> None:
     """Correct two figures that changed places, and publish the minutes with the rättelse."""
-    meeting, paragraph = _get_paragraph_by_heading(player.session, ITEMS["annual_report"].heading, _S.FINAL)
+    meeting, paragraph = get_paragraph(player.session, Paragraph.background_words.contains(_WRONG_AMOUNT), _S.FINAL)
     with _frozen_after_attestation(player, meeting, _CORRECTED_AFTER):
         correction_args: dict[str, Any] = {"number": paragraph.number, "request": _ERROR}
         prepared = corrections.prepare_correction(**player.cast.on(meeting), **correction_args)
@@ -141,37 +122,12 @@ def _close_extracts(player: Player, meeting: Meeting) -> None:
         extracts.send_extracts(**player.cast.office, meeting_id=meeting.id, numbers=numbers, choices=[choice])
 
 
-def _send_extracts(player: Player, meeting: Meeting) -> None:
-    """Send extracts of the meeting plan by e-mail and post; one letter stays unposted."""
-    session = player.session
-    numbers = [
-        row.number
-        for row in minutes.list_paragraphs(session, meeting.id)
-        if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
-    ]
-    with frozen_on(_get_last_attestation_day(player, meeting), 13):
-        extracts.send_extracts(
-            **player.cast.office,
-            meeting_id=meeting.id,
-            numbers=numbers,
-            choices=[
-                extracts.Choice((line.id,), *_SENT[line.name])
-                for line in extracts_queries.list_recipients(session, meeting.id)
-                if line.name in _SENT
-            ],
-        )
-        player.mark_emails_sent()
-        for line in extracts_queries.list_recipients(session, meeting.id):
-            if line.name == _POSTED and line.dispatch_id is not None:
-                extracts.register_posted(
-                    **player.cast.office, meeting_id=meeting.id, dispatch_id=line.dispatch_id, posted_on=clock.today()
-                )
-
-
 def _play_review(player: Player, meeting: Meeting) -> None:
     """Let all signers review the minutes: the chair approves, the attester comments."""
     session, cast = player.session, player.cast
     version = player.version(meeting)
+    follow_up = meeting_events.get_item_paragraph(cast, meeting, "follow_up")
+    (before,) = (row for row in minutes.list_paragraphs(session, meeting.id) if row.position == follow_up.position - 1)
     ingrid, karin = (people.build_actor(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
     with frozen_on(meeting.held_on + _READ_AFTER, 9):
         review.record_reading(session, version=version, person_id=player.cast.director.person_id)
@@ -181,7 +137,7 @@ def _play_review(player: Player, meeting: Meeting) -> None:
             session,
             actor=ingrid,
             version_id=version.id,
-            paragraph_id=meeting_events.get_item_paragraph(cast, meeting, "competence").id,
+            paragraph_id=before.id,
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
         review.mark_ready(session, actor=ingrid, version_id=version.id)
@@ -192,25 +148,7 @@ def _play_review(player: Player, meeting: Meeting) -> None:
             session,
             actor=karin,
             version_id=version.id,
-            paragraph_id=meeting_events.get_item_paragraph(cast, meeting, "follow_up").id,
+            paragraph_id=follow_up.id,
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
-            "vi sade före årsskiftet.",
+            "vi sade inom två månader.",
         )
-
-
-def _attest_immediately(player: Player) -> None:
-    """Let the decision that an applicant waits for be signed at once, posted and sent by itself."""
-    session = player.session
-    meeting, paragraph = _get_paragraph_by_heading(
-        session, f"Ansökan om medfinansiering, {ITEMS['vaxtplats'].heading}", _S.MINUTES_DRAFTING
-    )
-    with frozen_on(meeting.held_on, 14):
-        paragraph_args: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
-        freezing.declare_immediate(**paragraph_args)
-        version = freezing.freeze_immediate(**paragraph_args)
-        for signer in version.signers:
-            player.sign(version, signer.person_id)
-    with frozen_on(meeting.held_on + timedelta(days=1)):
-        player.post(meeting, paragraph.id)
-        letters.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
-        player.mark_emails_sent()

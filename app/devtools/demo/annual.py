@@ -9,6 +9,7 @@ from PIL import Image, ImageDraw
 
 from app.association.organisation import queries as organisation
 from app.devtools.demo import earlier_years, frozen_on, year_drafts
+from app.devtools.demo.people import Cast
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
@@ -28,6 +29,7 @@ _DISCHARGED = {
     "Norsjö kommun": date(YEAR + 1, 6, 16),
     "Skellefteå kommun": date(YEAR + 1, 6, 17),
 }
+_DISCHARGED_LAST = {"Arbetsförmedlingen": date(YEAR + 1, 6, 18), "Region Västerbotten": date(YEAR + 1, 6, 19)}
 
 
 def play_annual_report(player: Player) -> None:
@@ -141,8 +143,17 @@ def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> 
             for association_member in members
         ]
         sending.send_document(recipients=recipients, **document_args)
-    for member in members:
-        if day := _DISCHARGED.get(member.name):
+    _record_discharges(_DISCHARGED, document_args)
+
+
+def record_last_discharges(cast: Cast) -> None:
+    if document := queries.find_document(cast.session, PaperKind.ANNUAL, YEAR):
+        _record_discharges(_DISCHARGED_LAST, {**cast.office, "document_id": document.id})
+
+
+def _record_discharges(days: dict[str, date], document_args: dict[str, Any]) -> None:
+    for member in organisation.list_members(document_args["session"]):
+        if day := days.get(member.name):
             with frozen_on(day + timedelta(days=7)):
                 answer = sending.DischargeAnswer(day, granted=True, extract=_build_pdf_upload("Protokollsutdrag"))
                 sending.record_discharge(member_id=member.id, answer=answer, **document_args)

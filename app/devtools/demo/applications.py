@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.register.domain import MatterPaper
-from app.devtools.demo import ApplicationArgs, frozen_on
+from app.devtools.demo import ApplicationArgs, frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
@@ -32,6 +32,7 @@ from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
+from app.kernel.core.days import working_day_on_or_after
 from app.kernel.database import db
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.models import Meeting
@@ -94,7 +95,8 @@ class ApplicationPlayer:
         """Play the applications not yet on an agenda: incomplete, in a group, new, a draft."""
         for key in ("trygg", "sparet", "forstudie", "kultur"):
             self.prepare(key)
-        self._create_shared_draft()
+        with frozen_on(workday_on_or_before(self.today - timedelta(days=10))):
+            self._create_shared_draft()
 
     def play_round(self) -> None:
         """Play three applications in the open call up to their group's meeting, which is today."""
@@ -109,10 +111,10 @@ class ApplicationPlayer:
             )
             self._play_opinions(round_, plan, self.today - timedelta(days=4))
 
-    def prepare(self, key: str) -> Application:
+    def prepare(self, key: str, latest: date = date.max) -> Application:
         """Play an application from its draft to a proposal, as far as its plan goes."""
         plan = self.plans[key]
-        received_on = self.today + timedelta(days=plan.submitted)
+        received_on = min(self.today + timedelta(days=plan.submitted), latest)
         application = self._write_and_submit(build_answers(plan.seed), received_on, on_paper=plan.on_paper)
         self.made[key] = application
         if plan.asked:
@@ -190,6 +192,7 @@ class ApplicationPlayer:
         if not plan.group:
             return
         meets = received_on + timedelta(days=_GROUP_MEETS)
+        meets = working_day_on_or_after(meets) if meets > self.today else workday_on_or_before(meets)
         round_ = self.assign_to_group(application, plan.group, received_on + timedelta(days=_ASSIGNED), meets)
         self._play_opinions(round_, plan, received_on + timedelta(days=_OPINIONS))
         if plan.position is not None:
@@ -202,6 +205,7 @@ class ApplicationPlayer:
             self.propose(application, day, plan.proposal, share=plan.share, reasons=plan.reasons)
 
     def _play_opinions(self, round_: Preparation, plan: Plan, day: date) -> None:
+        day = workday_on_or_before(day)
         self.send_opinions(round_, plan.stances, day, plan.remarks)
         if plan.recused:
             opinion_args = self._build_opinion_args(round_, plan.recused)
@@ -210,7 +214,8 @@ class ApplicationPlayer:
 
     def put_on_agenda(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
-        application, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
+        application = self.made.get(key) or self.prepare(key, clock.today() - timedelta(days=_PROPOSED))
+        plan = self.plans.get(key)
         brief = briefs.make_brief(**self.cast.about(application))
         agenda.put_on_agenda(
             **self.cast.about(application),

@@ -31,7 +31,7 @@ _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 
 def play_between_meetings(cast: Cast, today: date) -> None:
-    """Play delegated decisions, a requested item, agenda drafting, replies and year plans."""
+    """Play delegated decisions, a requested item, agenda drafting and year plans."""
     _register_delegated_decisions(cast, workday_on_or_before(today - _AGO))
     services.enqueue_matter(
         **cast.office,
@@ -45,9 +45,6 @@ def play_between_meetings(cast: Cast, today: date) -> None:
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
     for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
         _edit_draft_agenda(cast, meeting)
-    upcoming = select(Meeting).where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today)
-    for meeting in cast.session.scalars(upcoming.order_by(Meeting.held_on).limit(1)):
-        _reply_to_summons(cast, meeting)
     _plan_the_years(cast, today)
 
 
@@ -89,8 +86,8 @@ def _edit_draft_agenda(cast: Cast, meeting: Meeting) -> None:
     )
 
 
-def _reply_to_summons(cast: Cast, meeting: Meeting) -> None:
-    """Let some answer the summons to the next meeting, and one keep a note on its papers."""
+def reply_to_summons(cast: Cast, meeting: Meeting) -> None:
+    """Let some answer the summons, and one keep a note on its papers."""
     session = cast.session
     summoned_ids = {row.person_id for row in queries.list_replies(session, meeting.id)}
     for key, answer, comment in _ANSWERS:

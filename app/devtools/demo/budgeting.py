@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.devtools.demo import earlier_years, frozen_on
@@ -15,7 +16,7 @@ from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
 from app.finance.budget.domain.sharing import Basis, Request, parse_key
-from app.finance.budget.models import Budget
+from app.finance.budget.models import Budget, Consultation
 from app.finance.budget.services import consulting, contributing, outside
 from app.finance.ledger import queries as ledger_queries
 from app.funding.ledger.queries import build_initiative_activity
@@ -28,7 +29,7 @@ _RAISED = 150_000_00
 _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
-def play_budgets(session: Session, actor: Actor, today: date) -> None:
+def play_budgets(session: Session, actor: Actor, today: date, consulted_on: date) -> None:
     """Play the budgets of past years, this year so far, and next year's as a draft."""
     past_years = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()
     for year in (*past_years, today.year):
@@ -41,10 +42,25 @@ def play_budgets(session: Session, actor: Actor, today: date) -> None:
             with frozen_on(date(year, 3, 1)):
                 desk.receive()
     _play_current_year(_BudgetPlayer(session, actor, today.year, today.year), today)
-    with frozen_on(today - timedelta(days=16)):
+    with frozen_on(consulted_on):
         following = _BudgetPlayer(session, actor, today.year + 1, today.year)
         following.draft(ledger_queries.map_committed_by_item(session, following.year), _SEED["later"]["comment"])
         following.consult()
+
+
+def keep_deadlines(session: Session, actor: Actor, today: date) -> None:
+    """Receive the late contribution, close the samråd and adopt next year's budget, as their days pass."""
+    if (day := date(today.year, 9, 10)) < today:
+        with frozen_on(day):
+            _BudgetPlayer(session, actor, today.year, today.year).receive()
+    consultation = session.scalars(select(Consultation)).one()
+    if consultation.due_on < today:
+        with frozen_on(consultation.due_on + timedelta(days=1)):
+            consulting.close_consultation(session, actor=actor, consultation=consultation)
+    if (day := date(today.year, 11, 24)) < today:
+        draft = db.require(session.scalar(select(Budget).order_by(Budget.id.desc())))
+        with frozen_on(day):
+            _BudgetPlayer(session, actor, today.year + 1, today.year).adopt(draft, day, "§ 48")
 
 
 def _load_original_grants(session: Session, year: int) -> Amounts:
@@ -150,13 +166,10 @@ class _BudgetPlayer:
     def receive(self, *, except_member: str = "") -> None:
         """Record each member's outstanding contribution as paid today."""
         for contribution in queries.list_shares_for_year(self.session, self.year):
-            if contribution.name != except_member:
+            ore = (contribution.requested or contribution.decided) - contribution.received
+            if ore and contribution.name != except_member:
                 contributing.record_payment(
-                    self.session,
-                    member_id=contribution.member_id,
-                    ore=(contribution.requested or contribution.decided) - contribution.received,
-                    day=clock.today(),
-                    **self.contribution_args,
+                    self.session, member_id=contribution.member_id, ore=ore, day=clock.today(), **self.contribution_args
                 )
 
     def consult(self) -> None:

@@ -1,4 +1,4 @@
-"""The demonstration's styrdokument, and a yearly duty that is far from due."""
+"""The demonstration's styrdokument, and the office's own duties."""
 
 from datetime import date, timedelta
 
@@ -9,8 +9,10 @@ from app.decisions.governing.services import keeping
 from app.decisions.own_duties import services as own_duties
 from app.decisions.own_duties.domain import Recurrence
 from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo.people import Cast
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core.actor import Actor
+from app.meetings.agenda.models import Meeting
 
 _DECISIONS = {
     GoverningKind.CHARTER: ("Förbundets medlemmar", date(2015, 11, 30)),
@@ -30,3 +32,25 @@ def play_governing(session: Session, office: Actor, today: date) -> None:
         duty = own_duties.add_duty(session, actor=office, facts=check)
         note = "Fem utbetalningar är granskade utan anmärkning."
         own_duties.mark_done(session, actor=office, duty=duty, number=1, done_on=day, note=note)
+
+
+def bring_before_board(cast: Cast, meeting: Meeting) -> None:
+    """Propose a styrdokument to a meeting, and add a yearly duty that waits for it."""
+    name = "Plan för intern kontroll"
+    facts = keeping.DocumentFacts(name, GoverningKind.OTHER, is_public=True)
+    document = keeping.add_document(**cast.office, facts=facts, decided=keeping.DecidedVersion())
+    keeping.propose_version(
+        **cast.office,
+        document=document,
+        file=keeping.Upload(f"{name}.pdf", one_page_pdf(name)),
+        applies_from=meeting.held_on + timedelta(days=14),
+        meeting_id=meeting.id,
+    )
+    duty = own_duties.DutyFacts(
+        "Firmatecknare",
+        meeting.held_on + timedelta(days=7),
+        Recurrence.YEARLY,
+        is_for_board=True,
+        proposal="förbundets firma ska tecknas av ordföranden och förbundschefen i förening",
+    )
+    own_duties.add_duty(**cast.office, facts=duty)

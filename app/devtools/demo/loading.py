@@ -1,6 +1,6 @@
 """Loads the demonstration into an empty database, whole or not at all."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sequence
 from datetime import date, timedelta
 from functools import partial
 
@@ -19,6 +19,8 @@ from app.devtools.demo import (
     following_goals,
     frozen_on,
     governing,
+    group_meetings,
+    keeping_up,
     own_projects,
     paying,
     public_records,
@@ -27,9 +29,10 @@ from app.devtools.demo import (
     year_drafts,
 )
 from app.devtools.demo.applications import VAGEN_VIDARE_GROUP_MET_ON
-from app.devtools.demo.people import FOUNDED, load_association
-from app.devtools.demo.plans import MEETINGS
+from app.devtools.demo.people import FOUNDED, add_presidium, load_association
+from app.devtools.demo.plans import MEETINGS, DemoMeeting
 from app.devtools.demo.play import Player
+from app.devtools.demo.recess import fit_to_year
 from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -37,17 +40,30 @@ from app.kernel.mail.attachments import Form, get_form, with_form
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.ops.progress import Progress, ignore_progress, show_progress
 
+Part = Callable[[], object]
 _VAGEN_VIDARE = "Ansökan om medfinansiering, Vägen vidare"
 _STEP = "Läser in demonstrationens delar"
 
 
 def load(session: Session, progress: Progress = ignore_progress) -> None:
     """Play the whole demonstration in the session; the caller commits."""
-    cast = load_association(session)
+    player = Player(load_association(session))
+    today = player.today
+    parts: list[Part] = [
+        partial(add_presidium, player.cast),
+        *list_meeting_parts(player, fit_to_year(MEETINGS, today)),
+        *list_office_parts(player, consulted_on=min(today - timedelta(days=16), date(today.year, 10, 1))),
+        partial(group_meetings.play_group_meetings, player.cast, today),
+        partial(keeping_up.keep_up, player.cast, today),
+    ]
+    play_parts(player, parts, progress)
+
+
+def play_parts(player: Player, parts: Sequence[Part], progress: Progress = ignore_progress) -> None:
+    """Play the parts in turn, and leave no e-mail to be sent."""
+    session = player.session
     # The invented year's notices count as seen; from now on the worker looks for itself.
     session.add(BoardWatch(first_seen_at=FOUNDED, last_seen_at=clock.now()))
-    player = Player(cast)
-    parts = _list_parts(player)
     progress(_STEP, 0, len(parts))
     for done, play_part in enumerate(parts, start=1):
         play_part()
@@ -72,26 +88,32 @@ def load_at_command_line(session: Session) -> None:
         load(session, progress)
 
 
-def _list_parts(player: Player) -> list[Callable[[], object]]:
-    """List the parts of the demonstration in the order that they build on each other."""
+def list_meeting_parts(player: Player, meetings: Iterable[DemoMeeting]) -> list[Part]:
+    """List the earlier years, and then these meetings with their applications."""
+    return [
+        player.desk.set_up_frames_and_calls,
+        partial(_play_minutes, player),
+        partial(_play_summons, player),
+        partial(earlier_years.play_initiatives, player.session, player.cast.director),
+        *(partial(player.play, demo) for demo in meetings),
+        partial(afterwards.play_post_meeting_events, player),
+    ]
+
+
+def list_office_parts(player: Player, *, consulted_on: date) -> list[Part]:
+    """List what follows from the meetings, in the order that the parts build on each other."""
     cast = player.cast
     session = cast.session
     office = cast.director
     today = player.today
     return [
-        player.desk.set_up_frames_and_calls,
-        partial(_play_minutes, player),
-        partial(_play_summons, player),
-        partial(earlier_years.play_initiatives, session, office),
-        *(partial(player.play, demo) for demo in MEETINGS),
-        partial(afterwards.play_post_meeting_events, player),
         partial(between.play_between_meetings, cast, today),
         player.desk.play_pending_applications,
         partial(reporting.play_reports, session, player.desk.applicant, office, today),
         partial(paying.play_payments, cast, today),
         partial(bookkeeping.play_bookkeeping, session, office, today),
         partial(surveys.play_surveys, session, office, today),
-        partial(budgeting.play_budgets, session, office, today),
+        partial(budgeting.play_budgets, session, office, today, consulted_on),
         partial(own_projects.play_own_projects, session, office, today),
         partial(surveys.enter_national_results, session, office),
         partial(following_goals.play_goals, cast, today),

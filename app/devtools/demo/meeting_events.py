@@ -3,10 +3,16 @@
 from datetime import time, timedelta
 from typing import Any
 
+from sqlalchemy import select
+
 from app.decisions.assignments import services as assignments
+from app.decisions.assignments.models import Commission
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import ITEMS
+from app.kernel.core import clock
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.agenda import list_waiting_matters
+from app.meetings.agenda.services import waiting
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import BallotFacts, DissentFacts, MotionFacts, PropositionFacts
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
@@ -38,6 +44,16 @@ def play_meeting_events(cast: Cast, meeting: Meeting, days: int) -> None:
             person_id=cast.director.person_id,
             due_on=meeting.held_on + timedelta(days=due_in),
         )
+
+
+def take_up_waiting(cast: Cast, meeting: Meeting) -> None:
+    """Report the commissions that fall due around the meeting, and put all that waits on its agenda."""
+    is_due = Commission.reported_on.is_(None) & (Commission.due_on < meeting.held_on + timedelta(days=14))
+    for commission_id in cast.session.scalars(select(Commission.id).where(is_due)).all():
+        text = "Uppdraget är utfört. Kansliet redovisar resultatet vid sammanträdet."
+        assignments.report_commission(**cast.office, commission_id=commission_id, text=text, reported_on=clock.today())
+    for matter in list_waiting_matters(cast.session, body_id=meeting.body_id, day=meeting.held_on):
+        waiting.take_up_matter(**cast.on(meeting), waiting_id=matter.id)
 
 
 def get_item_paragraph(cast: Cast, meeting: Meeting, item_key: str) -> Paragraph:

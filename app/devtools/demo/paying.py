@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import frozen_on
+from app.devtools.demo import frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
@@ -43,7 +43,7 @@ def play_payments(cast: Cast, today: date) -> None:
         with frozen_on(day := requested_on + timedelta(days=3)):
             requesting.mark_list_paid(session, actor=clerk, listed=payment_list, day=day)
     for initiative, ore in ready[1:2] or ready:
-        with frozen_on(today - timedelta(days=1)):
+        with frozen_on(workday_on_or_before(today - timedelta(days=1))):
             _create_checked_request(session, clerk, initiative, ore // 200 * 100, "årets andra period")
 
 

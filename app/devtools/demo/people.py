@@ -157,6 +157,16 @@ def load_association(session: Session) -> Cast:
     return Cast(session, people, bodies["board"], bodies, build_actor(people["helena"], Role.DIRECTOR))
 
 
+def add_presidium(cast: Cast) -> None:
+    """Seat the chair, the vice chair and one more member in a committee."""
+    body = cast.groups["presidium"] = Body(name="Presidiet", kind=BodyKind.COMMITTEE)
+    cast.session.add(body)
+    cast.session.flush()
+    members = {member.name: member for member in cast.session.scalars(select(MemberOrganisation))}
+    for seed in seed_people.BOARD[:3]:
+        _add_seats(cast.session, cast.people[seed.key], seed, body, members[seed.member])
+
+
 def _add_person(session: Session, seed: SeedPerson) -> Person:
     person = Person(
         given_name=seed.given_name,

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field, replace
 from datetime import date
+from typing import Any
 
 from app.devtools.seed_applications import SeedInitiative
 from app.devtools.seed_files import read_seed, to_dataclass
@@ -36,6 +37,11 @@ class DemoMeeting:
     digital_link: str = ""
     distance_basis: str = ""  # of a meeting where everybody is remote
     signed_after: int = 5  # days from the meeting until everybody has signed
+    moved_by: int = 0  # days, to keep clear of a recess
+    is_presidium: bool = False
+    governs: bool = False  # adopts a styrdokument, and does a yearly duty
+    has_replies: bool = False
+    takes_up_waiting: bool = False
 
     @property
     def applications(self) -> list[str]:
@@ -43,12 +49,22 @@ class DemoMeeting:
         return [item.application for item in self.items if item.application]
 
 
+def _read_items(seed: dict[str, Any]) -> dict[str, DemoItem]:
+    return {key: to_dataclass(DemoItem, table) for key, table in seed["items"].items()}
+
+
+def read_meetings(seed: dict[str, Any]) -> tuple[DemoMeeting, ...]:
+    """Read a calendar, whose meetings have its own items or the demonstration's."""
+    items = ITEMS | _read_items(seed)
+    return tuple(
+        to_dataclass(DemoMeeting, table | {"items": [items[key] for key in table["items"]]})
+        for table in seed["meetings"]
+    )
+
+
 _SEED = read_seed("meetings")
-ITEMS = {key: to_dataclass(DemoItem, seed_table) for key, seed_table in _SEED["items"].items()}
-MEETINGS = tuple(
-    to_dataclass(DemoMeeting, seed_table | {"items": [ITEMS[key] for key in seed_table["items"]]})
-    for seed_table in _SEED["meetings"]
-)
+ITEMS = _read_items(_SEED)
+MEETINGS = read_meetings(_SEED)
 
 
 @dataclass(frozen=True, slots=True)

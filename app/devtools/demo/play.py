@@ -11,10 +11,10 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.notice_board import queries as notice_board_queries
 from app.decisions.notice_board import services as notice_board
-from app.devtools.demo import frozen_on, meeting_events, workday_on_or_before
+from app.devtools.demo import between, frozen_on, governing, meeting_events, workday_on_or_before
 from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
-from app.devtools.demo.plans import OFFICE_ROOM, DemoItem, DemoMeeting
+from app.devtools.demo.plans import DemoItem, DemoMeeting
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -38,6 +38,8 @@ from app.meetings.signing import services as signing
 _S = MeetingState
 _ORDER = list(MeetingState)
 STARTS, ENDS, CLOSED = time(9), time(15), time(14, 30)
+_PRESIDIUM_STARTS = time(13)
+_ORDINARY = DemoMeeting(0, _S.PLANNED, ())
 PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
 
 
@@ -52,9 +54,9 @@ class Player:
 
     def play(self, demo: DemoMeeting, *, sends_decisions: bool = True) -> None:
         """Play a meeting up to its state."""
-        day = self.next_day(demo.days)
+        day = self.next_day(demo.days + demo.moved_by)
         with frozen_on(min(day, clock.today()) - timedelta(days=60), 10):
-            meeting = self.plan(day, demo.place, demo.digital_link, is_remote=bool(demo.distance_basis))
+            meeting = self.plan(day, demo)
         if demo.upto is _S.CANCELLED:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
             summoning.cancel_meeting(**self.cast.on(meeting), reason=reason)
@@ -63,13 +65,15 @@ class Player:
         stages: list[tuple[MeetingState, int, int, Callable[[Meeting], object]]] = [
             (_S.DRAFTING, -20, 10, partial(self._write_agenda, demo)),
             (_S.SUMMONED, -10, 13, self.summon),
-            (_S.IN_SESSION, 0, 8, self.open),
+            (_S.IN_SESSION, 0, 12 if demo.is_presidium else 8, self.open),
             (_S.MINUTES_DRAFTING, 0, 13, partial(self._decide, demo)),
             (_S.FROZEN, 3, 9, self.freeze),
             (_S.ATTESTED, demo.signed_after, 10, self.attest),
             (_S.POSTED, demo.signed_after + 1, 10, self.post),
             (_S.FINAL, 40, 10, self.take_down),
         ]
+        if demo.has_replies:
+            stages.insert(2, (_S.SUMMONED, -6, 9, partial(between.reply_to_summons, self.cast)))
         for state, days, hour, act in stages:
             if _ORDER.index(state) <= _ORDER.index(demo.upto):
                 with frozen_on(day + timedelta(days=days), hour):
@@ -91,17 +95,16 @@ class Player:
         self._last = day
         return day
 
-    def plan(self, day: date, place: str = OFFICE_ROOM, digital_link: str = "", *, is_remote: bool = False) -> Meeting:
-        """Plan a meeting of the board."""
+    def plan(self, day: date, demo: DemoMeeting = _ORDINARY) -> Meeting:
         return agenda_services.create_meeting(
             **self.cast.office,
-            body_id=self.cast.board.id,
+            body_id=self.cast.groups["presidium" if demo.is_presidium else "board"].id,
             held_on=day,
-            starts_at=STARTS,
+            starts_at=_PRESIDIUM_STARTS if demo.is_presidium else STARTS,
             ends_at=ENDS,
-            place=place,
-            digital_link=digital_link,
-            is_remote=is_remote,
+            place=demo.place,
+            digital_link=demo.digital_link,
+            is_remote=bool(demo.distance_basis),
             convener_id=self.cast.people["ingrid"].id,
         )
 
@@ -112,6 +115,10 @@ class Player:
                 self.desk.put_on_agenda(item.application, meeting)
             else:
                 self._add_agenda_item(meeting, item)
+        if demo.governs:
+            governing.bring_before_board(self.cast, meeting)
+        if demo.takes_up_waiting:
+            meeting_events.take_up_waiting(self.cast, meeting)
 
     def _add_agenda_item(self, meeting: Meeting, item: DemoItem) -> None:
         added = agenda.add_item(

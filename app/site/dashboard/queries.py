@@ -48,6 +48,8 @@ _HIDDEN_ACTIONS = (
     "report.saved",
     *WRITERS_PRIVATE_ACTIONS,  # A draft is private to its writers
 )
+# The log has these, but the news waits until the draft is sent.
+_NOT_NEWS = ("opinion.save", "payment_request.saved")
 
 
 # These quote the headings of drafts, also one that has been taken out since.
@@ -236,7 +238,7 @@ def _select_recent_activities(
     body_ids: list[int],
 ) -> db.Statement:
     is_visible = (
-        AuditEntry.action.not_in(_HIDDEN_ACTIONS)
+        AuditEntry.action.not_in((*_HIDDEN_ACTIONS, *_NOT_NEWS))
         if everything
         else and_(AuditEntry.action.in_(_MEMBER_VISIBLE_ACTIONS), Meeting.body_id.in_(body_ids))
     )

@@ -83,7 +83,7 @@ def save_opinion(
         ("text", "Skäl", text, opinion.text),
     ]
     if editing.save(session, opinion, values, version=version, texts=texts):
-        user, log_text = _attribute_log_entry(actor, f"skrev på yttrandet från {opinion.organisation}")
+        user, log_text = _attribute_log_entry(actor, f"sparade ett utkast till yttrande från {opinion.organisation}")
         audit_log.record(session, actor=user, action="opinion.save", subject=opinion, sentence=log_text)
     return opinion
 

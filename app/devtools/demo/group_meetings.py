@@ -1,0 +1,52 @@
+"""LSG's last meeting, whose notes are sent, and its next, which is summoned."""
+
+from collections.abc import Iterable
+from datetime import date, time, timedelta
+
+from sqlalchemy import select
+
+from app.devtools import seed_people
+from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo.people import Cast
+from app.devtools.demo.plans import OFFICE_ROOM
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.funding.applications.models import GroupMeeting
+from app.funding.preparation import queries
+from app.funding.preparation.domain import Occasion
+from app.funding.preparation.services import meetings, planning, summoning
+
+_OCCASION = Occasion(time(9), time(11, 30), OFFICE_ROOM, "https://mote.klubba.example/lsg")
+_NOTES = {
+    "Kön till samverkansteamen": "Väntetiden har gått ned från nio veckor till sex. Gruppen följer upp den nästa gång.",
+    "Kunskapsdag om unga": "Alla parter vill skicka handläggare. Förbundschefen tar förslaget till styrelsen.",
+}
+_NEXT_POINTS = ("Kön till samverkansteamen", "Nytt från parterna")
+
+
+def play_group_meetings(cast: Cast, today: date) -> None:
+    body_id = cast.groups["lsg"].id
+    held_on = workday_on_or_before(today - timedelta(days=27))
+    with frozen_on(held_on - timedelta(days=7)):
+        last = meetings.create_meeting(**cast.office, body_id=body_id, held_on=held_on)
+        _summon(cast, last, _NOTES)
+    with frozen_on(held_on, 13):
+        meetings.save_meeting(
+            **cast.office,
+            meeting_id=last.id,
+            version=last.version_id,
+            place=last.place,
+            present="\n".join(cast.people[seed.key].name for seed in seed_people.LSG),
+            notes={point: _NOTES[point.heading] for point in queries.list_points(cast.session, last.id)},
+        )
+        summoning.send_notes(**cast.office, meeting_id=last.id)
+    coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
+    with frozen_on(workday_on_or_before(today - timedelta(days=3))):
+        _summon(cast, cast.session.scalars(coming).one(), _NEXT_POINTS)
+
+
+def _summon(cast: Cast, meeting: GroupMeeting, headings: Iterable[str]) -> None:
+    planning.save_plan(**cast.office, meeting=meeting, version=meeting.version_id, occasion=_OCCASION, headings={})
+    planning.add_points(**cast.office, meeting=meeting, headings=headings)
+    point = queries.list_points(cast.session, meeting.id)[0]
+    planning.add_file(**cast.office, point=point, filename="Väntetider.pdf", content=one_page_pdf("Väntetider"))
+    summoning.send_summons(**cast.office, meeting_id=meeting.id)
