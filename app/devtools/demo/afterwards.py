@@ -149,6 +149,5 @@ def _play_review(player: Player, meeting: Meeting) -> None:
             actor=karin,
             version_id=version.id,
             paragraph_id=follow_up.id,
-            text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
-            "vi sade inom två månader.",
+            text="Ska det inte framgå när styrgruppen återkommer? Jag minns att vi sade inom två månader.",
         )

@@ -108,5 +108,5 @@ def _plan_the_years(cast: Cast, today: date) -> None:
     reported_on = date(today.year, 3, 20)
     if reported_on < today - timedelta(days=1):
         calendar.mark_duty(
-            **cast.office, year=today.year, kind=DutyKind.ANNUAL_REPORT, done_on=reported_on, reference="§ 5"
+            **cast.office, year=today.year, kind=DutyKind.ANNUAL_REPORT, done_on=reported_on, reference="Utanför Klubba"
         )
