@@ -49,6 +49,11 @@ def compute_periods(first_days: Sequence[date], repealed_on: date | None) -> lis
 
 SENTENCES = {
     "governing.day": "Ange ett datum, till exempel 2027-01-01.",
+    "governing.day_passed": (
+        "Versionen föreslås gälla från den {day}, före sammanträdet. "
+        "Välj Byt ut förslaget under Styrdokument, och ange dag och sammanträde där."
+    ),
+    "governing.no_proposal": "Välj en fil.",
     "governing.future": "Ange dagens datum eller ett tidigare.",
     "governing.no_reference": "Skriv vem som beslutade, och var det står.",
     "governing.no_file": "Välj filen, eller lämna uppgifterna om beslutet tomma.",

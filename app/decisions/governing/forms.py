@@ -31,6 +31,10 @@ class ProposalForm(FileForm):
     meeting_id = SelectField("Sammanträde", coerce=forms.coerce_id, default=0)
 
 
+class ReplacementForm(ProposalForm):
+    file = FileField("Ny fil", **_FILE_OPTIONS)
+
+
 class DecidedForm(FileForm):
     reference = forms.LongTextField("Beslutat av", "Skriv vem som beslutade.", plain="list", limit=2000)
     decided_on = forms.DateField("Beslutsdatum", "Ange beslutsdatum.")

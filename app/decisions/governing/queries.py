@@ -19,7 +19,8 @@ from app.documents.screening.domain import FileFinding
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, secrecy
 from app.meetings.agenda.models import AgendaItem, Annex
-from app.meetings.agenda.queries.shared_annexes import list_withdrawn_file_ids
+from app.meetings.agenda.queries import get_meeting
+from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import load_minutes
@@ -80,13 +81,18 @@ def is_proposal(session: Session, annex: Annex) -> bool:
 
 
 def is_adopted_as_sent(session: Session, document: GoverningDocument, paragraph_id: int) -> bool:
-    """Say whether the § has the proposed file, no file from the table, and no words beside its ruling."""
-    facts = load_minutes(session, session.get_one(Paragraph, paragraph_id).meeting_id)
+    """Say whether the §'s only annex is the proposed file, as last sent, and nothing was written at the table."""
+    meeting = get_meeting(session, session.get_one(Paragraph, paragraph_id).meeting_id)
+    facts = load_minutes(session, meeting.id)
     (paragraph,) = (row for row in facts.paragraphs if row.id == paragraph_id)
-    file_ids = {annex.file_version_id for annex in paragraph.annexes}
+    item = session.get(AgendaItem, paragraph.agenda_item_id or 0)
+    sent_ids = {annex.row.file_version_id for annex in list_shared_annexes(session, meeting) if annex.is_in_newest}
     return (
-        document.proposed_file_id in file_ids - list_withdrawn_file_ids(session, facts.meeting_id)
-        and not any(annex.paragraph_id for annex in paragraph.annexes)
+        [annex.file_version_id for annex in paragraph.annexes] == [document.proposed_file_id]
+        and document.proposed_file_id in sent_ids - list_withdrawn_file_ids(session, meeting.id)
+        and item is not None
+        and str(paragraph.background) == str(item.background)
+        and not paragraph.notes
         and not compute_decision(facts, paragraph).has_own_words
     )
 

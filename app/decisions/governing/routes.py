@@ -177,7 +177,8 @@ def propose(document_id: int) -> ViewResponse:
     document = _get_document(document_id)
     meetings = [meeting for meeting in list_meetings_ahead(db.session(), clock.today()) if meeting.is_board]
     present_id = next((meeting.meeting_id for meeting in meetings if meeting.held_on == document.meeting_on), 0)
-    form = forms.ProposalForm(applies_from=document.proposed_from, meeting_id=present_id)
+    form_class = forms.ReplacementForm if document.proposed_file else forms.ProposalForm
+    form = form_class(applies_from=document.proposed_from, meeting_id=present_id)
     form.meeting_id.choices = {"0": "Lägg bland väntande ärenden"} | {
         str(meeting.meeting_id): format_day(meeting.held_on) + (" (kallelsen är skickad)" if meeting.summoned else "")
         for meeting in meetings

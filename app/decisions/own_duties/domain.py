@@ -1,6 +1,5 @@
 """When a duty falls due, and at which meeting it comes up. Pure."""
 
-import re
 from calendar import monthrange
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
@@ -14,7 +13,6 @@ TASK_LEAD_TIME = timedelta(days=30)
 MAX_YEARS_BACK, MAX_YEARS_AHEAD = 5, 30
 _QUEUE_LEAD_TIME = timedelta(days=60)
 _LONGEST_BREAK = timedelta(days=120)  # between two meetings
-_MAY_PUT_OFF = re.compile(r"bordl|återremi|skjut|utgå|avvakta|avslå|nästa (möte|sammanträde)", re.IGNORECASE)
 
 
 class Recurrence(StrEnum):
@@ -79,8 +77,8 @@ def choose_agenda_day(due_on: date, meeting_days: Sequence[date], today: date) -
 
 
 def is_done_by(clauses: Sequence[str], proposal: Sequence[str]) -> bool:
-    """Only a § that adopts the proposal as it stands does the duty by itself. Of any other, the office is asked."""
-    return bool(proposal) and set(clauses) == set(proposal) and not any(map(_MAY_PUT_OFF.search, clauses))
+    """Only a § that adopts the standing proposal does the duty by itself. Of any other, the office is asked."""
+    return bool(proposal) and set(clauses) == set(proposal)
 
 
 def choose_open_tag(due_on: date, today: date, *, is_ended: bool) -> tuple[str, str]:

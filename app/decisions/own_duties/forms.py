@@ -23,7 +23,10 @@ class OwnDutyForm(InlineConflictForm):
     note = LongTextField("Anteckning", plain="message", limit=2000, description="Läses av kansliet och revisorerna.")
     is_for_board = BooleanField("Ska till styrelsen")
     proposal = LongTextField(
-        "Stående förslag till beslut", plain="clause", limit=4000, description="En att-sats per rad."
+        "Stående förslag till beslut",
+        plain="clause",
+        limit=4000,
+        description="En att-sats per rad. Uppgiften är gjord när styrelsen har beslutat så.",
     )
 
 

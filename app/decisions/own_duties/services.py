@@ -217,7 +217,7 @@ def mark_decided(session: Session, _actor: Actor | None, attested: AttestedMinut
             if paragraph.outcome in RETURNS | UNDECIDED:
                 if attested.paragraph_id is None:
                     chain[0].own_duty_id = None  # nothing else brings it back
-            elif domain.is_done_by(clauses, paragraph.proposal or split_att_clauses(duty.proposal.splitlines())):
+            elif domain.is_done_by(clauses, split_att_clauses(duty.proposal.splitlines())):
                 _record_treatment(session, None, duty, number, treatment)
         _sync_queue(session, duty)
 

@@ -180,7 +180,13 @@ def _lock_for_proposal(session: Session, document: GoverningDocument) -> Governi
 
 
 def propose_version(
-    session: Session, *, actor: Actor, document: GoverningDocument, file: Upload, applies_from: date, meeting_id: int
+    session: Session,
+    *,
+    actor: Actor,
+    document: GoverningDocument,
+    file: Upload | None,
+    applies_from: date,
+    meeting_id: int,
 ) -> None:
     """Propose a version, or replace the proposal. Without a meeting it waits for one."""
     matter = _lock_for_proposal(session, document)
@@ -189,10 +195,13 @@ def propose_version(
     if document.repealed_on:
         raise DomainError("governing.repealed")
     document.proposed_from = _require_day(applies_from, "applies_from")
-    document.proposed_file = _register_file(session, actor, document, file, "förslag", document.proposed_file)
+    if file:
+        document.proposed_file = _register_file(session, actor, document, file, "förslag", document.proposed_file)
+    elif document.proposed_file is None:
+        raise DomainError("governing.no_proposal", field="file")
     record_audit(session, actor, document, "proposed", f"föreslog en version från {applies_from}")
     if meeting_id:
-        matter.call_up(actor, meeting_id)
+        matter.place(actor, meeting_id)
     else:
         _take_off_agenda(session, actor, document)
 

@@ -15,12 +15,11 @@ from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.governing.services import wording
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import Effect, Matter, format_citation, place_on_agenda
-from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.queries import earlier, find_item_about_case
+from app.meetings.agenda.queries import earlier, find_item_about_case, get_meeting
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -35,14 +34,7 @@ def find_governing_matter(session: Session, case_id: int) -> Matter | None:
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
-    """One whose first day has passed while it waited must be proposed again, so that nobody backdates it unawares."""
-    return tuple(
-        replace(
-            GoverningMatter(session, document).build_proposal(),
-            lacks="Förslag med ny första dag saknas" if db.require(document.proposed_from) < clock.today() else "",
-        )
-        for document in queries.list_waiting(session)
-    )
+    return tuple(GoverningMatter(session, document).build_proposal() for document in queries.list_waiting(session))
 
 
 def _name_version(file: FileVersion) -> str:
@@ -140,6 +132,13 @@ class GoverningMatter(Matter):
         self.session.refresh(self.document, with_for_update={"of": GoverningDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
+        """Take up a proposal that has waited, unless that would backdate it unawares."""
+        first_day = self.document.proposed_from
+        if first_day and first_day < get_meeting(self.session, meeting_id).held_on:
+            raise DomainError("governing.day_passed", day=format_day(first_day))
+        self.place(actor, meeting_id)
+
+    def place(self, actor: Actor, meeting_id: int) -> None:
         item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
         proposal = replace(self.build_proposal(), background=item.background if item else "")
         place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)

@@ -10,7 +10,6 @@ from app.association.register.domain.rulings import Verdict
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.governing.domain import Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
-from app.decisions.governing.services.matter import list_waiting_matters
 from app.decisions.matters.domain import AppealCourse, AppealOutcome
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.queries.appeals import list_signed_paragraphs
@@ -19,12 +18,14 @@ from app.decisions.matters.services.signed import check_correction
 from app.decisions.own_duties.models import OwnDuty
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import AgendaItem, Annex, WithdrawnAnnex
-from app.meetings.agenda.services import annexes
+from app.meetings.agenda.services import annexes, summoning
 from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.rulings import set_ruling
 from app.records.archive.queries import rows as archive
 from app.records.erasure.domain import Protection
 from app.records.erasure.queries.protection import find_file_protection
+from tests.factories import cycle
 from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
 from tests.factories.meetings import create_meeting
 from tests.factories.office_files import pdf
@@ -173,7 +174,7 @@ def test_after_an_adoption_come_a_corrected_file_a_rejection_and_an_annulment(
     assert read_on(office, "2017-06-01") == [OLD]
 
 
-@pytest.mark.parametrize("doubt", ["words", "file at the table", "withdrawn"])
+@pytest.mark.parametrize("doubt", ["words", "file at the table", "withdrawn", "notes", "background"])
 def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     db_session, world, office, as_user, new_client, clock, doubt
 ):
@@ -186,6 +187,8 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     at = open_at(db_session, world, clock, meeting, NAME)
     if doubt == "words":
         write_clauses(db_session, at, "punkt 4 stryks")
+    elif doubt in {"notes", "background"}:
+        setattr(db_session.get_one(Paragraph, at["paragraph_id"]), doubt, "Punkt 4 stryks.")
     elif doubt == "withdrawn":
         db_session.add(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=get_document(db_session).proposed_file_id))
     else:
@@ -202,9 +205,24 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     assert len(find_links(as_user(world.chair), path, "Regler.pdf")) == 2
     send(office, find_links(office, path, "Ta bort versionen")[0])
     assert read_as_others() == []
-    (check,) = find_links(office, path, f"Kontrollera lydelsen i {NAME}")
+    (check,) = find_links(office, path, "lydelsen kontrolleras")
     send(office, f"{check}/gjord/1", note="Filen stämmer.")
     assert read_as_others() == [NEW, NEW]
+
+
+@pytest.mark.parametrize("is_swapped", [False, True])
+def test_a_file_that_was_swapped_after_the_summons_is_checked(db_session, world, office, director, clock, is_swapped):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    propose(office, path, meeting)
+    summoning.send_summons(db_session, actor=director, meeting=meeting, after_version=0)
+    assert propose(office, path, meeting, THIRD if is_swapped else None) == 303
+
+    clock.stop("2017-03-23T15:00")
+    cycle.open_with_duties(db_session, world, meeting)
+    finish(db_session, world, meeting)
+
+    assert sum(bool(version.wording_check) for version in get_document(db_session).versions) == is_swapped
 
 
 def test_the_proposed_file_is_replaced_and_not_removed_and_the_background_stays(db_session, world, office, director):
@@ -223,11 +241,17 @@ def test_the_proposed_file_is_replaced_and_not_removed_and_the_background_stays(
     assert item.background == "Beloppen har setts över."
 
 
-def test_a_waiting_proposal_whose_first_day_has_passed_is_not_offered(db_session, office, clock):
-    propose(office, add(office).location, day="2017-02-15")
-    for is_held_back in (False, True):
-        assert [bool(matter.lacks) for matter in list_waiting_matters(db_session)] == [is_held_back]
-        clock.move(days=1)
+def test_a_waiting_proposal_needs_a_new_first_day_for_a_later_meeting(db_session, world, office, director):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    assert [propose(office, path, content=content, day="2017-03-22") for content in (None, NEW)] == [422, 303]
+
+    with pytest.raises(DomainError, match=r"governing\.day_passed"):
+        find_matter(db_session, get_document(db_session).case_id).call_up(director, meeting.id)
+    propose(office, path, meeting, content=None, day="2017-04-01")
+
+    assert [annex.file_version.number for annex in list_annexes(db_session, meeting)] == [1]
+    assert get_document(db_session).proposed_from == date(2017, 4, 1)
 
 
 def test_a_proposal_is_replaced_moved_and_withdrawn(db_session, world, office):

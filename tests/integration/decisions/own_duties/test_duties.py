@@ -76,9 +76,10 @@ def test_a_yearly_duty_reaches_the_agenda_two_years_running_and_the_auditor_foll
     assert [row.part for row in db_session.scalars(select(WaitingMatter)) if row.waits] == [1]
 
 
-def test_a_duty_that_is_tabled_in_words_stays_open(db_session, world, office, clock):
+def test_a_duty_that_the_agenda_proposes_to_put_off_stays_open(db_session, world, office, clock):
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
-    add(office, is_for_board="y", proposal="att bordlägga ärendet")
+    add(office, **FOR_BOARD)
+    db_session.scalars(select(WaitingMatter)).one().clauses = ["ta upp frågan igen i december"]
     take_up_first(office, meeting)
 
     decide(db_session, world, clock, meeting, HEADING)
