@@ -247,7 +247,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     def for_meeting(
         cls, meeting: GroupMeeting, seats: Sequence[SeatRow], points: Sequence[GroupPoint] = (), **options: Any
     ) -> Self:
-        """Build the form from a meeting; with none of the group recorded as present, all but the absent are ticked."""
+        """Build the form from a meeting; with nobody recorded as present, all but the absent are ticked."""
         names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
         recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
         unrecorded_names = [name for name in names if name not in recorded_lines]
@@ -256,7 +256,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
             for line in meeting.present.splitlines()
             if line.strip()
         ]
-        seated = [name for name in names if name in present] or unrecorded_names
+        seated = [name for name in names if name in present] if present else unrecorded_names
         others = "\n".join(line for line in present if line not in names)
         fields = {
             f"note{point.id}": ProseField(f"Anteckning till punkt {point.position}", limit=20_000) for point in points
@@ -288,9 +288,9 @@ class GroupMeetingForm(NumbersForm, EditForm):
         """Save the meeting's own fields, without the positions."""
         save = self.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
         values = self.service_kwargs
-        if meeting.held_on > clock.today() and not self.stores_early_default:  # the group may change before it meets
-            ticked = self.seated.data or ()
-            values["present"] = "\n".join(line for line in values["present"].splitlines() if line not in ticked)
+        is_default = not (self.others.data or "").strip()
+        if is_default and meeting.held_on > clock.today() and not self.stores_early_default:
+            values["present"] = ""  # the group may change before it meets
         save(session, actor=require_actor(), meeting_id=meeting.id, **values)
 
 

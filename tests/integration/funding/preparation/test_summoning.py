@@ -364,17 +364,16 @@ def test_a_meeting_is_not_moved_to_before_its_summons_or_ahead_once_its_notes_ar
     assert db_session.scalar(select(GroupMeeting.held_on)) == date(2017, 2, 15)
 
 
-@pytest.mark.parametrize("guest", ["", "Greta Gäst"])
-def test_an_early_note_does_not_make_a_leaver_present(planned, office, db_session, world, guest):
+def test_an_early_note_does_not_make_a_leaver_present(planned, office, db_session, world):
     office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
-    press(office, PAGE, note1="Att ta upp.", others=guest)
-    assert db_session.scalar(select(GroupMeeting.present)) == guest
+    assert "others" not in press(office, PAGE, note1="Att ta upp.").form()
+    assert db_session.scalar(select(GroupMeeting.present)) == ""
     seat = db_session.scalars(select(Seat).filter_by(person_id=world.group_users[0].person_id)).one()
     seat.valid_to = date(2017, 2, 14)
     office.post(f"{PAGE}/flytta", data={"held_on": "2017-02-15"})
     press(office, PAGE, "notes")
 
-    assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 4 + bool(guest)
+    assert len(db_session.scalar(select(GroupMeeting.present)).splitlines()) == 4
 
 
 def test_changed_attendance_and_an_old_post_are_stored_before_the_day(planned, office, db_session):
