@@ -35,6 +35,10 @@ def find_missing_text(docx: bytes, pdf: bytes) -> list[str]:
 
 def read_pdf_text(content: bytes) -> str:
     """Return the text that lies within the pages; "" if the file cannot be read."""
+    return "\n".join(read_page_texts(content))
+
+
+def read_page_texts(content: bytes) -> list[str]:
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
     texts = []
@@ -45,8 +49,8 @@ def read_pdf_text(content: bytes) -> str:
                     texts.append(page.get_textpage().get_text_bounded())
                     page.close()
         except PdfiumError:
-            return ""
-    return "\n".join(texts)
+            return []
+    return texts
 
 
 def _split_words(text: str) -> list[str]:

@@ -212,9 +212,10 @@ class Storage(ABC):
         """Store the bytes durably and return their SHA-256 in hex. Idempotent."""
         return self.put_file(BytesIO(content))
 
-    def put_file(self, file: BinaryIO) -> str:
-        """Like ``put``, but stream from an open file. Replaces a corrupt stored copy."""
-        sha256 = hash_file(file)
+    def put_file(self, file: BinaryIO, sha256: str = "") -> str:
+        """Like ``put``, but stream from an open file, whose hash may be known. Replaces a corrupt stored copy."""
+        sha256 = sha256 or hash_file(file)
+        file.seek(0)
         if not self.is_intact(sha256):
             self.write_unverified(sha256, file)
         self.sync([sha256])  # even if it existed: a concurrent writer may not have synced it yet

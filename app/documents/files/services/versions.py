@@ -86,7 +86,7 @@ def store(
     version.document = document
     session.add(version)
     session.flush()  # first, or the cleanup after an erasure could remove the same bytes again
-    get_storage().put_file(file)
+    get_storage().put_file(file, version.sha256)
     erasure.release_file_on_rollback(session, version.sha256)  # or no erasure would ever find it
     log_stored(session, actor, version, kind)
     return version

@@ -11,6 +11,7 @@ from reportlab.lib.utils import simpleSplit
 from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.pdfgen.canvas import Canvas
 
+from app.documents.pdf.completeness import read_page_texts
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 from app.meetings.packets.documents import (
@@ -22,7 +23,7 @@ from app.meetings.packets.documents import (
     new_canvas,
     replace_unsupported_chars,
 )
-from app.meetings.packets.documents.joining import Joiner, Link, PdfMetadata, Source, parse_pdf
+from app.meetings.packets.documents.joining import Joiner, Link, PdfMetadata, parse_pdf
 from app.meetings.packets.domain import Bookmark, Contents, PacketChapter, build_bookmarks, first_pages
 
 _WIDTH, _HEIGHT = A4
@@ -106,20 +107,21 @@ def _draw_contents_line(
 _HEADING_MATCH_CHARS = 40  # characters of a heading; a longer one may be broken in other ways
 
 
-def find_item_pages(summons: Source, chapters: Sequence[PacketChapter]) -> list[int]:
+def find_item_pages(summons: bytes, chapters: Sequence[PacketChapter]) -> list[int]:
     """Return each item's page in the summons, from 0; the previous item's if not found."""
-    texts = [_remove_whitespace(page.extract_text()) for page in summons.pages]
+    texts = [_keep_letters(text) for text in read_page_texts(summons)]
     item_pages: list[int] = []
     for chapter in chapters:
         previous_page = item_pages[-1] if item_pages else 0
-        heading_text = _remove_whitespace(chapter.name)[:_HEADING_MATCH_CHARS]
+        heading_text = _keep_letters(chapter.name)[:_HEADING_MATCH_CHARS]
         matching_pages = (n for n in range(previous_page, len(texts)) if chapter.label and heading_text in texts[n])
         item_pages.append(next(matching_pages, previous_page))
     return item_pages
 
 
-def _remove_whitespace(text: str) -> str:
-    return "".join(text.split())
+def _keep_letters(text: str) -> str:
+    """Keep letters and digits. PDFium gives a hyphen at the end of a line as another character."""
+    return "".join(filter(str.isalnum, text))
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +142,7 @@ def write_packet(
     ``parts`` are the annexes in the order of ``contents.papers``. One paper is in memory at a time.
     """
     summons_pdf = parse_pdf(summons.path.read_bytes())
-    item_pages = find_item_pages(summons_pdf, contents.chapters)
+    item_pages = find_item_pages(summons.path.read_bytes(), contents.chapters)
     lengths = [summons.pages, *(part.pages for part in parts)]
     # The contents take as many pages whatever the numbers in them are.
     front_length = render_front_pages(

@@ -11,7 +11,6 @@ from PIL import Image
 
 from app.meetings.packets.documents import render_image_page, render_notice_page, render_text_pages
 from app.meetings.packets.documents.binding import find_item_pages, render_front_pages
-from app.meetings.packets.documents.joining import parse_pdf
 from app.meetings.packets.domain import Bookmark, Contents, PacketChapter
 from tests.unit.meetings.packets.test_joining import build_pdf
 
@@ -121,7 +120,7 @@ def test_long_contents_go_on_on_the_next_page():
 
 
 def test_items_are_found_in_the_summons_and_others_follow_the_one_before():
-    summons = parse_pdf(build_pdf("1. Val av justerare", "2. Ansökan om medel"))
+    summons = build_pdf("1. Val av justerare", "2. Ansökan om medel")
     chapters = [
         PacketChapter("1", "Val av justerare", ()),
         PacketChapter("2", "Ansökan  om medel", ()),
