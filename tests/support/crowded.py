@@ -38,7 +38,7 @@ _POSTED = "Förbundets revisorer"
 
 def load(session: Session) -> None:
     player = Player(people.load_association(session))
-    parts = [
+    parts: list[loading.Part] = [
         *loading.list_meeting_parts(player, MEETINGS),
         partial(_send_extracts, player),
         partial(_attest_immediately, player),
