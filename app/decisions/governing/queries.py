@@ -43,9 +43,13 @@ class VersionRow:
 
 
 def list_all(session: Session, *conditions: ColumnElement[bool]) -> Sequence[GoverningDocument]:
-    statement = select(GoverningDocument).where(*conditions).order_by(GoverningDocument.kind, GoverningDocument.id)
+    return db.execute(session, _select_documents().where(*conditions)).unique().scalars().all()
+
+
+@db.prepared
+def _select_documents() -> db.Statement:
     versions = joinedload(GoverningDocument.versions).joinedload(GoverningVersion.file)
-    return session.scalars(statement.options(versions)).unique().all()
+    return select(GoverningDocument).order_by(GoverningDocument.kind, GoverningDocument.id).options(versions)
 
 
 def list_documents(session: Session, reader: Actor | None, *conditions: ColumnElement[bool]) -> list[GoverningDocument]:

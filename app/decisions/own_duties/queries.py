@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from datetime import date
+from functools import cache
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, select
@@ -32,6 +33,7 @@ _IS_ACTIVE = OwnDuty.ended_on.is_(None) & (
 )
 
 
+@cache
 def _select_duties() -> Select[OwnDuty]:
     return select(OwnDuty).options(joinedload(OwnDuty.completions), joinedload(OwnDuty.case)).order_by(OwnDuty.id)
 

@@ -95,7 +95,12 @@ def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[i
 
 def has_payments(session: Session) -> bool:
     """Say whether anything has ever been requested or paid."""
-    return bool(session.scalar(select(or_(exists().select_from(PaymentRequest), exists().select_from(Payment)))))
+    return bool(db.fetch_rows(session, _select_has_payments()).scalar())
+
+
+@db.prepared
+def _select_has_payments() -> db.Statement:
+    return select(or_(exists().select_from(PaymentRequest), exists().select_from(Payment)))
 
 
 def get_person_id(subject: object) -> int | None:

@@ -337,14 +337,19 @@ def map_file_grounds(session: Session, checksums: Collection[str]) -> dict[str, 
 
 def trace(session: Session, row: Any) -> dict[str, set[int]]:
     """Return what a mark on this row covers, or would cover, by kind. The row itself is included."""
-    table = _text(row.__tablename__)
-    row_id = sa.cast(sa.literal(row.id), sa.Integer)
-    first = _select_row(table, row_id, _text(""), table, row_id)
-    covered = _follow([first], LINKS, session.get_bind().dialect.name)
+    statement = _select_covered(row.__tablename__, session.get_bind().dialect.name, len(LINKS))
     rows: dict[str, set[int]] = {}
-    for kind, covered_id in session.execute(select(covered.c.kind, covered.c.id)):
+    for kind, covered_id in session.execute(statement, {"traced_id": row.id}):
         rows.setdefault(kind, set()).add(covered_id)
     return rows
+
+
+@cache
+def _select_covered(table_name: str, dialect_name: str, _declarations: int) -> Select[*tuple[Any, ...]]:
+    table = _text(table_name)
+    row_id = sa.cast(sa.bindparam("traced_id", type_=sa.Integer), sa.Integer)
+    covered = _follow([_select_row(table, row_id, _text(""), table, row_id)], LINKS, dialect_name)
+    return select(covered.c.kind, covered.c.id)
 
 
 class _JsonListHas(FunctionElement[bool]):

@@ -237,7 +237,7 @@ def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list
     coming = [seat for seat in seats if seat.valid_from > day]
     for seat in sorted(seats, key=lambda seat: (seat.valid_to or date.max, seat.name)):
         last_day = seat.valid_to
-        if last_day is None or seat in coming or not day <= last_day <= day + _AHEAD:
+        if last_day is None or not day <= last_day <= day + _AHEAD or seat in coming:
             continue
         successor = next((candidate for candidate in coming if _is_successor(candidate, seat, last_day)), None)
         if successor is None:

@@ -118,7 +118,9 @@ def _select_stranded(_kind_count: int, *, today: date) -> db.Statement:
 
 
 def _select_stranded_ids(duty: Duty, today: date) -> Select[int]:
-    rows: Subquery = duty.select_open(today).subquery()
+    columns = duty.select_open(today).subquery().c
+    names = [name for name in ("person_id", "held_on", "is_taken_over") if name in columns]
+    rows: Subquery = select(*(columns[name] for name in names)).distinct().subquery()  # each person is judged once
     person_id = rows.c.person_id
 
     def is_answered(outcome: Outcome) -> Any:

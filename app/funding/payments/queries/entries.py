@@ -85,14 +85,19 @@ def list_paid_in_year(session: Session, year: int) -> Sequence[Payment]:
 
 def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
     """List the payments made during a year, or at another time from that year's grants, with what a list shows."""
-    during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
+    statement = _select_paid_in_or_for(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.execute(session, statement).unique().scalars().all()
+
+
+@db.prepared
+def _select_paid_in_or_for(*, year: int, first: date, last: date) -> db.Statement:
+    during = Payment.paid_on.between(first, last)
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
     citation = Application.decision_record_id, Application.paragraph_label, Application.decided_on, Application.moved_in
-    statement = _select_payments(during | of_grants).options(
+    return _select_payments(during | of_grants).options(
         defaultload(Payment.initiative).load_only(Initiative.name, Initiative.owner),
         defaultload(Payment.parts).defaultload(PaymentPart.application).load_only(*citation),
     )
-    return session.scalars(statement).unique().all()
 
 
 def list_payments_for_case(session: Session, case_id: int) -> Sequence[Payment]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, or_, select, union
+from sqlalchemy import ColumnElement, and_, extract, or_, select, union
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.association.organisation import queries as organisation
@@ -85,12 +85,17 @@ def load_year(session: Session, year: int) -> Year:
     return Year(facts, documents, budgets, consultation)
 
 
+@db.prepared
+def _select_years() -> db.Statement:
+    booked = select(extract("year", Book.ends_on)).where(Book.ends_on.is_not(None))
+    return union(select(YearDocument.year), select(Budget.year), booked)
+
+
 def list_years(session: Session, *extra_years: int) -> list[int]:
     """Return the years that have something, and those around this one; the latest first."""
     current_year = clock.today().year
-    begun = session.scalars(union(select(YearDocument.year), select(Budget.year)))
-    booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
-    return sorted({*begun, *booked, current_year - 1, current_year, current_year + 1, *extra_years}, reverse=True)
+    begun = map(int, db.fetch_rows(session, _select_years()).scalars())
+    return sorted({*begun, current_year - 1, current_year, current_year + 1, *extra_years}, reverse=True)
 
 
 def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
@@ -133,5 +138,10 @@ def list_held_meetings(session: Session, year: int, *, also: date | None) -> Seq
 
 def list_earlier_minutes(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return a year's minutes from before the association had its meetings here."""
+    return db.execute(session, _select_earlier_minutes(year)).scalars().all()
+
+
+@db.prepared
+def _select_earlier_minutes(year: int, /) -> db.Statement:
     statement = select(EarlierMinutes).where(_is_in_year(EarlierMinutes.held_on, year))
-    return session.scalars(statement.options(joinedload(EarlierMinutes.body))).all()
+    return statement.options(joinedload(EarlierMinutes.body))
