@@ -39,10 +39,10 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert run_next_export()
 
     db_session.expire_all()
-    assert report.state is DocumentState.AUDITED
+    assert report.state is DocumentState.CLOSED
     assert services.build_draft(db_session, report).flaws == []
     assert services.find_changes_since_freeze(db_session, report) is None
-    assert sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024)) == 3
+    assert sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024)) == 5
     for kind, year in ((PaperKind.INTERIM, 2026), (PaperKind.PLAN, 2027)):
         draft = services.build_draft(db_session, queries.find_document(db_session, kind, year))
         assert [flaw.text for flaw in draft.flaws if flaw.stops] == []
