@@ -25,6 +25,7 @@ SHARED = {
         kernel/database/append_only:ERASABLE_ONCE_SET records/erasure/queries/links:_map_links
         records/erasure/queries/scanning:map_typed_columns
         kernel/database/secrecy:MARKS kernel/database/secrecy:LINKS kernel/database/secrecy:_write_sql
+        kernel/database/secrecy:_select_covered decisions/own_duties/queries:_select_duties
         kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names

@@ -1,6 +1,9 @@
 """Whether the proposed file is what the board adopted. If its § leaves a doubt, the office gets a duty to check it."""
 
+from __future__ import annotations
+
 from datetime import timedelta
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -8,11 +11,13 @@ from app.association.register.domain import DecisionRecorded
 from app.decisions.governing import queries
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.own_duties import services as own_duties
-from app.decisions.own_duties.models import OwnDuty
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.models import Annex
+
+if TYPE_CHECKING:
+    from app.decisions.own_duties.models import OwnDuty
+    from app.meetings.agenda.models import Annex
 
 _TIME_TO_CHECK = timedelta(days=7)
 _ADVICE = (
