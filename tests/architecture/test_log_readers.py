@@ -25,7 +25,7 @@ READERS = {
         "funding/initiatives": "_list_import_entries initiative list_events",
         "funding/payments": "show",
         "kernel/http": "event_rows",
-        "meetings/agenda": "_load_item_details _select_history _select_item_events list_item_events",
+        "meetings/agenda": "_load_item_details _select_history _select_item_events",
         "records/archive": "index list_export_log_entries",
         "records/personal_data": "_list_export_columns",
         "reporting/annual_report": "_get_audit_detail",
