@@ -22,24 +22,39 @@ _BUSY = "Klubba är överbelastat just nu, och inget har sparats. Gå tillbaka o
 
 
 class _Queue:
+    """First come, first served. With a semaphore, one who wakes to look at the clock goes to the back."""
+
     def __init__(self) -> None:
-        self._running = threading.Semaphore(_MAX_RUNNING)
-        self._patient = threading.Semaphore(_MAX_WITHOUT_TIMEOUT)
+        self._lock = threading.Lock()
+        self._turns: list[threading.Event] = []  # of those who run, and then of those who wait
         self._moved_at = time.monotonic()
 
     def run(self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Run the request once a slot is free, or answer 503 if full and stalled."""
-        may_wait_forever = self._patient.acquire(blocking=False)
-        while not self._running.acquire(timeout=None if may_wait_forever else _POLL_SECONDS):
-            if time.monotonic() - self._moved_at > _STALLED_SECONDS:
-                return build_unavailable_response(_BUSY)(environ, start_response)
-        self._moved_at = time.monotonic()
+        turn = threading.Event()
+        with self._lock:
+            self._turns.append(turn)
+            self._admit()
         try:
+            while not turn.wait(_POLL_SECONDS):
+                if self._must_give_up(turn):
+                    return build_unavailable_response(_BUSY)(environ, start_response)
             return app(environ, start_response)
         finally:
-            self._running.release()
-            if may_wait_forever:
-                self._patient.release()
+            with self._lock:
+                self._turns.remove(turn)
+                self._admit()
+
+    def _admit(self) -> None:
+        for turn in self._turns[:_MAX_RUNNING]:
+            if not turn.is_set():
+                self._moved_at = time.monotonic()
+                turn.set()
+
+    def _must_give_up(self, turn: threading.Event) -> bool:
+        with self._lock:
+            is_stalled = time.monotonic() - self._moved_at > _STALLED_SECONDS
+            return is_stalled and self._turns.index(turn) >= _MAX_WITHOUT_TIMEOUT
 
 
 class Admission:
