@@ -88,6 +88,7 @@ PRAGMAS = (
     "foreign_keys=ON",
     f"busy_timeout={_BUSY_TIMEOUT_MS}",
     "temp_store=MEMORY",
+    "cache_size=-6000",  # kB; after twenty years, Översikt reads more than the default of 2000
     "secure_delete=ON",  # what is deleted or overwritten is zeroed in the file
 )
 QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
@@ -257,6 +258,15 @@ def close_session() -> None:
     db_session = g.pop("db_session", None)
     if db_session is not None:
         db_session.close()
+
+
+def keep_plans() -> None:
+    """End a safe request's reading so that PostgreSQL keeps the connection's plans for the next request.
+
+    Psycopg drops them at a rollback. They take memory, so this is only for pages that a crowd asks for at once.
+    """
+    if is_read_only(session()):
+        session().commit()
 
 
 def engine() -> Engine:
