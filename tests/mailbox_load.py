@@ -7,7 +7,6 @@ import sys
 import tempfile
 import time
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 
 import click
@@ -27,8 +26,24 @@ _WITH_FILE_EVERY = 5
 _TEXT = "Hej!\n\n" + "Här kommer kommunens synpunkter på förslaget till budget för nästa år.\n" * 30
 
 
+def _time_batches() -> float:
+    """Fetch everything. Each batch is scaled by itself, since the machine's speed drifts over minutes."""
+    has_more = True
+
+    def time_batch() -> float:
+        nonlocal has_more
+        start = time.process_time()
+        has_more = fetching.fetch_post()
+        return time.process_time() - start
+
+    seconds = 0.0
+    while has_more:
+        seconds += reference.measure_scaled(time_batch)
+    return seconds
+
+
 def measure(server: dovecot.Server, count: int) -> float:
-    """Return the worker's CPU seconds for fetching into a new installation."""
+    """Return the worker's scaled CPU seconds for fetching into a new installation."""
     mailbox = server.create_mailbox()
     plain = build_eml(_TEXT)
     with_file = build_eml(_TEXT, files={"Yttrande.pdf": random.Random(1).randbytes(100_000)})
@@ -41,10 +56,7 @@ def measure(server: dovecot.Server, count: int) -> float:
         with bench.seeding_session(app):
             pass
         with app.app_context():
-            start = time.process_time()
-            while fetching.fetch_post():
-                pass
-            seconds = time.process_time() - start
+            seconds = _time_batches()
             with db.new_session(read_only=True) as session:
                 assert queries.count_messages(session).waiting == count
         app.extensions["engine"].dispose()
@@ -56,7 +68,7 @@ def main() -> None:
         click.echo("The mailbox is not measured, since Dovecot 2.3 or 2.4 is not installed.")
         return
     with dovecot.running() as server:
-        few, many = (reference.measure_scaled(partial(measure, server, count)) for count in (COUNT, COUNT * FACTOR))
+        few, many = (measure(server, count) for count in (COUNT, COUNT * FACTOR))
     is_within = few <= BUDGET and many / few <= GROWTH_BUDGET
     click.echo(f"{COUNT} messages: {few:.1f} s of CPU (budget {BUDGET} s)")
     click.echo(f"{COUNT * FACTOR} messages: {many:.1f} s, {many / few:.1f} times as long (budget {GROWTH_BUDGET})")
