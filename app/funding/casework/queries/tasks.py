@@ -3,14 +3,21 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.models import Application, Collaborator, CompletionRequest, EarlierCall, GroupMeeting
+from app.funding.applications.models import (
+    Application,
+    Collaborator,
+    CompletionRequest,
+    EarlierCall,
+    GroupMeeting,
+    Preparation,
+)
 from app.funding.applications.queries import HAS_LEFT
 from app.funding.applying.models import Question
 from app.funding.preparation.queries import NOTES_TASK_TERM, may_need_sending
@@ -28,11 +35,18 @@ def select_unregistered_case_ids() -> Select[int | None]:
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
 
 
-def check_rare_tasks(session: Session, today: date) -> tuple[bool, bool, bool]:
-    """Say in one statement whether a question waits, a change of a call may be untold, and a group is summoned."""
+class RareTasks(NamedTuple):
+    """Whether there may be any task of each kind."""
+
+    questions: bool
+    changed_calls: bool
+    summonses: bool
+    rounds: bool
+
+
+def check_rare_tasks(session: Session, today: date) -> RareTasks:
     statement = _select_rare_tasks(today=today, since=today - NOTES_TASK_TERM)
-    has_questions, has_changed_calls, has_summonses = db.execute(session, statement).one()
-    return bool(has_questions), bool(has_changed_calls), bool(has_summonses)
+    return db.memoize(session, f"rare tasks {today}", lambda: RareTasks(*db.fetch_rows(session, statement).one()))
 
 
 @db.prepared
@@ -44,7 +58,8 @@ def _select_rare_tasks(*, today: date, since: date) -> db.Statement:
         .where(~EarlierCall.is_settled, Application.state.in_(sorted(domain.ONGOING)))
     )
     summoned = select(GroupMeeting.id).where(may_need_sending(today, since))
-    return select(questions.exists(), unsettled.exists(), summoned.exists())
+    rounds = select(Preparation.id).where(Preparation.closed_at.is_(None))
+    return select(questions.exists(), unsettled.exists(), summoned.exists(), rounds.exists())
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

@@ -53,12 +53,12 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
             tasks += differences.list_tasks(session)
         office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
-        has_questions, has_changed_calls, has_summonses = check_rare_tasks(session, today)
-        if has_questions:
+        rare = check_rare_tasks(session, today)
+        if rare.questions:
             tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
-        if has_changed_calls:
+        if rare.changed_calls:
             tasks += _list_changed_call_tasks(session, today)
-        if has_summonses:
+        if rare.summonses:
             tasks += list_sending_tasks(session, today)
     if is_applicant(actor, None):
         tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
@@ -229,7 +229,7 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
     if group_seat(actor, None):
         requested = preparation_queries.list_requested_opinions(session, actor.person_id, today)
         tasks = [_build_opinion_task(row) for row in requested if row.waits]
-    if is_office(actor, None):
+    if is_office(actor, None) and check_rare_tasks(session, today).rounds:
         open_rounds = preparation_queries.list_open_rounds(session)
         due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today)]
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):

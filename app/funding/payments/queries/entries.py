@@ -2,8 +2,9 @@
 
 from collections.abc import Sequence
 from datetime import date
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import Session, defaultload, joinedload, selectinload
 
 from app.funding.applications.models import Application
@@ -11,9 +12,34 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import models
-from app.funding.payments.domain import PaymentKind
+from app.funding.payments.domain import WITH_ASSOCIATION, PaymentKind, RequestState
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.kernel.database import db
+
+_IS_TO_BE_VOIDED = Payment.doubted_by_id.is_not(None) & Payment.struck_on.is_(None)
+
+
+class RareWork(NamedTuple):
+    """Whether there is any row of each kind. Most days there is none, and loading none still costs."""
+
+    requests: bool  # that are with the association, or approved
+    payments_to_void: bool
+    missing_payments: bool
+    claims: bool
+
+
+def check_rare_work(session: Session) -> RareWork:
+    return db.memoize(session, "rare money work", lambda: RareWork(*db.fetch_rows(session, _select_rare_work()).one()))
+
+
+@db.prepared
+def _select_rare_work() -> db.Statement:
+    return select(
+        exists().where(PaymentRequest.state.in_(sorted({*WITH_ASSOCIATION, RequestState.APPROVED}))),
+        exists().where(_IS_TO_BE_VOIDED),
+        exists().where(Initiative.payments_missing.is_(True)),
+        exists().select_from(models.RepaymentClaim),
+    )
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
@@ -38,7 +64,7 @@ def list_payments_to_void(session: Session) -> Sequence[Payment]:
 
 @db.prepared
 def _select_doubted() -> db.Statement:
-    return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
+    return _select_payments(_IS_TO_BE_VOIDED)
 
 
 def list_line_changes(session: Session, initiative: Initiative) -> Sequence[LineChange]:

@@ -23,6 +23,7 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
+from app.funding.payments.queries.entries import check_rare_work
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
@@ -68,10 +69,11 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
         return
     handles = actor.may(HANDLE_MONEY)
     states = domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
-    for payment_request in queries.list_requests_in_states(session, states):
+    work = check_rare_work(session)
+    for payment_request in queries.list_requests_in_states(session, states) if work.requests else ():
         if task := _build_request_task(session, actor, payment_request):
             yield payment_request.initiative_id, task
-    for payment in queries.list_payments_to_void(session):
+    for payment in queries.list_payments_to_void(session) if work.payments_to_void else ():
         if any(seat.person_id == actor.person_id for seat in queries.list_void_confirmers(session, payment)):
             url_args: dict[str, Any] = {"initiative_id": payment.initiative_id, "entry_id": payment.id}
             text = f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} för {payment.initiative.name}"
@@ -82,7 +84,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
 
 def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     """Yield (initiative id, task) for earlier payments, settling, closing and claims."""
-    for initiative in queries.list_with_missing_payments(session):
+    for initiative in queries.list_with_missing_payments(session) if check_rare_work(session).missing_payments else ():
         href = url_for("money.earlier", initiative_id=initiative.id)
         yield (initiative.id, Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href))
     unclaimed = dict(debts.list_unclaimed(session))
@@ -113,7 +115,7 @@ def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     for initiative, number, ore in debts.list_unreported(session):
         text = f"Begär slutrapporten igen för {initiative.name}: {format_kronor(ore)} är inte slutredovisat"
         yield initiative.id, Task(text, url_for("reports.report", initiative_id=initiative.id, number=number))
-    for claim in queries.list_outstanding_claims(session):
+    for claim in queries.list_outstanding_claims(session) if check_rare_work(session).claims else ():
         text = f"Bevaka återbetalningen av {claim.amount_words} för {claim.initiative.name}"
         text += "" if claim.giro else ", och meddela vilket konto som gäller"
         href = url_for("money.show", initiative_id=claim.initiative_id)

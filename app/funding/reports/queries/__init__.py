@@ -80,10 +80,12 @@ class Schedule:
         return version_by_number
 
 
-def load_schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
-    """Load the report schedule of each initiative."""
+def load_schedules(
+    session: Session, initiatives: Sequence[Initiative], *, with_versions: bool = True
+) -> list[Schedule]:
+    """Load the report schedule of each initiative. Its periods alone need no versions."""
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
-    for row in db.execute(session, _select_reports(initiative_ids=list(rows))).unique().scalars():
+    for row in db.execute(session, _select_reports(with_versions, initiative_ids=list(rows))).unique().scalars():
         rows[row.initiative_id][row.number] = row
     running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.CANCELLED]
     days = list_report_days(session, running)
@@ -91,13 +93,12 @@ def load_schedules(session: Session, initiatives: Sequence[Initiative]) -> list[
 
 
 @db.prepared
-def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
-    return (
-        select(ProgressReport)
-        .where(ProgressReport.initiative_id.in_(initiative_ids))
-        .order_by(ProgressReport.number)
-        .options(joinedload(ProgressReport.versions).joinedload(ReportVersion.disallowed_costs))
+def _select_reports(with_versions: bool, /, *, initiative_ids: list[int]) -> db.Statement:  # noqa: FBT001 -- its shape
+    reports = (
+        select(ProgressReport).where(ProgressReport.initiative_id.in_(initiative_ids)).order_by(ProgressReport.number)
     )
+    versions = joinedload(ProgressReport.versions).joinedload(ReportVersion.disallowed_costs)
+    return reports.options(versions) if with_versions else reports
 
 
 def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDay]) -> Schedule:
@@ -206,7 +207,7 @@ def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedu
 def list_possibly_late_schedules(session: Session, today: date) -> list[Schedule]:
     """List the schedules that may have a late report, without loading all the others."""
     candidates = db.execute(session, _select_possibly_late(today=today)).unique().scalars().all()
-    return load_schedules(session, candidates) if candidates else []
+    return load_schedules(session, candidates, with_versions=False) if candidates else []
 
 
 @db.prepared

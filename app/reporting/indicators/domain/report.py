@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from app.funding.figures.domain import GENDERS, Gender, exhibits
 from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
@@ -83,7 +84,7 @@ def _margin_label(margin: Margin) -> str:
     return margin.name if isinstance(margin, Origin) else GENDERS.get(margin, "Alla")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Report:
     """A year beside the one before, with the office's comments by chapter."""
 
@@ -91,7 +92,7 @@ class Report:
     before: Results
     comments: Mapping[str, str] = field(default_factory=dict)
 
-    @property
+    @cached_property
     def titles(self) -> dict[str, str]:
         """The title of each chapter after the summary, by key."""
         return {

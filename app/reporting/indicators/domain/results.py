@@ -61,7 +61,7 @@ class Turnout:
     national: int | None  # riket's response rate
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Results:
     """A year's key figures and responses, without groups under ``least``."""
 
@@ -70,8 +70,8 @@ class Results:
     figures: Mapping[Question, KeyFigure]
     turnouts: Mapping[str, Turnout]
 
-    @property
-    def answered(self) -> list[KeyFigure]:
+    @cached_property
+    def answered(self) -> Sequence[KeyFigure]:
         """The figures that the association has answers to, hidden or not."""
         return [figure for figure in self.figures.values() if figure.genders]
 
