@@ -29,7 +29,7 @@ from app.kernel.database import db, holds
 from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_TABLES, append_only
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.audit_text import AuditText, hash_text
-from app.kernel.database.db import Base
+from app.kernel.database.db import Base, OccasionType
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
 from app.kernel.database.holds import Stays
@@ -212,7 +212,7 @@ def raw_column(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     if isinstance(column.type, JSON):
         return sql_cast(column, Text)
     column_type = column.type
-    if dialect == "sqlite" or getattr(column_type, "enums", None) or isinstance(column_type, EmailBody):
+    if dialect == "sqlite" or getattr(column_type, "enums", None) or isinstance(column_type, EmailBody | OccasionType):
         return type_coerce(column, Text)
     return column
 

@@ -12,6 +12,7 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import queue_mail
 from app.kernel.ops import backup, backup_convert
 from app.kernel.ops.schema import alembic_config
+from tests.factories.meetings import create_meeting
 from tests.support.installations import empty_app, run, store
 from tests.support.schema_dump import dump
 
@@ -66,6 +67,17 @@ def test_db_copy_transfers_all_rows_and_leaves_a_working_database(stamped_app, t
         assert session.scalar(select(func.count()).select_from(FileVersion)) == 11
         with pytest.raises(DBAPIError, match="append-only"):
             session.execute(text("UPDATE audit_entry SET sentence = ''"))
+
+
+def test_the_second_meeting_of_a_day_keeps_its_address(world, stamped_app, target_app, db_session, clock):
+    create_meeting(db_session, world)
+    db_session.execute(text("UPDATE meeting SET day = '2017-02-24-2'"))
+    db_session.commit()
+
+    backup.copy_database(stamped_app.extensions["engine"], target_app.extensions["engine"])
+
+    with target_app.extensions["engine"].connect() as connection:
+        assert connection.scalars(text("SELECT day FROM meeting")).all() == ["2017-02-24-2"]
 
 
 def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(stamped_app, target_app, monkeypatch):
