@@ -1,8 +1,10 @@
 """The whole packet in one file: first pages, summons, annexes; numbered and bookmarked."""
 
+from bisect import bisect_left
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
+from itertools import accumulate
 from pathlib import Path
 from typing import BinaryIO
 
@@ -108,15 +110,27 @@ _HEADING_MATCH_CHARS = 40  # characters of a heading; a longer one may be broken
 
 
 def find_item_pages(summons: bytes, chapters: Sequence[PacketChapter]) -> list[int]:
-    """Return each item's page in the summons, from 0; the previous item's if not found."""
+    """Return each item's page in the summons, from 0; the previous item's if not found.
+
+    A summons may first list the headings alone. Most of them then come a second time, and that is where the items are.
+    """
     texts = [_keep_letters(text) for text in read_page_texts(summons)]
-    item_pages: list[int] = []
-    for chapter in chapters:
-        previous_page = item_pages[-1] if item_pages else 0
-        heading_text = _keep_letters(chapter.name)[:_HEADING_MATCH_CHARS]
-        matching_pages = (n for n in range(previous_page, len(texts)) if chapter.label and heading_text in texts[n])
-        item_pages.append(next(matching_pages, previous_page))
-    return item_pages
+    whole_text = "".join(texts)
+    first = _find_heading_ends(whole_text, chapters, 0)
+    second = _find_heading_ends(whole_text, chapters, max(first.values(), default=0))
+    ends = second if 2 * len(second) > len(first) else first
+    page_ends = list(accumulate(map(len, texts)))
+    return list(accumulate((bisect_left(page_ends, ends.get(index, 0)) for index in range(len(chapters))), max))
+
+
+def _find_heading_ends(text: str, chapters: Sequence[PacketChapter], start: int) -> dict[int, int]:
+    """Look for each heading after the one before, and map the chapter's index to where it ends."""
+    ends = {}
+    for index, chapter in enumerate(chapters):
+        heading = _keep_letters(chapter.name)[:_HEADING_MATCH_CHARS]
+        if chapter.label and (found := text.find(heading, start)) >= 0:
+            start = ends[index] = found + len(heading)
+    return ends
 
 
 def _keep_letters(text: str) -> str:

@@ -129,3 +129,10 @@ def test_items_are_found_in_the_summons_and_others_follow_the_one_before():
     ]
 
     assert find_item_pages(summons, chapters) == [0, 1, 1, 1]
+
+
+def test_items_are_found_after_the_short_list_of_their_headings():
+    summons = build_pdf("1. Val 2. Budget 3. Avslut Ärenden 1. Val", "2. Budget", "Mer om budgeten", "3. Avslut")
+    chapters = [PacketChapter("1", "Val", ()), PacketChapter("2", "Budget", ()), PacketChapter("3", "Avslut", ())]
+
+    assert find_item_pages(summons, chapters) == [0, 1, 3]
