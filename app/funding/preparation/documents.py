@@ -32,6 +32,7 @@ from app.funding.preparation.domain import (
     describe_interested_attendees,
     extract_involved_parties,
 )
+from app.funding.preparation.models import GroupPoint
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import (
     format_amounts_by_year,
@@ -70,6 +71,7 @@ def build_group_report_context(
     group, day = meeting.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
     answers = queries.map_submitted_answers(session, [application.id for application in applications])
+    points = queries.list_points(session, meeting.id)
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
         **_describe_meeting(meeting),
@@ -77,9 +79,9 @@ def build_group_report_context(
         "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
         "arenden": [
             _build_report_item(number, round_, answers[round_.application_id], meeting.present)
-            for number, round_ in enumerate(rounds, start=1)
+            for number, round_ in enumerate(rounds, start=len(points) + 1)
         ],
-        "ovrigt": _build_points(session, meeting, first=len(rounds) + 1),
+        "ovrigt": _build_points(meeting, points, skipped=len(rounds)),
     }
 
 
@@ -94,7 +96,11 @@ def build_notes_context(session: Session, meeting: GroupMeeting) -> Context:
         "sammanstallning": [],
         "medel_kvar": "",
         "arenden": [],
-        "ovrigt": _build_points(session, meeting, case_numbers=queries.list_case_numbers(session, meeting.id)),
+        "ovrigt": _build_points(
+            meeting,
+            queries.list_points(session, meeting.id),
+            case_numbers=queries.list_case_numbers(session, meeting.id),
+        ),
     }
 
 
@@ -108,19 +114,23 @@ def _describe_meeting(meeting: GroupMeeting) -> Context:
 
 
 def _build_points(
-    session: Session, meeting: GroupMeeting, *, first: int = 1, case_numbers: Sequence[str] = ()
+    meeting: GroupMeeting, own_points: Sequence[GroupPoint], *, skipped: int = 0, case_numbers: Sequence[str] = ()
 ) -> list[Any]:
-    """Build the points as running text, which an office's own template prints too."""
-    points: list[tuple[str, str]] = [(point.heading, point.note) for point in queries.list_points(session, meeting.id)]
+    """Build the points as running text, which an office's own template prints too.
+
+    They have the numbers of the summons, where the applications come last; ``skipped`` ones are printed elsewhere.
+    """
+    points: list[tuple[str, str]] = [(point.heading, point.note) for point in own_points]
     points += [
         (f"Ansökan, dnr {number}", "Beredningen redovisas i rapporten till styrelsen.") for number in case_numbers
     ]
     if not points:
         return parse_prose(meeting.other_points, pasted=True)
+    numbered = dict(enumerate(points, start=1))
     if meeting.other_points:
-        points.append(("Övrigt", meeting.other_points))
+        numbered[len(points) + skipped + 1] = ("Övrigt", meeting.other_points)
     blocks: list[Any] = []
-    for number, (heading, note) in enumerate(points, start=first):
+    for number, (heading, note) in numbered.items():
         blocks += [{"mellanrubrik": f"{number}. {heading}"}, *parse_prose(note, pasted=True)]
     return blocks
 

@@ -251,12 +251,11 @@ class GroupMeetingForm(NumbersForm, EditForm):
         names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
         recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
         unrecorded_names = [name for name in names if name not in recorded_lines]
-        present = [
-            line if line in names else _match_renamed_seat(line, unrecorded_names)
-            for line in meeting.present.splitlines()
-            if line.strip()
-        ]
-        seated = [name for name in names if name in present] if present else unrecorded_names
+        present, absent = (
+            [line if line in names else _match_renamed_seat(line, unrecorded_names) for line in lines if line.strip()]
+            for lines in (meeting.present.splitlines(), meeting.absent.splitlines())
+        )
+        seated = [name for name in names if (name in present if present else name not in absent)]
         others = "\n".join(line for line in present if line not in names)
         fields = {
             f"note{point.id}": ProseField(f"Anteckning till punkt {point.position}", limit=20_000) for point in points
@@ -265,14 +264,17 @@ class GroupMeetingForm(NumbersForm, EditForm):
         form = cls.with_fields(fields, obj=meeting, data={"seated": seated, "others": others, **notes}, **options)
         form.points = points
         form.seated.choices = {name: name for name in names}
+        if not names:
+            form.others.label.text = "Närvarande"
         return form
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
         choices = [str(name) for name in self.seated.choices or ()]
-        chosen = [name for name in choices if name in (self.seated.data or ())]
-        others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
+        typed = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
+        chosen = [name for name in choices if name in (*(self.seated.data or ()), *typed)]
+        others = [line for line in typed if line not in choices]
         return {
             "version": self.version.data or 0,
             "place": self.place.data or "",

@@ -154,6 +154,9 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
             "report_item": queries.find_report_item(session, meeting.id),
             "is_update_due": summoning.is_update_due(session, meeting),
             "has_unsent_notes": notes and not summoning.draft_notes(session, meeting).is_sent,
+            "is_report_outdated": meeting.file_version
+            and not is_report_current(meeting, build_group_report_context(session, meeting)),
+            "guests": queries.list_guests(session, meeting.id) if meeting.calendar_sequence else (),
             "holders": recipients.map_holders(session, meeting)
             if meeting.calendar_sequence and meeting.held_on >= clock.today()
             else {},

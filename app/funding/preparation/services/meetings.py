@@ -85,10 +85,13 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
     return None
 
 
-def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: date) -> int:
+def move_meeting(
+    session: Session, *, actor: Actor, meeting_id: int, held_on: date, keeps_attendance: bool = False
+) -> int:
     """Give a meeting another date. The group is e-mailed unless that day has passed; return to how many.
 
-    A summons is sent anew, unless it has other changes that the office has not sent.
+    A summons is sent anew, unless it has other changes that the office has not sent. Who could come on the old day
+    says nothing about a day ahead, so the attendance is then emptied. The log keeps it.
 
     Raises:
         DomainError: ``group.day_taken`` on ``held_on``.
@@ -104,12 +107,16 @@ def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: da
     if summons and held_on < clock.local_date(summons.sent_at):
         raise DomainError("group.before_summons", field="held_on")
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
+    earlier = None
+    if held_on > clock.today() and not keeps_attendance:
+        nobody = {"present": "", "absent": ""}
+        earlier = editing.save(session, meeting, nobody, version=meeting.version_id, labels=_LABELS)
     meeting.held_on = held_on
     summoning.redate_case(session, actor, meeting, earlier_day)
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         if round_.open and round_.due_on and round_.due_on > held_on:
             round_.due_on = held_on
-    _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}")
+    _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier or {})
     if held_on < clock.today() or meeting.is_cancelled:
         return 0
     if draft and draft.is_sent and draft.names:
@@ -228,7 +235,7 @@ def save_meeting(
         log_text = "skrev i anteckningarna från gruppens möte"
         _record_audit(session, actor, meeting, "save", log_text, **earlier)
     if held_on is not None:
-        move_meeting(session, actor=actor, meeting_id=meeting_id, held_on=held_on)
+        move_meeting(session, actor=actor, meeting_id=meeting_id, held_on=held_on, keeps_attendance=True)
     return meeting
 
 

@@ -389,6 +389,46 @@ def test_changed_attendance_and_an_old_post_are_stored_before_the_day(planned, o
     assert db_session.execute(attendance).one() == ("\n".join(names), "")
 
 
+@pytest.mark.parametrize(("day", "ticks"), [("2017-03-01", 5), ("2017-02-14", 4)])
+def test_attendance_follows_a_corrected_date_but_not_a_postponement(planned, office, day, ticks):
+    press(office, PAGE, seated=office.get(PAGE).form()["seated"][1:], others="Greta Gäst")
+    office.post(f"{PAGE}/flytta", data={"held_on": day})
+
+    form = office.get(PAGE).form()
+    assert (len(form["seated"]), "Greta" in form.get("others", "")) == (ticks, ticks == 4)
+
+
+def test_a_member_who_is_absent_beforehand_stays_so_with_a_new_surname(planned, office, world):
+    office.post(f"{PAGE}/flytta", data={"held_on": "2017-03-01"})
+    person = world.group_users[0].person
+    others = [name for name in office.get(PAGE).form()["seated"] if not name.startswith(f"{person.name},")]
+    press(office, PAGE, seated=others)
+    person.family_name = "Nygift"
+
+    assert office.get(PAGE).form()["seated"] == others
+    assert "Nygift" in office.get(PAGE).words
+
+
+def test_a_member_whose_name_is_typed_is_present_once(planned, office, db_session):
+    names = office.get(PAGE).form()["seated"]
+    press(office, PAGE, seated=names[1:], others="\n".join(names[:2]))
+
+    assert db_session.execute(select(GroupMeeting.present, GroupMeeting.absent)).one() == ("\n".join(names), "")
+
+
+def test_the_report_has_the_summons_numbers_and_the_page_says_when_it_is_outdated(summons, office, db_session, world):
+    application = create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15), meeting_only=True)
+    assert f"Punkt 3, dnr {application.case_number}" in press(office, PAGE, other_points="Vi ses i maj.").words
+    press(office, f"{PAGE}/rapport")
+
+    text = read_docx_text(db_session.get(GroupMeeting, 1).file_version)
+    numbered = sorted(re.findall(r"^\d\. .+", text, re.MULTILINE))
+    assert numbered == ["1. Läget", "2. Utbildning", f"3. {application.name}", "4. Övrigt"]
+    pages = [office.get(PAGE), press(office, PAGE, others="Greta Gäst")]
+    assert ["sedan rapporten gjordes" in page.words for page in pages] == [False, True]
+    assert "Inbjudna: Greta Gäst." in pages[0].words
+
+
 def test_a_pasted_agenda_loses_its_marks_but_no_line(planned, office, db_session):
     form = office.get(SUMMONS).form() | {"new_points": "1. Öppnande\n• Ekonomi\n2)\tPlan (5 min)\n• Ekonomi\n3 nya"}
     assert [office.post(SUMMONS, data=form).status_code for _ in range(2)] == [303, 303]
