@@ -83,10 +83,9 @@ def _iter_placed(lines: Sequence[Line], margin: float) -> Iterator[Block]:
         last = last_with_gaps
         while last + 1 < len(lines) and _is_lone_cell(lines[last + 1], lines[last]):
             last += 1
-        if last >= position:
-            yield from _iter_paragraphs([line[0] for line in lines[position:first]], margin)
-            yield _build_table(lines[max(first, position) : last + 1])
-            position = last + 1
+        yield from _iter_paragraphs([line[0] for line in lines[position:first]], margin)
+        yield _build_table(lines[first : last + 1])
+        position = last + 1
     yield from _iter_paragraphs([line[0] for line in lines[position:]], margin)
 
 
