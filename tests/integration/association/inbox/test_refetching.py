@@ -11,6 +11,7 @@ from alembic.script import ScriptDirectory
 from sqlalchemy import create_engine
 
 from app.association.inbox import domain, queries, services
+from app.association.inbox.models import TakenMessage
 from app.association.inbox.services import fetching, screening
 from app.kernel.core import clock as time
 from app.kernel.database.storage import get_storage
@@ -245,3 +246,72 @@ def test_a_message_that_is_delivered_again_leads_to_the_newer(office, mailbox, d
 
     assert [row.newer_id for row in list_rows(db_session)] == [3, None, None]
     assert office.get(f"{INBOX}/1").tree.xpath("//a[contains(., 'nyare meddelande')]/@href") == [f"{INBOX}/3"]
+
+
+def fetch_from(server, session, *refusal, size=100):
+    session.commit()
+    with serve(server, *refusal, size=size) as serving:
+        fetching.fetch_batch(serving)
+    session.expire_all()
+
+
+def withhold_until_due(server, session, clock):
+    """Let the server refuse its only message until the headers are listed, and wait for the next attempt."""
+    for _ in range(fetching.MAX_FAILURES):
+        with pytest.raises(MailboxError):
+            fetch_from(server, session, b"UID FETCH 1 ", b"NO Failed")
+    fetch_from(server, session)
+    assert list_states(session) == [(1, "Ett", False)]
+    clock.move(minutes=5)
+
+
+def test_throttling_of_a_new_attempt_pauses_the_mailbox_and_does_not_count(server, db_session, clock):
+    withhold_until_due(server, db_session, clock)
+
+    with pytest.raises(ThrottledError):
+        fetch_from(server, db_session, b"UID FETCH 1 ", b"NO " + THROTTLED)
+
+    (row,) = list_rows(db_session)
+    assert (row.taken.retries, row.taken.retry_at) == (0, time.now())
+    assert queries.find_cursor(db_session).paused_until == time.now() + timedelta(minutes=15)
+
+
+def test_a_registered_message_that_proves_far_too_large_is_not_listed_again(office, server, db_session, clock):
+    withhold_until_due(server, db_session, clock)
+    path = f"{INBOX}/1"
+    office.post(path, data=office.get(path).form(path) | {"counterpart": "Åsa", "content": "Brev"})
+
+    fetch_from(server, db_session, size=5 * emails.MAX_SIZE)
+
+    taken = db_session.get_one(TakenMessage, 1)
+    assert (taken.outcome, taken.is_withheld, taken.retry_at) == (domain.Outcome.REGISTERED, False, None)
+    assert list_states(db_session) == []
+
+
+def test_a_new_attempt_waits_until_the_list_has_room(mailbox, db_session, clock):
+    withhold(mailbox, db_session, "Ett")
+    deliver(mailbox, "Stort")
+    fetch(db_session)
+    list_rows(db_session)[1].size = domain.MAX_WAITING_SIZE - 1
+    clock.move(minutes=5)
+
+    with pytest.raises(MailboxError) as refusal:
+        fetch(db_session)
+    assert (str(refusal.value), list_states(db_session)[0]) == (domain.FULL, (1, "Ett", False))
+
+    services.dismiss_messages(db_session, actor=None, message_ids=[2])
+    fetch(db_session)
+    assert list_states(db_session)[0] == (1, "Ett", True)
+
+
+def test_a_message_that_comes_back_and_is_withheld_again_keeps_its_row(mailbox, db_session, clock):
+    withhold(mailbox, db_session, "Ett").unlink()
+    clock.move(minutes=5)
+    fetch(db_session)
+
+    withhold(mailbox, db_session, "Ett")
+
+    assert [(row.id, row.taken.uid) for row in list_rows(db_session)] == [(1, 2)]
+    clock.move(minutes=5)
+    fetch(db_session)
+    assert list_states(db_session) == [(1, "Ett", True)]

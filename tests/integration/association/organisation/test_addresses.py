@@ -5,6 +5,8 @@ from datetime import date
 import pytest
 
 from app.association.organisation import queries
+from app.association.organisation.services.addresses import Addresses, save_addresses
+from app.kernel.core.actor import Role
 from tests.factories import people as factory
 
 PAGE = "/forbundet/medlemmar/adresser"
@@ -51,3 +53,13 @@ def test_an_older_page_keeps_what_a_colleague_has_saved(db_session, world, direc
         director.post(PAGE, data=older | {f"email_{member.id}": f"m{member.id}@myndighet.example"})
 
     assert list_addresses(db_session)[:2] == [(f"m{member.id}@myndighet.example", None) for member in world.members[:2]]
+
+
+def test_members_that_are_left_out_keep_their_addresses(db_session, world):
+    factory.create_member_boards(db_session, world)
+    before = list_addresses(db_session)
+    addresses = {world.members[1].id: Addresses("fk@myndighet.example", None)}
+
+    save_addresses(db_session, actor=world.actor(world.director, Role.DIRECTOR), addresses=addresses)
+
+    assert list_addresses(db_session) == [before[0], ("fk@myndighet.example", None), *before[2:]]

@@ -10,6 +10,7 @@ from app.association.organisation import queries, services
 from app.association.organisation.domain import PartyType
 from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.models import Seat
+from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.stepping_in import propose_substitute, step_in
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -152,3 +153,19 @@ def test_a_successor_is_not_asked_for_by_the_name_of_somebody_who_stays(db_sessi
     create_seat(db_session, user.person, Role.SUBSTITUTE, **later)
 
     assert f"Begär att {world.members[2].name} utser en ny ledamot" in office.get("/oversikt/att-gora").words
+
+
+def test_rule_f13_fewer_seats_than_there_are_ledamoter_cannot_be_confirmed(db_session, world):
+    create_seat(db_session, create_person(db_session), Role.REGULAR, body=world.board, member=world.members[3])
+
+    with pytest.raises(DomainError, match="seats_too_few"):
+        confirm_board_seats(db_session, actor=None, seats=5)
+
+    assert queries.count_board_seats(db_session, LAST_DAY) == BoardSize(6, is_confirmed=False)
+
+
+def test_rule_f12_nobody_steps_in_for_a_seat_that_never_ends(db_session, world):
+    seat = get_seat(db_session, world.chair)
+
+    assert propose_substitute(db_session, seat_id=seat.id, last_day=LAST_DAY).name == "Britt Westin"
+    assert propose_substitute(db_session, seat_id=seat.id, last_day=date.max) is None

@@ -8,7 +8,9 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation import queries
+from app.association.organisation.domain.leaving import Outcome
 from app.association.organisation.domain.offices import Office
+from app.association.organisation.models import Seat
 from app.association.organisation.services import duties, leaving
 from app.association.organisation.services.offices import give_office
 from app.association.register import services as register
@@ -25,7 +27,7 @@ from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.services import planning
 from tests.factories import meetings
 from tests.factories.applications import create_application
-from tests.factories.leaving import list_handover_links
+from tests.factories.leaving import list_handover_links, record_leaving
 from tests.factories.people import create_login, create_person, create_seat
 
 PAST, FUTURE = "2017-02-10", "2017-02-20"
@@ -390,3 +392,117 @@ def test_a_confirmed_approver_is_pointed_out(db_session, world):
     db_session.add(ApproverConfirmation(person_id=user.person_id, confirmed_at=kernel_clock.now(), last_entry_id=0))
 
     assert [link.text for link in list_handover_links(db_session, user, "approver")] == ["Attestanter"]
+
+
+def leave(session, actor, user, day=PAST, **choices):
+    """Record a last day. All her seats end, unless ``ending_seat_ids`` says otherwise."""
+    choices.setdefault("ending_seat_ids", [seat.id for seat in queries.list_person_seats(session, user.person_id)])
+    return leaving.record_departure(
+        session,
+        actor=actor,
+        person_id=user.person_id,
+        last_day=date.fromisoformat(day),
+        choices=leaving.Choices(**choices),
+    )
+
+
+def undo(session, actor, departure):
+    leaving.take_back_departure(session, actor=actor, person_id=departure.person_id, departure_id=departure.id)
+
+
+def hand_to(person_id):
+    return leaving.Answer(Outcome.HAND_OVER, person_id)
+
+
+def test_a_successor_must_be_able_to_take_over_and_nobody_shuts_herself_out(db_session, world, director):
+    gone_id = world.group_users[0].person_id
+    record_leaving(db_session, director, gone_id)
+    without_login = create_person(db_session)
+
+    for choices, code, field in (
+        ({"answers": {"cases": hand_to(director.person_id)}}, "leaving.successor_gone", "cases"),
+        ({"answers": {"cases": hand_to(gone_id)}}, "leaving.successor_gone", "cases"),
+        ({"answers": {"author": hand_to(without_login.id)}}, "leaving.successor_without_login", "author"),
+        ({"closes_account": True}, "accounts.cannot_close_own", "closes_account"),
+    ):
+        with pytest.raises(DomainError) as refusal, db_session.begin_nested():
+            leave(db_session, director, world.director, **choices)
+        assert (refusal.value.code, refusal.value.field) == (code, field)
+
+
+def test_a_substitute_needs_a_vacant_seat_and_stays_once_she_has_served(db_session, world, director, clock):
+    regular = world.board_users[2]
+    (seat,) = queries.list_person_seats(db_session, regular.person_id)
+    (substitute,) = queries.list_person_seats(db_session, world.board_users[7].person_id)
+    with pytest.raises(DomainError, match="seat_kept"), db_session.begin_nested():
+        leave(db_session, director, regular, ending_seat_ids=[], substitute_seat_ids={seat.id: substitute.id})
+
+    departure = leave(db_session, director, regular, substitute_seat_ids={seat.id: substitute.id})
+    meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
+    clock.stop("2017-02-25T08:00")
+
+    with pytest.raises(DomainError, match="has_served"):
+        undo(db_session, director, departure)
+    assert list_seats(db_session, regular) == [(Role.REGULAR, date(2017, 2, 10))]
+
+
+def test_an_unused_seat_that_has_begun_since_the_last_day_is_removed(db_session, world, director):
+    user = world.group_users[0]
+    create_seat(db_session, user.person, Role.AUDITOR, valid_from=date(2017, 2, 13))
+
+    leave(db_session, director, user)
+
+    assert list_seats(db_session, user) == [(Role.MEMBER, date(2017, 2, 10))]
+
+
+def test_nothing_goes_to_a_successor_who_has_left_since_she_was_chosen(db_session, world, director, case, clock):
+    successor = world.group_users[0]
+    departure = leave(db_session, director, world.director, FUTURE, answers={"cases": hand_to(successor.person_id)})
+    leave(db_session, director, successor)
+    clock.stop("2017-02-21T08:00")
+
+    leaving.carry_out_departures(db_session)
+
+    assert [(row.outcome, row.successor_id) for row in departure.handovers] == [(Outcome.WAIT, None)]
+    assert case.responsible_id == director.person_id
+    assert list_stranded(db_session) == ["Maj Lindell"]
+
+
+def test_a_successor_who_was_an_author_already_stays_one_when_it_is_taken_back(db_session, world, director):
+    item = meetings.create_meeting(db_session, world).items[0]
+    leaver, successor = world.group_users[:2]
+    db_session.add_all(ItemAuthor(agenda_item_id=item.id, person_id=user.person_id) for user in (leaver, successor))
+    authors = select(ItemAuthor.person_id)
+
+    departure = leave(db_session, director, leaver, answers={"author": hand_to(successor.person_id)})
+    assert db_session.scalars(authors).all() == [successor.person_id]
+
+    undo(db_session, director, departure)
+    assert set(db_session.scalars(authors)) == {leaver.person_id, successor.person_id}
+
+
+def test_taking_back_leaves_an_edited_seat_a_closed_case_and_one_that_another_has_taken(db_session, world, director):
+    user = world.group_users[0]
+    untouched, closed, taken = (
+        register.open_case(db_session, actor=director, heading=heading, responsible_id=user.person_id)
+        for heading in ("Hyra", "Städning", "Larm")
+    )
+    departure = leave(db_session, director, user, answers={"cases": leaving.Answer(Outcome.DROP)})
+    register.close_case(db_session, actor=director, case_id=closed.id)
+    taken.responsible_id = director.person_id
+    db_session.scalars(select(Seat).filter_by(person_id=user.person_id)).one().valid_to = date(2017, 6, 30)
+
+    undo(db_session, director, departure)
+
+    assert [case.responsible_id for case in (untouched, closed, taken)] == [user.person_id, None, director.person_id]
+    assert list_seats(db_session, user) == [(Role.MEMBER, date(2017, 6, 30))]
+
+
+def test_a_seat_may_end_before_a_coming_last_day(db_session, world, director, clerk):
+    user = world.group_users[0]
+    (seat,) = queries.list_person_seats(db_session, user.person_id)
+    leave(db_session, director, user, FUTURE)
+
+    press(clerk, f"/forbundet/platser/{seat.id}", valid_to="2017-02-17")
+
+    assert list_seats(db_session, user) == [(Role.MEMBER, date(2017, 2, 17))]

@@ -10,7 +10,7 @@ import pytest
 from app.association.organisation import queries, services
 from app.association.register import services as register
 from app.kernel.core.errors import DomainError
-from app.kernel.database import counters, db
+from app.kernel.database import audit_log, counters, db
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
 
@@ -101,3 +101,14 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
         taken = [number for number in pool.map(work, range(60)) if number]
 
     assert len(set(taken)) == 30
+
+
+def test_rule_num_only_a_changed_number_is_logged(db_session, world):
+    series = services.list_number_series(db_session, 2016)[0]
+
+    for _ in range(2):
+        services.set_next_numbers(db_session, actor=cycle.office(world), next_numbers=[(series, 57)])
+
+    entries = audit_log.list_entries(db_session, world.association)
+    changes = [entry.details for entry in entries if entry.action == "association.next_number"]
+    assert [(change["before"], change["after"]) for change in changes] == [(1, 57)]

@@ -121,3 +121,15 @@ def test_a_member_lacks_nobody_before_its_first_day(db_session, world, as_user, 
     db_session.flush()
 
     assert ("Nyby kommun saknar ledamot" in as_user(world.director).get("/forbundet").words) is is_named
+
+
+def test_the_operator_invites_a_seated_director_without_adding_a_person_or_a_seat(db_session, world):
+    end_seats(db_session, OFFICE_ROLES, date(2017, 1, 31))
+    nora = create_person(db_session, "Nora Vidmark", email="nora@alvbygden.example")
+    create_seat(db_session, nora, Role.DIRECTOR)
+
+    add_administrator(db_session, email="Nora@alvbygden.example", name="")
+
+    seats = queries.list_office_seats(db_session, TODAY)
+    assert [(seat.person_id, seat.role) for seat in seats] == [(nora.id, Role.DIRECTOR)]
+    assert nora.user.email == "nora@alvbygden.example"

@@ -1,6 +1,7 @@
 """A link in received post opens nothing, and its owner gets a new one."""
 
 from dataclasses import replace
+from hashlib import sha256
 from io import BytesIO
 from urllib.parse import urlsplit
 
@@ -12,18 +13,23 @@ from app.association.accounts.services import entry_links
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
 from app.association.personal_links.models import UncheckedPost
+from app.association.personal_links.queries import LinkStatus, get_link_status
 from app.association.personal_links.services import checking, replace_returned_links
+from app.association.personal_links.services.renewing import renew_links
 from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.storage import get_storage, path_for
+from app.kernel.database.storage import StorageUnavailableError, get_storage, path_for
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.queries.replies import get_reply
 from app.meetings.agenda.services import agenda
 from tests.factories import meetings as make
+from tests.integration.kernel.ops.test_s3 import use_bucket
+from tests.support import s3
 from tests.support.emails import build_eml
+from tests.support.races import overtaken
 from tests.support.returned_links import SEND, STOPPED, assert_replaced, find_path, quote_in_reply
 from tests.unit.meetings.packets.test_joining import build_pdf
 
@@ -208,3 +214,59 @@ def test_what_there_is_no_time_for_is_left_to_the_worker(db_session, new_client,
 
     assert checking.check_next_file()
     assert new_client().get(invitation).status_code == 410
+
+
+KEY, OTHER_KEY = "a" * 43, "b" * 43
+
+
+def store_old_post(session, key, *, attempts=0):
+    """Store a message with a link, as a release that did not look has left it. Return its checksum."""
+    content = build_eml(f"/inbjudan/{key}")
+    checksum = sha256(content).hexdigest()
+    get_storage().put(content)
+    session.add(UncheckedPost(sha256=checksum, stops_links=True, attempts=attempts))
+    session.commit()
+    return checksum
+
+
+def test_a_file_that_has_ended_the_worker_three_times_is_logged_and_holds_up_no_link(db_session, clock, caplog):
+    abandoned = store_old_post(db_session, KEY, attempts=3)
+    store_old_post(db_session, OTHER_KEY, attempts=2)
+
+    checking.check_waiting_files()
+
+    assert get_link_status(db_session, KEY) == LinkStatus(is_returned=False, awaits_check=False)
+    assert get_link_status(db_session, OTHER_KEY).is_returned
+    (warning,) = (record for record in caplog.records if record.name == checking.log.name)
+    assert abandoned in warning.getMessage()
+
+
+def test_a_file_that_two_workers_find_is_looked_through_by_one(db_session, clock):
+    store_old_post(db_session, KEY)
+
+    with overtaken(checking.check_next_file, at="after_transaction_end"):
+        assert not checking.check_next_file()
+
+    assert get_link_status(db_session, KEY) == LinkStatus(is_returned=True, awaits_check=False)
+
+
+@pytest.mark.s3
+def test_an_outage_of_the_storage_does_not_use_up_the_last_attempt(app, db_session, clock, monkeypatch):
+    with s3.open_link(s3.create_bucket()) as link:
+        use_bucket(app, link.config, monkeypatch)
+        store_old_post(db_session, KEY, attempts=2)
+        with link.cut(), pytest.raises(StorageUnavailableError):
+            checking.check_next_file()
+
+        assert checking.check_next_file()
+
+    assert get_link_status(db_session, KEY).is_returned
+
+
+def test_a_stopped_link_in_an_email_is_renewed_only_for_its_owner(db_session, new_client, invitation):
+    quote_in_reply(db_session, invitation)
+    text = f"https://klubba.example{invitation}"
+
+    assert renew_links(db_session, text, "annan@post.example") is None
+    renewed = renew_links(db_session, text, LISBET.upper())
+    assert new_client().get(urlsplit(renewed).path).status_code == 200

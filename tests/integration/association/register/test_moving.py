@@ -9,6 +9,7 @@ from app.association.register import queries, services
 from app.association.register.domain import Confidentiality, RecordFacts
 from app.association.register.models import CaseLink, Record
 from app.association.register.services import moving
+from app.funding.applications.domain import ApplicationState
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
 from app.records.erasure import services as erasure
@@ -21,6 +22,7 @@ from app.records.retention.queries.due import list_due_items
 from app.records.web_register.queries import list_rows
 from app.site.search import wiring as search
 from tests.factories import meetings, saved_mail
+from tests.factories.applications import create_application
 from tests.support import traces
 from tests.support.emails import build_eml
 from tests.support.races import overtaken
@@ -164,3 +166,20 @@ def test_a_link_does_not_keep_a_message_from_its_disposal(db_session, director, 
     due = list_due_items(db_session, Disposable.OTHER_CASES, Term(2, "Planen", date(2017, 1, 20)))
 
     assert [item.id for item in due] == [record.id]
+
+
+def test_a_record_that_is_secret_through_an_earlier_application_is_marked_when_moved(
+    db_session, world, director, cases, clock
+):
+    earlier = create_application(db_session, state=ApplicationState.REGISTERED)
+    extension = create_application(db_session, state=ApplicationState.REGISTERED, extends_id=earlier.id)
+    services.mark_case(db_session, actor=director, case_id=earlier.case_id, mark=MARK)
+    record = services.register_record(db_session, actor=director, case_id=extension.case_id, content="Intyg")
+    clock.move(days=1)
+
+    moved = moving.move_record(
+        db_session, actor=director, case_id=extension.case_id, serial=record.serial, to_case_id=cases[0].id
+    )
+
+    mark = (moved.confidentiality_provision, moved.confidentiality_authority, moved.confidentiality_marked_on)
+    assert mark == (MARK.provision, world.association.name, date(2017, 2, 16))

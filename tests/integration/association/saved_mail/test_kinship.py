@@ -8,6 +8,7 @@ from sqlalchemy import select
 from app.association.inbox.models import InboxMessage
 from app.association.register import services as register
 from app.association.register.models import Record
+from app.kernel.database import secrecy
 from app.records.erasure import services as erasure
 from tests.factories import meetings, saved_mail
 from tests.factories.inbox import create_inbox_message
@@ -116,3 +117,12 @@ def test_nothing_is_left_of_an_erased_message_that_was_also_fetched(db_session, 
     db_session.commit()
 
     traces.assert_erased("flamingodansen")
+
+
+def test_a_reply_in_the_marked_case_is_secret_without_a_mark_of_its_own(db_session, director):
+    first = saved_mail.register(db_session, director, FIRST)
+    register.mark_case(db_session, actor=director, case_id=first.case_id, mark=MARK)
+
+    reply = saved_mail.register(db_session, director, REPLY, first.case_id)
+
+    assert (reply.confidentiality_provision, secrecy.find_provision(db_session, reply)) == ("", MARK.provision)

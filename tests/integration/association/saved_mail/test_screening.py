@@ -5,6 +5,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
+from app.association.inbox.services import erase_message
 from app.association.inbox.services import screening as inbox_screening
 from app.association.organisation.queries import get_association
 from app.association.register import services as register
@@ -14,10 +15,13 @@ from app.documents.screening import domain
 from app.documents.screening.models import FileScan
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock
+from app.kernel.text.sensitive import SensitiveKind
 from app.records.web_register import queries as web_register
 from tests.factories import saved_mail
 from tests.factories.inbox import create_inbox_message
+from tests.support import tampering
 from tests.support.emails import build_eml
+from tests.support.races import overtaken
 
 NUMBER, PROVISION = "640823-3234", "21 kap. 1 § OSL"
 NESTED = build_eml(forwarded=build_eml(files={"lista.txt": NUMBER.encode(), "arkiv.zip": b"PK\x03\x04"}))
@@ -161,3 +165,28 @@ def test_the_subject_of_a_damaged_message_is_screened(db_session, office, direct
 
     assert "Hittat i meddelandet." in words
     assert "har inte kontrollerat meddelandet." in words
+
+
+@pytest.mark.usefixtures("clock")
+def test_a_message_whose_file_is_gone_counts_as_unread(db_session):
+    sha256 = create_inbox_message(db_session, NESTED).sha256
+    tampering.get_stored_path(sha256).unlink()
+
+    run_worker(db_session)
+
+    assert db_session.get_one(FileScan, sha256).finds == [[SensitiveKind.UNREAD, "", ""]]
+
+
+@pytest.mark.usefixtures("clock")
+def test_no_scan_is_kept_of_a_message_that_is_erased_as_the_worker_picks_it(db_session):
+    message_id = create_inbox_message(db_session, NESTED).id
+    db_session.commit()
+
+    def erase():
+        erase_message(db_session, actor=None, message_id=message_id)
+        db_session.commit()
+
+    with overtaken(erase, at="after_transaction_end"):
+        assert inbox_screening.screen_next_message()
+
+    assert db_session.scalars(select(FileScan)).all() == []

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 from datetime import UTC, date, datetime
 
+import docx
 import pytest
 
 from app.documents.files import services
@@ -143,3 +144,24 @@ def test_unusable_template_folder_gives_a_clear_error(run_documents_command, tmp
     command_run = run_documents_command("restyle", "protokoll")
 
     assert (command_run.exit_code, command_run.output[:33]) == (1, "Error: Mallen kan inte kopieras: ")
+
+
+def test_only_a_changed_template_is_imported_and_never_over_another(run_documents_command, tmp_path, monkeypatch):
+    home = tmp_path / "hem"
+    monkeypatch.setenv("KLUBBA_HOME", str(home))
+    for kind in (KALLELSE, ANSLAGSBEVIS):
+        path = tmp_path / "docs_templates" / kind.template
+        path.parent.mkdir(parents=True)
+        shutil.copyfile(services.TEMPLATES / kind.template, path)
+    changed, imported = (root / "docs_templates" / ANSLAGSBEVIS.template for root in (tmp_path, home))
+    document = docx.Document(changed)
+    document.add_paragraph("Frågor besvaras av kansliet.")
+    document.save(changed)
+
+    assert [run_documents_command("import", str(tmp_path)).exit_code for _ in range(2)] == [0, 0]
+    assert {path: path.read_bytes() for path in home.rglob("*.docx")} == {imported: changed.read_bytes()}
+
+    imported.write_bytes(b"Egen mall")
+    refused = run_documents_command("import", str(tmp_path))
+    assert (refused.exit_code, imported.read_bytes()) == (1, b"Egen mall")
+    assert f"redan finns en annan mall i {imported}" in refused.output

@@ -4,13 +4,18 @@ from __future__ import annotations
 
 import pytest
 
+from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries, services
+from app.documents.screening.models import FileScan
 from app.documents.screening.services.scanning import ensure_scanned, scan_next_file
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import SensitiveKind, scan_text
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.services import erase_record
 from tests.support import tampering
+from tests.support.races import overtaken
 
 
 def store(session, content: bytes):
@@ -53,3 +58,22 @@ def test_approval_reason_may_not_contain_a_personnummer(app, db_session, clock):
     assert queries.list_unapproved_findings(db_session, findings) == findings
     services.approve_findings(db_session, actor=None, findings=findings, reason="Påhittat")
     assert queries.list_unapproved_findings(db_session, findings) == []
+
+
+def test_no_scan_is_kept_of_a_file_that_is_erased_meanwhile(db_session, director):
+    file = store(db_session, b"Anna 811228-9874")
+    sha256 = file.sha256
+    case = register.open_case(db_session, actor=director, heading="Deltagare")
+    record = register.register_record(
+        db_session, actor=director, case_id=case.id, content="Lista", file_version_ids=[file.id]
+    )
+    db_session.commit()
+
+    def erase():
+        erase_record(db_session, actor=director, record_id=record.id, ground=Ground(GroundKind.NOT_A_RECORD, "Fel"))
+        db_session.commit()
+
+    with overtaken(erase, at="after_transaction_end"):
+        assert scan_next_file()
+
+    assert db_session.get(FileScan, sha256) is None

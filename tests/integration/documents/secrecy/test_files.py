@@ -12,7 +12,7 @@ from app.association.register.domain import Confidentiality
 from app.documents.files import services as files
 from app.documents.screening.services import approve_findings
 from app.documents.secrecy import queries
-from app.documents.secrecy.services import keep_secret
+from app.documents.secrecy.services import drop_kept_mark, keep_secret
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import scan_text
@@ -69,3 +69,14 @@ def test_an_approval_needs_a_reason_for_the_secrecy_itself(db_session, director,
 
     approve_findings(db_session, actor=director, findings=secret, reason="Hon har samtyckt.")
     assert queries.find_approval(db_session, secret + number).provisions == (PROVISION,)
+
+
+def test_a_kept_mark_is_dropped_only_from_the_file_that_has_it(db_session, store):
+    kept = store("Lön")
+    twin = store("Lön")
+    keep_secret(db_session, [kept.id], PROVISION)
+
+    assert not drop_kept_mark(db_session, twin.id)
+    assert queries.list_secret_files(db_session, [kept.sha256]) == {kept.sha256}
+    assert drop_kept_mark(db_session, kept.id)
+    assert queries.list_secret_files(db_session, [kept.sha256]) == set()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date
 from itertools import product
+from types import SimpleNamespace
 
 import pytest
 
@@ -18,8 +19,10 @@ from app.association.organisation.domain import (
     to_stored_patterns,
 )
 from app.association.organisation.domain.board_size import BoardSize
+from app.association.organisation.domain.leaving import find_successor_id
 from app.association.organisation.domain.seats import (
     SeatFacts,
+    check_returns,
     check_seat,
     group_ending_seats,
     list_shortcomings,
@@ -301,3 +304,21 @@ def test_rule_f11_ending_seat_with_a_successor_is_not_flagged():
     assert group_ending_seats([*leaving, heir], date(2019, 1, 15)) == {last: ["Person 1"]}
     late = replace(heir, valid_from=date(2019, 2, 2))
     assert group_ending_seats([*leaving, late], date(2019, 1, 15)) == {last: ["Person 1", "Person 2"]}
+
+
+@pytest.mark.parametrize(("last_day", "rules"), [(date(2019, 3, 30), ["F11"]), (date(2019, 3, 31), [])])
+def test_rule_f11_a_return_after_a_break_is_pointed_out_only_if_she_left_early(last_day, rules):
+    earlier = build_seat(1, Role.REGULAR, 1, valid_to=last_day)
+    coming = build_seat(1, Role.REGULAR, 1, valid_from=date(2019, 6, 1), valid_to=None)
+
+    assert [shortcoming.rule for shortcoming in check_returns([earlier, coming], Charter(), DAY)] == rules
+
+
+@pytest.mark.parametrize(("role", "successor_id"), [(Role.ADMINISTRATOR, 2), (Role.APPLICANT, None)])
+def test_a_colleague_is_proposed_as_successor_but_never_another_applicant(role, successor_id):
+    own, other = (
+        SimpleNamespace(person_id=person_id, role=role, body_id=None, member_organisation_id=None, valid_from=DAY)
+        for person_id in (1, 2)
+    )
+
+    assert find_successor_id(own, [own, other], DAY) == successor_id

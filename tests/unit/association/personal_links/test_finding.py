@@ -17,7 +17,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from reportlab.pdfgen.canvas import Canvas
 
-from app.association.personal_links.domain import LinkShape
+from app.association.personal_links.domain import LinkShape, find_keys
 from app.association.personal_links.queries.unpacking import search
 from tests.support.emails import build_eml, build_msg, build_storage
 
@@ -165,3 +165,15 @@ def test_the_time_is_bounded_and_what_was_found_is_kept(filler):
     keys, _ = search(content, SHAPES, seconds=0.3)
     assert time.process_time() - start < 3
     assert keys == {KEY}
+
+
+def test_a_link_is_found_after_four_gateways_have_escaped_it():
+    link = URL
+    for _ in range(4):
+        link = f"https://filter.example/?url={quote(link, safe='')}"
+
+    assert find_keys(link.encode(), SHAPES) == {KEY}
+
+
+def test_a_link_is_found_beside_an_entity_that_is_too_long_to_decode():
+    assert find_keys(f"&#{'1' * 5000}; {URL}".encode(), SHAPES) == {KEY}

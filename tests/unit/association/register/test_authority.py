@@ -1,6 +1,7 @@
 """Who must sign for each authority, and how far a rättelse may go."""
 
 from dataclasses import replace
+from datetime import date
 from types import SimpleNamespace
 
 import pytest
@@ -95,3 +96,45 @@ def test_between_meetings_only_a_prepared_matter_is_decided_and_none_is_postpone
     assert {find_refusal(ground.check_ruling, ruling) for ruling in (None, *postponements)} == {
         "authority.only_settles"
     }
+
+
+def test_no_paragraph_rules_on_a_matter_that_is_not_open_to_its_body():
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        authority.Statement().check_open(SimpleNamespace(is_open_to_body=False))
+
+
+@pytest.mark.parametrize("stated", [None, REJECTION])
+def test_a_doubted_ruling_is_restated_only_within_its_paragraph(stated):
+    doubted = {"takes_statement": False, "is_within_paragraph": lambda ruling: ruling == GRANT}
+
+    assert find_refusal(authority.Statement().check_ruling, stated, **doubted) == "authority.beyond_paragraph"
+
+
+DELEGATED = authority.DelegateRuling(1, "1/2017", decided_by_id=7, decided_on=date(2017, 2, 10), ruling=GRANT)
+OWN_CORRECTION = authority.DelegateCorrection(
+    authority.Delegation(frozenset({Role.DIRECTOR})), decided_by_id=7, origin=authority.Origin.DELEGATED
+)
+
+
+@pytest.mark.parametrize(
+    ("change", "code"),
+    [
+        ({"delegate_ruling": None}, "authority.not_pending"),
+        ({"is_before_meeting": True}, "matter.meeting_begun"),
+        ({"day": date(2017, 2, 9)}, "authority.before_corrected"),
+    ],
+)
+def test_a_delegate_corrects_only_an_earlier_ruling_that_no_meeting_has_taken_up(change, code):
+    situation = {"delegate_ruling": DELEGATED, "is_before_meeting": False, "day": DELEGATED.decided_on}
+    OWN_CORRECTION.check_open(SimpleNamespace(**situation))
+
+    with pytest.raises(DomainError, match=code):
+        OWN_CORRECTION.check_open(SimpleNamespace(**situation | change))
+
+
+def test_a_delegate_corrects_the_terms_but_not_the_verdict():
+    rulings = (replace(GRANT, terms=GRANT.terms | {"ore_2017_0": 99}), REJECTION, None)
+
+    refusals = [find_refusal(OWN_CORRECTION.check_ruling, ruling, delegate_ruling=DELEGATED) for ruling in rulings]
+
+    assert refusals == [None, "authority.other_verdict", "authority.other_verdict"]

@@ -1,5 +1,6 @@
 """A proposal is right, or is a question."""
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -99,3 +100,18 @@ def test_a_number_alone_chooses_no_case(subject, lead, case_id, among):
     proposal = propose_case(subject, [RENT], lead)
 
     assert (proposal.case_id, proposal.among) == (case_id, among)
+
+
+@pytest.mark.parametrize(
+    ("forwards", "sender", "unknown"),
+    [(10, "Nils Ohlin", ()), (11, "Maj Lindell", ("direction", "dated", "counterpart"))],
+)
+def test_ten_forwards_are_followed_and_then_the_office_is_asked(forwards, sender, unknown):
+    cover = read_message(build_eml(**FORWARD))
+    message = read_message(LETTER)
+    for _ in range(forwards):
+        message = replace(cover, forwarded=(message,))
+
+    proposal = propose_record(message, OFFICE, date(2017, 3, 20))
+
+    assert (proposal.letter.sender.name, proposal.unknown) == (sender, unknown)

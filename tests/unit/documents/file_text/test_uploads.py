@@ -15,6 +15,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.documents.file_text.documents import read_file
 from app.documents.file_text.domain import uploads
+from app.documents.file_text.domain.layout import Piece, iter_blocks
 from app.documents.file_text.domain.uploads import Block, Passage, ScannedText, build_cell, collect
 from app.documents.files.domain import CSV, DOCX, PDF, XLSX
 from app.kernel.text.number_formats import display_rounded
@@ -199,3 +200,41 @@ def test_a_long_table_is_cut_between_rows_and_says_so(monkeypatch):
 
     assert list(map(show, text.blocks)) == [TABLE[:2]]
     assert "Bara början visas här." in text.describe(ScannedText())
+
+
+def test_a_paragraph_that_passes_the_limit_is_cut_between_two_lines():
+    text = collect([Block(f"{LINE}\n{'x' * uploads.MAX_CHARACTERS}"), Block("Slut")])
+
+    assert (text.blocks, text.is_cut) == ((Block(LINE),), True)
+
+
+def lay_out(*placed):
+    """Read a page of texts, each with its left and top. A character is 5 wide and 10 high."""
+    pieces = [Piece(text, left, top, left + 5 * len(text), top + 10) for text, left, top in placed]
+    return [show(block) for block in iter_blocks(pieces) if not block.is_remark]
+
+
+def test_a_sum_without_a_label_stays_in_its_column():
+    page = lay_out(
+        ("Post", 0, 0), ("2027", 200, 0), ("Hyra", 0, 14), ("120", 205, 14), ("120", 205, 28), ("Slut", 0, 42)
+    )
+
+    assert page == [[["Post", "2027"], ["Hyra", "120"], ["", "120"]], "Slut"]
+
+
+def test_a_sentence_runs_on_over_double_spacing_but_no_further():
+    assert lay_out((LINE, 0, 0), ("är lediga.", 0, 20)) == [f"{LINE} är lediga."]
+    assert lay_out((LINE, 0, 0), ("är lediga.", 0, 30)) == [LINE, "är lediga."]
+
+
+def test_a_figure_between_two_headings_is_put_under_neither():
+    page = lay_out(
+        ("Post", 0, 0), ("Budget 2027", 100, 0), ("Utfall 2027", 170, 0), ("Hyra", 0, 14), ("120 000", 145, 14)
+    )
+
+    assert page == ["Post … Budget 2027 … Utfall 2027", "Hyra … 120 000"]
+
+
+def test_a_single_line_with_a_gap_is_a_table_only_if_its_parts_are_short():
+    assert lay_out(("Hyra", 0, 0), ("120 000", 200, 0)) == [[["Hyra", "120 000"]]]
+    assert lay_out(("Hyra", 0, 0), (LINE, 200, 0)) == [f"Hyra … {LINE}"]

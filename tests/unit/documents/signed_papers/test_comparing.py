@@ -1,0 +1,123 @@
+"""What printing and scanning explain on a paper, and what is a difference."""
+
+from io import BytesIO
+
+import docx
+import pytest
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls
+
+from app.documents.pdf.ocr import Word
+from app.documents.pdf.paper_text import PaperPage
+from app.documents.signed_papers.domain import Outcome
+from app.documents.signed_papers.services.comparing import compare
+from app.documents.signed_papers.services.locked_text import read_locked_text
+
+HEADING = "§ 1 Ekonomi"
+DECISION = "Styrelsen beviljar kommunen 50 platser under hela nästa år."
+OPENING = f"{HEADING}\n{DECISION}"
+CLOSING = "Ordföranden tackar alla och avslutar dagens sammanträde."
+LONG_TEXT = " ".join(["Kansliet redovisar läget för insatsen."] * 9)
+
+
+def write(*paragraphs, rows=()):
+    document = docx.Document()
+    document.add_heading(HEADING)
+    for text in (DECISION, *paragraphs):
+        document.add_paragraph(text)
+    for row, texts in zip(document.add_table(len(rows), 2).rows, rows, strict=True):
+        for cell, text in zip(row.cells, texts, strict=True):
+            cell.text = text
+    return document
+
+
+def add_field(paragraph, instruction):
+    paragraph._p.append(parse_xml(f'<w:fldSimple {nsdecls("w")} w:instr="{instruction}"/>'))
+
+
+def read_page(text, *, is_exact):
+    return PaperPage([[Word(word, 95) for word in line.split()] for line in text.splitlines()], is_exact)
+
+
+def check(document, *pages, is_exact=True):
+    document.save(locked := BytesIO())
+    comparison = compare(
+        read_locked_text(locked.getvalue()), None, [read_page(page, is_exact=is_exact) for page in pages]
+    )
+    return comparison.outcome, [(difference.place, difference.paper) for difference in comparison.differences]
+
+
+def test_another_document_differs_as_a_whole_unless_it_is_too_short_to_tell():
+    outcome, [(place, _)] = check(write(), LONG_TEXT)
+
+    assert (outcome, place) == (Outcome.DIFFERS, "Hela filen")
+    assert check(write(), CLOSING) == (Outcome.NOT_COMPARED, [])
+
+
+@pytest.mark.parametrize(
+    ("word", "reading", "outcome"),
+    [("kommunen", "kornmunen", Outcome.SAME), ("50", "SO", Outcome.PARTLY), ("50", "60", Outcome.DIFFERS)],
+)
+def test_a_scan_may_have_letters_that_look_alike_but_a_figure_must_be_read_as_it_is(word, reading, outcome):
+    assert check(write(), OPENING.replace(word, reading), is_exact=False)[0] is outcome
+
+
+def test_a_dash_on_the_last_line_is_text_and_not_a_footer():
+    page = f"{OPENING}\nReservationer\n–"
+
+    assert check(write("Reservationer", "–"), page) == (Outcome.SAME, [])
+    assert check(write("Reservationer"), page) == (Outcome.DIFFERS, [("§ 1", "Reservationer –")])
+
+
+def test_a_missing_page_is_one_difference_though_one_of_its_words_stands_on_another():
+    document = write(LONG_TEXT, "Bilaga", LONG_TEXT, CLOSING)
+
+    assert check(document, f"{OPENING}\nBilaga", CLOSING) == (Outcome.DIFFERS, [("Text i § 1 saknas", "")])
+
+
+@pytest.mark.parametrize(("is_exact", "outcome"), [(False, Outcome.SAME), (True, Outcome.PARTLY)])
+def test_a_row_that_is_read_across_its_cells_is_no_difference(is_exact, outcome):
+    document = write(rows=[("Hyra av lokal", "Betalas varje kvartal")])
+
+    assert check(document, f"{OPENING}\nHyra av Betalas varje\nlokal kvartal", is_exact=is_exact) == (outcome, [])
+
+
+def test_a_computed_field_hides_no_change_in_the_word_after_it():
+    document = write("", CLOSING)
+    add_field(document.paragraphs[2], "TOC")
+    page = f"{OPENING}\n{CLOSING.replace('Ordföranden', 'Sekreteraren')}"
+
+    assert check(document, page) == (Outcome.DIFFERS, [("§ 1", "Sekreteraren")])
+
+
+@pytest.mark.parametrize(("label", "outcome"), [("1.", Outcome.SAME), ("a)", Outcome.PARTLY)])
+def test_a_list_that_is_counted_otherwise_is_neither_different_nor_the_same(label, outcome):
+    document = write()
+    document.add_paragraph(CLOSING, style="List Number")
+
+    assert check(document, f"{OPENING}\n{label} {CLOSING}") == (outcome, [])
+
+
+@pytest.mark.parametrize(
+    ("signature", "outcome"),
+    [
+        ("Karin Ek", Outcome.SAME),
+        ("2017-02-15", Outcome.PARTLY),
+        ("Signerat med BankID", Outcome.PARTLY),
+        ("reserverar sig", Outcome.DIFFERS),
+    ],
+)
+def test_the_room_for_a_signature_takes_a_name_a_day_or_a_stamp_but_no_other_words(signature, outcome):
+    document = write(rows=[("Namn", "Underskrift"), ("Karin Ek", "")])
+
+    assert check(document, f"{OPENING}\nNamn Underskrift\nKarin Ek {signature}")[0] is outcome
+
+
+def test_a_heading_may_be_repeated_only_by_a_header_that_refers_to_it():
+    document = write(CLOSING)
+    pages = (OPENING, f"{HEADING}\n{CLOSING}")
+    assert check(document, *pages) == (Outcome.DIFFERS, [("§ 1", HEADING)])
+
+    add_field(document.sections[0].header.paragraphs[0], "STYLEREF 1")
+
+    assert check(document, *pages) == (Outcome.SAME, [])
