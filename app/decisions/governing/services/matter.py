@@ -180,6 +180,10 @@ class GoverningMatter(Matter):
     def list_printed_rulings(self) -> list[MatterRuling]:
         return []  # no release has stored one as words alone
 
+    def may_rest_on_text(self, signed: DecisionRecorded) -> bool:
+        """An earlier § in the case, such as a review, did not have this proposal before it."""
+        return signed.record_id == self.document.awaiting_record_id
+
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         self.document.meeting_on = None
         self.document.awaiting_record_id = signed.record_id if signed else None

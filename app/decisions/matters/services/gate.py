@@ -135,7 +135,7 @@ class _Situation:
     @property
     def takes_statement(self) -> bool:
         decision = self.decision
-        if decision.text_only:
+        if decision.text_only and self.matter.may_rest_on_text(decision):
             return True
         if decision.ruling is not None:
             return not self._list_applied()

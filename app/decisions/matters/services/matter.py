@@ -196,6 +196,10 @@ class Matter(ABC):
     def list_printed_rulings(self) -> list[MatterRuling]:
         """List the rulings whose att-satser a § without a ruling of its own may hold exactly."""
 
+    def may_rest_on_text(self, signed: DecisionRecorded) -> bool:  # noqa: ARG002
+        """Tell whether a § that was signed as text alone may have decided the matter."""
+        return True
+
     def list_worded_rulings(self) -> list[MatterRuling]:
         """List the rulings that an open item or § of an earlier release may have been given."""
         return self.list_printed_rulings()

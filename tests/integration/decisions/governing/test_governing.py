@@ -6,29 +6,38 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.services.board_size import confirm_board_seats
+from app.association.register.domain.authority import CorrectorRole, SignedCorrection
 from app.association.register.domain.rulings import Verdict
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.governing.domain import Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
+from app.decisions.governing.services import keeping
 from app.decisions.matters.domain import AppealCourse, AppealOutcome
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.queries.appeals import list_signed_paragraphs
-from app.decisions.matters.services import appeals, audit, find_matter
-from app.decisions.matters.services.signed import check_correction
+from app.decisions.matters.services import appeals, audit, find_matter, stating
+from app.decisions.matters.services.signed import check_correction, on_corrected
 from app.decisions.own_duties.models import OwnDuty
+from app.decisions.own_duties.services import DutyFacts, add_duty
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.models import AgendaItem, Annex, WithdrawnAnnex
-from app.meetings.agenda.services import annexes, summoning
+from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
+from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import prepare_correction
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import freezing, outcomes
 from app.meetings.minutes.services.rulings import set_ruling
 from app.records.archive.queries import rows as archive
 from app.records.erasure.domain import Protection
 from app.records.erasure.queries.protection import find_file_protection
-from tests.factories import cycle
+from tests.factories import cycle, immediately
 from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
+from tests.factories.decisions import record_paragraph
 from tests.factories.meetings import create_meeting
 from tests.factories.office_files import pdf
+from tests.integration.decisions.matters.sitting import Sitting
 
 pytestmark = pytest.mark.usefixtures("clock")
 NAME = "Delegationsordning"
@@ -336,3 +345,113 @@ def test_a_version_never_applies_if_a_later_decision_begins_first():
         None,
         Period(june, None),
     ]
+
+
+def test_the_first_day_is_set_in_the_paragraph_and_no_correction_moves_it(
+    db_session, world, office, director, as_user, clock
+):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    propose(office, add(office).location, meeting)
+    matter = find_matter(db_session, get_document(db_session).case_id)
+    open_at(db_session, world, clock, meeting, NAME)
+    sitting = Sitting(db_session, world, as_user(world.director), meeting, matter.case_id)
+    assert sitting.read_form()["ruling_applies_from"] == "2017-06-01"
+    sitting.save(ruling_applies_from="2017-04-01")
+    finish(db_session, world, meeting)
+    paragraph = sitting.paragraph
+    in_words = CorrectionRequest("april", "maj", "Fel månad")
+    ruling = matter.build_ruling(Verdict.ADOPT, {"applies_from": "2017-05-01"})
+    signers = [(world.chair.person_id, CorrectorRole.CHAIR), (world.board_users[2].person_id, CorrectorRole.ATTESTER)]
+
+    with pytest.raises(DomainError, match=r"correction\.in_ruling"):
+        prepare_correction(db_session, actor=director, meeting=meeting, number=paragraph.number, request=in_words)
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        on_corrected(db_session, director, paragraph.id, ruling, SignedCorrection(signers), "Rättelse 1")
+
+    assert [row.applies_from for row in get_document(db_session).versions if row.record_id] == [date(2017, 4, 1)]
+
+
+def test_a_replaced_file_is_the_annex_and_a_second_correction_leaves_its_check_done(
+    db_session, world, office, director, clock
+):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    for content in (NEW, THIRD):
+        propose(office, path, meeting, content)
+    (annex,) = list_annexes(db_session, meeting)
+    document = get_document(db_session)
+    matter = find_matter(db_session, document.case_id)
+    assert matter.store_annex(director, matter.build_proposal().ruling) == (NAME, annex.file_version_id)
+    write_clauses(db_session, open_at(db_session, world, clock, meeting, NAME), "punkt 4 stryks")
+    finish(db_session, world, meeting)
+    (adopted,) = (version for version in document.versions if version.record_id)
+
+    for words in ("Rättad", "Rättad igen"):
+        upload = keeping.Upload("Rättad.pdf", pdf(words))
+        keeping.correct_file(db_session, actor=director, document=document, version=adopted, file=upload)
+        assert [done.number for done in adopted.wording_check.completions] == [1]
+
+
+def test_a_review_that_is_tabled_with_its_proposal_waits_again_when_all_the_minutes_are_signed(
+    db_session, world, office, director, clock
+):
+    def list_queued_duty_ids():
+        return [row.own_duty_id for row in db_session.scalars(select(WaitingMatter)) if row.waits]
+
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    facts = DutyFacts("Översyn", date(2017, 3, 31), is_for_board=True)
+    review = add_duty(db_session, actor=director, facts=facts, case_id=get_document(db_session).case_id)
+    take_up_first(office, meeting)
+    propose(office, path, meeting)
+    at = open_at(db_session, world, clock, meeting, NAME)
+    outcomes.set_outcome(db_session, **at, outcome=Outcome.TABLED)
+    cycle.close(db_session, world, meeting)
+    freezing.declare_immediate(db_session, **at)
+    version = freezing.freeze_immediate(db_session, **at)
+
+    for user in cycle.signers(world):
+        immediately.sign(db_session, version, user)
+    assert list_queued_duty_ids() == []
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    assert (list_queued_duty_ids(), review.completions) == ([review.id], [])
+
+
+def test_a_first_proposal_needs_a_file_and_words_alone_never_adopt_it(db_session, office, director):
+    path = add(office).location
+    document = get_document(db_session)
+    proposal = {"file": None, "applies_from": date(2017, 6, 1), "meeting_id": 0}
+    with pytest.raises(DomainError, match=r"governing\.no_proposal"):
+        keeping.propose_version(db_session, actor=director, document=document, **proposal)
+    db_session.rollback()
+    propose(office, path)
+    matter = find_matter(db_session, get_document(db_session).case_id)
+
+    signed = record_paragraph(db_session, matter.case_id, matter.build_proposal().ruling.clauses)
+
+    assert (document.awaiting_record_id, len(document.versions)) == (signed.record_id, 1)
+    assert stating.describe_obstacle(matter, signed) == ""
+
+
+def test_a_finding_on_a_review_leads_to_the_document_but_adopts_nothing(
+    db_session, world, office, director, as_user, clock
+):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    case_id = get_document(db_session).case_id
+    agenda.add_item(
+        db_session, actor=director, meeting=meeting, heading="Översyn", case_id=case_id, clauses=["se över beloppen"]
+    )
+    decide(db_session, world, clock, meeting, "Översyn")
+    office = as_user(world.director)
+    propose(office, path)
+    confirm_board_seats(db_session, actor=None, seats=10)
+    (finding,) = (row for row in audit.list_findings(db_session) if row.case_id == case_id)
+    audit.store_findings(db_session, [finding])
+
+    assert find_links(office, f"/sammantraden/beslut/kontroll/{finding.key}", f"Öppna {NAME}") == [path]
+    (signed,) = list_signed(db_session, case_id)
+    ruling = find_matter(db_session, get_document(db_session).case_id).build_proposal().ruling
+    with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
+        stating.state_ruling(db_session, actor=director, case_id=case_id, record_id=signed.record_id, ruling=ruling)
