@@ -11,7 +11,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
-from app.meetings.agenda.services import annexes, planning, summoning
+from app.meetings.agenda.services import annexes, planning, summoning, telling
 from app.meetings.agenda.services.outside import record_outside_summons
 from app.meetings.minutes.services import adjourning, not_held
 from app.meetings.minutes.services.session import open_meeting
@@ -229,3 +229,55 @@ def test_a_meeting_that_was_not_held_needs_no_announcement(desk, meeting, clock)
     assert queries.list_unposted_meetings(desk.session, meeting.held_on) == [meeting]
     not_held.record_not_held(desk.session, actor=desk.actor, meeting=meeting, cause=NotHeldCause.NOBODY_CAME)
     assert queries.list_unposted_meetings(desk.session, meeting.held_on) == []
+
+
+def list_posting_days(session, meeting):
+    rows = queries.map_announcements_by_board(session, meeting.id)
+    return [rows[board_id].posted_on for board_id in sorted(rows)]
+
+
+def test_a_board_without_an_address_is_renewed_when_the_office_has_told_it(desk, meeting, boards, outbox):
+    at = {"actor": desk.actor, "meeting": meeting}
+    today = date(2017, 2, 15)
+    boards[0].registrar_email = ""
+    summon(desk, meeting)
+    for board in boards:
+        services.register_posting(desk.session, **at, board_id=board.id, posted_on=today)
+    hours = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
+    planning.edit_meeting(desk.session, **at, **hours, version=meeting.version_id, place="Folkets hus")
+
+    telling.tell_holders(desk.session, **at)
+    assert list_posting_days(desk.session, meeting) == [today, None, None]
+    services.register_posting(desk.session, **at, board_id=boards[1].id, posted_on=today)
+    telling.record_told_by_hand(desk.session, **at)
+
+    assert list_posting_days(desk.session, meeting) == [None, today, None]
+    rows = queries.map_announcements_by_board(desk.session, meeting.id).values()
+    assert ["Folkets hus" in row.occasion for row in rows] == [True] * 3
+    recipients = [mail.recipient for mail in list_registrar_emails(outbox)]
+    assert recipients == [board.registrar_email for board in boards[1:]] * 2
+
+
+def test_a_resumption_is_mailed_only_on_request_and_not_where_it_is_posted(desk, meeting, boards, outbox, clock):
+    (item_id,) = summon(desk, meeting).data["budgetarenden"]
+    clock.stop("2017-02-24T12:00")
+    at = {"actor": desk.actor, "meeting": meeting}
+    open_meeting(desk.session, **at)
+    facts = cycle.load_minutes_facts(desk.session, meeting)
+    adjournment = {
+        "first_paragraph_id": next(each.id for each in facts.paragraphs if each.agenda_item_id == item_id),
+        "starts_on": meeting.held_on,
+        "starts_at": time(12),
+        "resumes_on": date(2017, 3, 10),
+        "resumes_at": time(16),
+    }
+    adjourning.adjourn_to_day(desk.session, **at, **adjournment)
+    assert len(list_registrar_emails(outbox)) == 3
+    services.register_posting(desk.session, **at, board_id=boards[0].id, posted_on=date(2017, 2, 24))
+
+    adjourning.adjourn_to_day(desk.session, **at, **adjournment, tell=True)
+    adjourning.call_off_resumption(desk.session, **at)
+
+    recipients = [mail.recipient for mail in list_registrar_emails(outbox)[3:]]
+    assert recipients == [board.registrar_email for board in boards[1:]]
+    assert list_posting_days(desk.session, meeting) == [date(2017, 2, 24), None, None]

@@ -13,7 +13,7 @@ from app.association.organisation.domain.seats import group_ending_seats
 from app.association.organisation.models import Seat
 from app.association.organisation.services.offices import give_office
 from app.association.organisation.services.stepping_in import list_offers
-from app.decisions.elections import routes
+from app.decisions.elections import queries, routes, services
 from app.funding.agreements.queries import signatory
 from app.funding.applications.models import Application
 from app.funding.approvers.queries import list_approvers
@@ -291,3 +291,25 @@ def test_a_board_without_a_chair_is_offered_the_election_once_and_holds_it(db_se
 
     assert list_seats(db_session, world, MIA)[-1] == (HELD, END, Role.CHAIR)
     assert vacant_offices.list_offices_to_elect(db_session, later) == [Office.VICE_CHAIR]
+
+
+def test_an_election_is_not_entered_during_its_correction_or_as_it_read_before(db_session, world, browser):
+    actor = cycle.office(world)
+    meeting = elect(db_session, world, browser, MIA, board_office="chair")
+    cycle.freeze_and_sign(db_session, world, meeting)
+    (election,) = queries.load_elections(db_session).elections
+    as_read = {"election": election, "person_id": election.person_id, "office": Office.CHAIR, "first_day": HELD}
+    number = get_election(db_session, meeting).number
+    request = CorrectionRequest(MIA, "Mats Lundvall", "Fel namn")
+    arguments = {"actor": actor, "meeting": meeting, "number": number, "request": request}
+    sha256 = corrections.prepare_correction(db_session, **arguments).sha256
+    proof = build_signing_credentials(db_session, world.director, PASSWORD)
+    corrections.sign_correction(db_session, sha256=sha256, credentials=proof, **arguments)
+
+    with pytest.raises(DomainError, match=r"elections\.being_corrected"):
+        services.enter_election(db_session, actor=actor, **as_read)
+    countersign_correction(db_session, world, meeting, number, sha256)
+    with pytest.raises(DomainError, match=r"elections\.changed"):
+        services.enter_election(db_session, actor=actor, **as_read)
+
+    assert [role for _, _, role in list_seats(db_session, world, MIA)] == [Role.REGULAR]

@@ -23,7 +23,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import cases, decisions, freezing, rulings, writing
 from app.meetings.minutes.services.session import close_meeting
-from tests.factories import board, cycle
+from tests.factories import board, cycle, immediately
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
@@ -238,3 +238,40 @@ def test_a_proposal_that_was_changed_after_the_summons_is_told_at_the_paragraph_
     assert count_warnings() == 2
     sitting.save(ruling_verdict="reject", ruling_reasons="Ramen är slut.")
     assert count_warnings() == 0
+
+
+def test_a_stated_ruling_leaves_with_the_link_that_it_rests_on(db_session, world):
+    application = create_registered(db_session, world)
+    actor = cycle.office(world)
+    meeting, paragraph = add_at_the_table(db_session, world, f"Ansökan, {application.name}", GRANTING)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    (finding,) = list_open(db_session)
+    unruled.link_paragraph(db_session, actor=actor, key=finding.key)
+    ids = {"case_id": application.case_id, "record_id": paragraph.record_id}
+    stated = stating.state_ruling(db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids)
+    assert list_unconfirmed(db_session) == [stated]
+
+    unruled.unlink_paragraph(db_session, actor=actor, key=finding.key)
+
+    assert (list_unconfirmed(db_session), paragraph.case_id) == ([], None)
+    with pytest.raises(DomainError, match=r"matter\.findings_changed"):
+        unruled.unlink_paragraph(db_session, actor=actor, key=finding.key)
+
+
+def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_linked(db_session, world):
+    actor = cycle.office(world)
+    case_id = import_grant(db_session, actor, date(2017, 1, 1), date(2017, 12, 31)).case_id
+    name = register.find_funding_case(db_session, case_id).name
+    meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", f"stoppa alla utbetalningar till {name}")
+    at = {"actor": actor, "meeting": meeting, "paragraph_id": paragraph.id}
+    freezing.declare_immediate(db_session, **at)
+    version = freezing.freeze_immediate(db_session, **at)
+    for user in cycle.signers(world):
+        immediately.sign(db_session, version, user)
+    (finding,) = list_open(db_session)
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    assert [(row.id, row.case_id) for row in list_open(db_session)] == [(finding.id, case_id)]
+    with pytest.raises(DomainError, match=r"matter\.findings_changed"):
+        unruled.link_paragraph(db_session, actor=actor, key=finding.key)

@@ -7,10 +7,11 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.models import DecisionFinding
-from app.decisions.matters.services import audit
-from app.funding.applications.domain import ApplicationState
+from app.decisions.matters.services import audit, find_matter, stating
+from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services import agenda
@@ -82,3 +83,46 @@ def test_an_old_tabling_without_its_minutes_is_read_from_the_applications_own_co
     tampering.execute(db_session, """UPDATE recorded_decision SET clauses = '["bevilja 100 000 kr"]'""")
 
     assert list_sentences(db_session) == ["Paragrafens att-satser är inte exakt de som hör till det beslut som gäller."]
+
+
+def test_a_finding_that_is_open_cannot_be_reopened(db_session, world, application):
+    application.state = ApplicationState.READY_FOR_BOARD
+    db_session.flush()
+    (finding,) = audit.list_findings(db_session)
+    audit.store_findings(db_session, [finding])
+
+    with pytest.raises(DomainError, match=r"matter\.findings_changed"):
+        audit.reopen_findings(db_session, actor=cycle.office(world), key=finding.key)
+
+
+def test_only_the_latest_decision_on_a_matter_needs_a_quorum(db_session, world):
+    application = board.create_decided_application(db_session, world)
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    agenda.add_item(
+        db_session, actor=cycle.office(world), meeting=meeting, heading="Omprövning", case_id=application.case_id
+    )
+    board.summon_and_open(db_session, world, meeting)
+    board.enter_ruling(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
+    board.close_and_attest(db_session, world, meeting)
+
+    confirm_board_seats(db_session, actor=None, seats=10)
+
+    findings = [finding for finding in audit.list_findings(db_session) if finding.invariant == "I20"]
+    assert {finding.meeting_on for finding in findings} == {date(2017, 2, 24), date(2017, 3, 24)}
+    assert [finding.meeting_on for finding in findings if finding.case_id == application.case_id] == [date(2017, 3, 24)]
+
+
+def test_an_old_paragraph_is_no_finding_while_it_waits_and_grants_nothing_once_referred_back(db_session, world):
+    application = board.create_ready_application(db_session, world)
+    case_id = application.case_id
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    earlier_release.attest_as_text(db_session, world, meeting, case_id, ["låta kansliet se över ansökan"])
+    where = {"case_id": case_id, "record_id": find_matter(db_session, case_id).find_awaiting().record_id}
+    grant = board.build_ruling(db_session, application)
+    assert list_sentences(db_session) == []
+
+    referral = decisions.build_ruling(db_session, case_id, Verdict.REFER_BACK)
+    decisions.state_and_confirm(db_session, world, case_id, referral)
+
+    with pytest.raises(DomainError, match=r"matter\.not_open"):
+        stating.state_ruling(db_session, actor=cycle.office(world), ruling=grant, **where)

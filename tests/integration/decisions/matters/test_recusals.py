@@ -12,7 +12,7 @@ from app.association.register import services as register
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
-from app.decisions.matters.services.recusals import release_recusal
+from app.decisions.matters.services.recusals import release_recusal, undo_release
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.per_capsulam.domain import FormAnswer
 from app.funding.agreements import services as agreements
@@ -205,3 +205,24 @@ def test_a_recused_chair_does_not_approve_the_payments(db_session, world):
     for event in (RequestEvent.APPROVE, RequestEvent.RETURN, RequestEvent.REFUSE):
         assert list(list_reasons(world.chair, event)) == ["payment.recused"]
     assert list(list_reasons(world.vice_chair)) == []
+
+
+def test_a_release_needs_a_recusal_a_possible_day_and_a_reason_and_is_undone_by_its_own_id(db_session, world, case):
+    recuse(db_session, world, case.id, world.chair)
+    about = {"actor": cycle.office(world), "case_id": case.id}
+    release = {"person_id": world.chair.person_id, "ceased_on": HELD, "reason": "Han har lämnat föreningen."}
+    for fault, code in (
+        ({"person_id": world.vice_chair.person_id}, "recusal.not_recorded"),
+        ({"ceased_on": date(2017, 2, 9)}, "recusal.day"),
+        ({"ceased_on": date(2017, 2, 16)}, "recusal.day"),
+        ({"reason": " "}, "recusal.no_reason"),
+    ):
+        with pytest.raises(DomainError) as refusal:
+            release_recusal(db_session, **about, **release | fault)
+        assert refusal.value.code == code
+    release_recusal(db_session, **about, **release)
+    (stored,) = list_releases(db_session, [case.id])
+
+    undo_release(db_session, **about, release_id=stored.id + 1)
+
+    assert [row.id for row in list_releases(db_session, [case.id])] == [stored.id]

@@ -313,3 +313,14 @@ def test_a_notice_without_a_proof_is_verified_by_the_log(db_session, world):
     db_session.expire_all()
 
     assert "loggen anger en annan sista dag" in str(services.verify_postings(db_session)[0].findings[-1])
+
+
+def test_an_extract_names_the_first_day_on_the_associations_own_boards(db_session, world, clock):
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    clock.move(days=1)
+    wall = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
+    put_up(db_session, meeting, wall, date(2016, 11, 22))
+
+    sentence = services.describe_announcement(db_session, version.id)
+
+    assert sentence == "Justeringen tillkännagavs på förbundets anslagstavla den 21 november 2016."

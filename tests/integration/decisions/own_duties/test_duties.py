@@ -12,9 +12,12 @@ from app.association.register import services as register
 from app.decisions.own_duties import queries, routes, services
 from app.decisions.own_duties.domain import Recurrence, Schedule, choose_agenda_day
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services import drop_matter, summoning
 from app.meetings.minutes.domain.terms import Outcome
+from app.meetings.minutes.services import freezing, outcomes
+from tests.factories import cycle, immediately
 from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
 from tests.factories.leaving import list_handover_links
 from tests.factories.meetings import create_meeting
@@ -212,3 +215,52 @@ def test_a_leap_day_returns_and_a_distant_last_meeting_is_not_chosen():
     assert [schedule.compute_day(number).day for number in (2, 5)] == [28, 29]
     today, may, due, october = (date(2027, month, 1) for month in (4, 5, 9, 10))
     assert [choose_agenda_day(due, days, today) for days in ([], [may], [may, october])] == [None, None, may]
+
+
+def test_a_last_day_is_at_most_five_years_back_and_thirty_ahead():
+    for day in (date(2012, 1, 1), date(2047, 12, 31)):
+        services.check_due_day(day)
+    for day in (date(2011, 12, 31), date(2048, 1, 1)):
+        with pytest.raises(DomainError, match=r"own_duty\.far_off"):
+            services.check_due_day(day)
+
+
+def test_what_was_missed_before_a_duty_ended_stays_as_not_done(db_session, director):
+    facts = services.DutyFacts(HEADING, date(2016, 3, 31), Recurrence.YEARLY)
+    duty = services.add_duty(db_session, actor=director, facts=facts)
+
+    services.set_ended(db_session, actor=director, duty=duty, is_ended=True)
+
+    assert list_states(db_session, 2016, 2017) == [("2016-03-31", "Inte gjort")]
+
+
+def test_a_duty_on_an_agenda_is_left_alone_by_other_minutes_and_keeps_its_words(db_session, world, office):
+    earlier, version = cycle.create_frozen_minutes(db_session, world)
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office, **FOR_BOARD)
+    take_up_first(office, meeting)
+
+    cycle.sign_all(db_session, world, earlier, version)
+    assert send(office, f"{path}/andra", heading="Kontrollplan", proposal="godkänna planen").status_code == 303
+
+    assert list_states(db_session, 2017) == [("2017-03-31", "Kommer")]
+    matter = db_session.scalars(select(WaitingMatter)).one()
+    assert (matter.waits, matter.heading, matter.clauses) == (False, HEADING, ["anta planen"])
+
+
+def test_a_duty_that_is_tabled_in_a_paragraph_signed_at_once_waits_once(db_session, world, office, clock):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    add(office, **FOR_BOARD)
+    take_up_first(office, meeting)
+    at = open_at(db_session, world, clock, meeting, HEADING)
+    outcomes.set_outcome(db_session, **at, outcome=Outcome.TABLED)
+    cycle.close(db_session, world, meeting)
+    freezing.declare_immediate(db_session, **at)
+    version = freezing.freeze_immediate(db_session, **at)
+
+    for user in cycle.signers(world):
+        immediately.sign(db_session, version, user)
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    assert list_states(db_session, 2017) == [("2017-03-31", "Aktuellt nu")]
+    assert [row.heading for row in db_session.scalars(select(WaitingMatter)) if row.waits] == [HEADING]
