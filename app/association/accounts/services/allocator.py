@@ -1,7 +1,6 @@
 """Makes the C library give Argon2's memory back to the system after each password."""
 
 import ctypes
-from contextlib import suppress
 
 _M_TRIM_THRESHOLD = -1  # from glibc's malloc.h
 _M_MMAP_THRESHOLD = -3
@@ -15,8 +14,7 @@ def release_freed_blocks(min_bytes: int) -> None:
     Left to itself, glibc raises both limits above the largest block that it has seen freed. Each
     thread's arena then keeps one such block for good. Other C libraries need no setting.
     """
-    with suppress(AttributeError):  # a C library without mallopt
-        mallopt = ctypes.CDLL(None).mallopt
+    if mallopt := getattr(ctypes.CDLL(None), "mallopt", None):
         mallopt(_M_MMAP_THRESHOLD, min_bytes)
         mallopt(_M_TRIM_THRESHOLD, min_bytes)
         mallopt(_M_ARENA_MAX, _ARENAS)

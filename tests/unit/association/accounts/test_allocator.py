@@ -1,5 +1,6 @@
 """Checking passwords leaves a process no larger."""
 
+import ctypes
 import mmap
 import sys
 import threading
@@ -7,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from app.association.accounts.models import Person, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import allocator, strong
 from tests.support import processes
 
 THREADS = 6
@@ -41,3 +42,11 @@ def test_threads_of_a_forked_process_keep_no_memory_of_the_real_hasher():
     one_hash, growth = map(int, process.stdout.split())
     assert one_hash == 19 * 1024
     assert growth < one_hash / 2
+
+
+def test_a_c_library_without_mallopt_is_passed_over(monkeypatch):
+    library = ctypes.CDLL("linux-vdso.so.1")  # loaded in every process, and not linked to glibc
+    assert not hasattr(library, "mallopt")
+    monkeypatch.setattr(ctypes, "CDLL", lambda _name: library)
+
+    assert allocator.release_freed_blocks(1) is None
