@@ -113,6 +113,4 @@ def _name_readers(application: Application, access: Access) -> str:
         readers.append("gruppen som bereder ansökan")
     if application.state in BOARD_VISIBLE_STATES:
         readers.append("styrelsen")
-    if access.handed_in:
-        readers.append("revisorerna")
-    return join_words(readers)
+    return join_words([*readers, "revisorerna"])

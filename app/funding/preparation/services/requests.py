@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -59,11 +58,6 @@ class Addressee:
     @property
     def recipient(self) -> Recipient:
         return Recipient(self.seat.name, self.seat.email)
-
-    @property
-    def due_on(self) -> date | None:
-        """The earliest day by which one of the opinions is wanted."""
-        return min((round_.by_when for round_ in self.waiting if round_.by_when), default=None)
 
 
 def list_batches(session: Session) -> list[Batch]:
