@@ -5,10 +5,13 @@ from datetime import date
 import pytest
 
 from app.association.register import services as register
+from app.association.register.domain.rulings import Verdict
+from app.decisions.matters.services import find_matter, stating
 from app.finance.budget import queries
-from app.finance.budget.domain.plan import BudgetItem
+from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.services import adopting, effects, outside
 from app.funding.ledger.domain.activities import build_project_activity
+from app.funding.rulings.queries.frame import list_frames
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.agenda import find_item_about_case, list_item_annexes
@@ -16,6 +19,7 @@ from app.meetings.agenda.services import annexes, summoning
 from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import Sitting, hold
+from tests.integration.finance.budget.test_amounts import FRAME, KR, Treasurer
 
 WRITE = "/budget/2018/1/andra"
 
@@ -234,3 +238,30 @@ def test_a_proposal_keeps_its_mark_and_added_annex_after_a_cancelled_meeting(des
     item = find_item_about_case(session, meeting_id=later.id, case_id=get_case_id(desk))
     titles = [annex.title for annex in list_item_annexes(session, item)]
     assert (item.secrecy, titles) == ("19 kap. 3 § OSL", ["Förslag till budget för 2018, version 1", "Kalkyl"])
+
+
+@pytest.mark.parametrize(
+    ("verdict", "state", "frames"),
+    [(Verdict.ADOPT, BudgetState.ADOPTED, [4_000_000 * KR]), (Verdict.REJECT, BudgetState.DRAFT, [])],
+)
+def test_the_frame_follows_when_two_people_correct_what_an_old_paragraph_decided(
+    db_session, world, director, verdict, state, frames
+):
+    treasurer = Treasurer(db_session, world, director)
+    budget = treasurer.draft({FRAME: (5_000_000, 0, 0)})
+    meeting = create_meeting(db_session, world)
+    treasurer.act(adopting.propose_budget, budget, meeting_id=meeting.id)
+    board.summon_and_open(db_session, world, meeting)
+    matter = find_matter(db_session, queries.find_budget_year(db_session, 2018).case_id)
+    earlier_release.attest_as_text(db_session, world, meeting, matter.case_id, ["följa ordförandens förslag"])
+    decisions.state_and_confirm(db_session, world, matter.case_id, matter.build_ruling(Verdict.ADOPT, {}))
+    assert (matter.path, treasurer.frames) == ("/budget/2018", {2018: 5_000_000})
+    assert "ändra beloppen i beslutets fält" in matter.remedy
+    (amount,) = (field for field in matter.fields if field.default == 5_000_000 * KR)
+    paragraph = {"case_id": matter.case_id, "record_id": budget.adopted_by_id}
+
+    ruling = matter.build_ruling(verdict, {amount.name: 4_000_000 * KR})
+    stated = stating.state_ruling(db_session, actor=director, ruling=ruling, **paragraph)
+    stating.confirm_ruling(db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph)
+
+    assert (budget.state, [frame.ore for frame in list_frames(db_session)]) == (state, frames)

@@ -15,19 +15,21 @@ from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services import mark_case
-from app.funding.agreements import queries
+from app.documents.files.services import erasing
+from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.forms import PARTS
 from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import build_default_terms, read_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
-from app.funding.applications.queries import find_section_row
+from app.funding.applications.queries import find_section_row, list_submissions
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.rulings.models import DecisionLetter
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
+from app.records.erasure.services import record_act
 from app.records.erasure.services.passages import blank_passage
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
@@ -454,3 +456,18 @@ def test_reasons_that_begin_with_a_minus_are_no_list_in_the_letter(db_session, w
 
     letter = letters.get_decision_and_letter(db_session, application)[1]
     assert (letter["beslut"][1:], letter["skal"]) == ([f"Skäl:\xa0{reasons}."], [])
+
+
+def test_an_erased_application_is_not_sent_with_the_agreement(db_session, world, application, director, clock, outbox):
+    board.create_decided_application(db_session, world, application=application)
+    clock.stop("2017-02-28T12:00")
+    (submission,) = list_submissions(db_session, application.id)
+    erasing.blank_file(db_session, record_act(db_session, director, "Ansökan", GROUND), submission.file_version)
+    where = {"actor": director, "application_id": application.id}
+    agreement = services.begin_agreement(db_session, **where)
+    terms = replace(read_terms(agreement), our_signatory="Maj Ek")
+    services.save_agreement(db_session, version=agreement.version_id, terms=terms, **where)
+
+    services.offer_agreement(db_session, **where)
+
+    assert [file["sha256"] for file in outbox()[-1].attachments] == [agreement.file_version.sha256]

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 from app.association.accounts.models import Person
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.services import leaving
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.services import Colleague, add_collaborator
+from app.funding.applying.services import collaborators, handover
 from tests.factories.applications import create_application
+from tests.factories.leaving import record_leaving
 
 
 def test_new_contact_takes_over_and_both_are_notified(db_session, world, office, new_client, sign_in, fatima, outbox):
@@ -56,3 +63,52 @@ def test_contact_can_be_added_without_removing_one(db_session, office, fatima):
 
     people = queries.list_collaborators(db_session, application.id)
     assert [collaborator.person.name for collaborator in people] == [fatima.name, "Nils Nyström"]
+
+
+def list_parts(session, application):
+    return [(row.person_id, row.part) for row in queries.list_remaining_collaborators(session, application.id)]
+
+
+def test_somebody_who_has_left_can_be_made_the_contact_again(db_session, world, director, clock):
+    person = world.group_users[0].person
+    clock.stop("2017-02-01T12:00")
+    application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=person)
+    clock.stop("2017-02-15T12:00")
+    record_leaving(db_session, director, person.id, applications=Outcome.WAIT)
+    assert list_parts(db_session, application) == []
+    clock.move(days=1)
+
+    collaborators.replace_contact(
+        db_session,
+        actor=director,
+        application_id=application.id,
+        colleague=Colleague(person.given_name, person.family_name, person.email),
+        leaving_id=None,
+        build_link=str,
+        page=f"/ansokningar/{application.id}",
+    )
+
+    assert list_parts(db_session, application) == [(person.id, WriterPart.SUBMIT)]
+
+
+def test_a_writer_who_takes_over_from_the_contact_may_submit(db_session, world, director):
+    contact, writer = (user.person for user in world.group_users[:2])
+    application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=contact)
+    add_collaborator(db_session, director, application, writer, WriterPart.WRITE)
+    choices = leaving.Choices(set(), answers={"applications": leaving.Answer(Outcome.HAND_OVER, writer.id)})
+
+    leaving.record_departure(
+        db_session, actor=director, person_id=contact.id, last_day=date(2017, 2, 14), choices=choices
+    )
+
+    assert list_parts(db_session, application) == [(writer.id, WriterPart.SUBMIT)]
+
+
+def test_a_handover_leaves_an_application_alone_that_the_leaver_is_no_longer_in(db_session, world, director, outbox):
+    contact, leaver = (user.person for user in world.group_users[:2])
+    application = create_application(db_session, applicant=contact)
+    (duty,) = handover.list_duties()
+
+    duty.slot.put(db_session, director, application.id, leaver.id, None)
+
+    assert (list_parts(db_session, application), outbox()) == ([(contact.id, WriterPart.SUBMIT)], [])

@@ -14,12 +14,14 @@ from app.documents.kinds import ANSOKNINGSBLANKETT
 from app.documents.word.stamps import add_stamp
 from app.funding.applications import queries
 from app.funding.applying.queries import list_municipality_names
+from app.funding.calls.services.filled_form import save_shown_changes
 from app.kernel.text.rich_text import RichText
 from tests.factories import cycle
-from tests.factories.applications import full_answers
+from tests.factories.applications import create_application, full_answers
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.calls.test_own_forms import save_sample_answers, start_application, submit_form
 from tests.integration.funding.calls.test_word_form import upload_word_form
+from tests.support.effects import refused
 from tests.support.word_editing import WordFile, save_in_libreoffice
 
 pytestmark = pytest.mark.slow
@@ -139,3 +141,10 @@ def test_an_own_template_without_room_for_answers_still_gives_them(client, db_se
     files.upload_template(db_session, actor=cycle.office(world), kind=ANSOKNINGSBLANKETT, file=("egen.docx", template))
 
     assert fetch(client, application).find("Många unga").text == "Många unga står utanför."
+
+
+def test_changes_that_were_never_shown_are_not_saved(db_session, applicant, fatima):
+    draft = create_application(db_session, applicant=fatima)
+
+    with refused(db_session, "paper.changed"):
+        save_shown_changes(db_session, actor=applicant, application_id=draft.id, packed="avklippt", replacing=())

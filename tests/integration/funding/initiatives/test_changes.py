@@ -15,15 +15,22 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.queries.drafts import build_default_terms, check_not_below_paid
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import ApplicationEvent, ApplicationKind, DecisionKind, WriterPart
+from app.funding.applications.domain import (
+    ApplicationEvent,
+    ApplicationKind,
+    ApplicationState,
+    DecisionKind,
+    WriterPart,
+)
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.applying import queries as applying_queries
 from app.funding.applying.queries import list_unnoted_declined_grants
-from app.funding.applying.services import changes, drafts
+from app.funding.applying.services import changes, drafts, submissions
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
+from app.funding.casework.services import intake
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import OwnDescription
 from app.funding.payments import queries as payments
@@ -40,6 +47,8 @@ from tests.factories import board
 from tests.factories.applications import full_answers
 from tests.factories.changes import KR, Story, collapse_whitespace, create_pending_application
 from tests.factories.meetings import create_meeting
+from tests.factories.people import actor_for
+from tests.support.effects import refused
 
 ORIGINAL_KRONOR_BY_YEAR = dict.fromkeys(range(2017, 2021), 150_000)
 
@@ -517,3 +526,17 @@ def test_a_change_that_payments_have_overtaken_is_cautioned_with_the_amounts(sto
     story.decide(change)
     (error,) = check_not_below_paid(session, change)
     assert "lämnar 100 000 kr. Mellanskillnaden på 20 000 kr" in collapse_whitespace(format_error(error))
+
+
+def test_a_withdrawn_change_is_resumed_only_while_no_other_is_under_way(story):
+    owner = actor_for(story.user)
+    first = story.send(story.write("time", ends_on="2020-12-31"))
+    submissions.withdraw_application(story.session, actor=owner, application_id=first.id)
+    second = story.send(story.write("time", ends_on="2020-10-31"))
+
+    with refused(story.session, "change.under_way"):
+        intake.resume_application(story.session, actor=story.actor, application_id=first.id)
+    submissions.withdraw_application(story.session, actor=owner, application_id=second.id)
+    intake.resume_application(story.session, actor=story.actor, application_id=first.id)
+
+    assert first.state is ApplicationState.REGISTERED

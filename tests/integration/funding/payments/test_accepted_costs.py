@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.finance.ledger.queries import list_accruals
 from app.funding.payments import queries
-from app.funding.payments.domain.account import Account, LineAccount, check_payable
+from app.funding.payments.domain.account import Account, Key, LineAccount, check_payable
 from app.funding.payments.models import ClaimYear
 from app.funding.payments.queries import debts
 from app.funding.payments.services import adjusting
@@ -313,3 +313,34 @@ def test_every_button_that_accepts_a_report_sends_what_is_typed_about_its_costs(
     assert desk.clerk.post(url, data=fields | {"do": "accept"}).status_code == 303
 
     assert (desk.money.disallowed, report.state) == (refused * KR, "accepted")
+
+
+def test_costs_are_not_stated_by_accepting_a_report_again(cashier):
+    report = accept(cashier, 40_000)
+
+    with cashier.refused("report.costs_closed"):
+        state(cashier, reports.accept_report, report, 6_000)
+
+
+def test_an_old_claim_in_doubt_is_not_noted_on_the_report_that_is_replaced(cashier, db_session):
+    cashier.pay(staff=75_000)
+    first = accept(cashier, 40_000)
+    claim_as_before(cashier, 4_000, 4_000)
+    db_session.scalars(select(ClaimYear)).one().is_in_doubt = True
+
+    accept(cashier, 71_000, refused=0)
+
+    assert first.versions[-1].refusals == {}
+    assert read_amounts(cashier) == (4_000, 0, 71_000)
+
+
+def test_a_statement_does_not_take_over_an_old_claim_for_another_year(db_session, clock):
+    cashier = Cashier(db_session, clock, last_year=2018)
+    report = accept(cashier, 40_000)
+    cashier.adjust(adjusting.record_earlier_payment, amounts={Key("Personal", 2018): 9_000 * KR}, day=date(2018, 1, 8))
+    claim_as_before(cashier, 4_000, 4_000)
+
+    state(cashier, reports.restate_costs, report, 1_000)
+
+    part = db_session.scalars(select(ClaimYear)).one()
+    assert (part.year, part.taken_over_on, cashier.account.disallowed) == (2018, None, 5_000 * KR)

@@ -10,6 +10,7 @@ from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments.services import adjusting, requesting
 from app.funding.reports import queries as reports
+from app.funding.reports.services import fit_final_deadline
 from tests.factories.economy import KR
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
@@ -120,3 +121,29 @@ def test_the_question_names_a_request_that_is_on_a_list(cashier):
 
     (warning,) = initiatives.list_ending_warnings(cashier.session, cashier.initiative)
     assert " ".join(warning.split()).startswith("Rekvisition 1 på 40 000 kr står på utbetalningslista 1.")
+
+
+def test_a_new_grant_after_a_revocation_does_not_undo_an_early_end(cashier):
+    step(cashier, initiatives.end_initiative, last_day=date(2017, 5, 2))
+
+    initiatives.resume_after_revocation(cashier.session, cashier.director, cashier.initiative)
+
+    assert (cashier.initiative.state, cashier.initiative.ends_on) == (InitiativeState.ENDED, date(2017, 5, 2))
+
+
+def test_a_final_report_that_is_sent_gets_no_new_deadline(cashier):
+    step(cashier, initiatives.end_initiative, last_day=LAST_DAY)
+    send_report(cashier.session, cashier.director, cashier.initiative, by_line(40_000))
+
+    assert fit_final_deadline(cashier.session, cashier.initiative) is None
+
+
+def test_taking_back_an_early_end_leaves_the_extra_time_of_a_progress_report(cashier, clock):
+    clock.stop("2017-09-01T12:00")
+    report = send_report(cashier.session, cashier.director, cashier.initiative, by_line(40_000))
+    report.extended_to = date(2017, 9, 15)
+    step(cashier, initiatives.end_initiative, last_day=date(2017, 8, 31))
+
+    step(cashier, initiatives.reopen_initiative)
+
+    assert report.extended_to == date(2017, 9, 15)

@@ -12,11 +12,15 @@ from app.association.reminders.models import Arrival, Reminder
 from app.association.reminders.services import list_awaited_states, send_reminder
 from app.funding.applications import notifications
 from app.funding.applications.services import notify_office
+from app.funding.payments.policies import WITHHELD, withhold_conditions
 from app.funding.payments.services import adjusting
+from app.funding.rulings.queries.conditions import DecidedConditions
+from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.templating import Email
 from tests.factories.applications import create_application
-from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
+from tests.factories.people import actor_for, create_world
 from tests.integration.funding.payments.cashier import TODAY, Cashier
 
 REASON = "Annas diagnos"
@@ -102,3 +106,18 @@ def test_rule_o3_the_claims_page_says_what_the_email_leaves_out(cashier, client,
 
     assert "Återkravet är registrerat" in after
     assert ("utan namn och skäl" in before.words, "saknar namn och skäl" in after) == (is_secret, is_secret)
+
+
+def test_secret_conditions_are_shown_to_the_owner_but_not_to_a_member_of_the_group(db_session, clock):
+    world = create_world(db_session)
+    initiative, owner = create_financed_initiative(db_session, world)
+    member = actor_for(world.group_users[0], (Role.MEMBER, world.group.id))
+    conditions = [
+        DecidedConditions(1, "§ 5", ("Styrgruppen möts varje kvartal.",), is_secret=False),
+        DecidedConditions(2, "§ 9", ("Projektledaren byts ut.",), is_secret=True),
+    ]
+
+    shown = withhold_conditions(db_session, member, initiative, conditions)
+
+    assert [decided.texts for decided in shown] == [conditions[0].texts, (WITHHELD,)]
+    assert withhold_conditions(db_session, actor_for(owner), initiative, conditions) == conditions

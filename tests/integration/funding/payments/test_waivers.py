@@ -100,3 +100,13 @@ def test_a_late_claim_for_an_earlier_year_is_in_both_years_receivables(db_sessio
 
     assert (first.claimed, second.claimed, second.claimed_earlier) == (6_000 * KR, 0, 6_000 * KR)
     assert second.claimed_later == 6_000 * KR
+
+
+def test_waivers_are_not_voided_twice(db_session, clock):
+    cashier = waive_a_cut(db_session, clock, rent=0)
+    cashier.adjust(adjusting.void_waivers)
+
+    with cashier.refused("payment.changed"):
+        cashier.adjust(adjusting.void_waivers)
+
+    assert cashier.account.owed == 10_000 * KR

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, time
 
 import pytest
 from sqlalchemy import select, text
@@ -313,3 +313,15 @@ def test_email_about_time_extension_gives_old_and_new_end_date(db_session, world
     assert "förlängning av insatsen Vägen vidare till och med den 31 december 2020." in body
     assert "Insatsen är beviljad till och med den 31 mars 2020." in body
     assert "0 kr" not in body.replace("\u00a0", " ")
+
+
+def test_a_meeting_with_a_set_hour_stays_when_its_only_application_is_rescheduled(db_session, world, application):
+    meeting = get_latest_round(db_session, application).meeting
+    meeting.starts_at = time(13)
+
+    rounds.reschedule_round(
+        db_session, actor=director_actor(world), application_id=application.id, meets_on=date(2017, 3, 10), due_on=None
+    )
+
+    assert get_latest_round(db_session, application).meets_on == date(2017, 3, 10)
+    assert meeting.held_on == date(2017, 2, 24)

@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation.models import MemberOrganisation, Seat
+from app.association.organisation.queries import get_association
 from app.association.register.models import Record
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
@@ -466,3 +467,12 @@ def test_later_dates_get_the_first_meetings_year(office, world, db_session):
 
     days = [str(row.held_on) for row in queries.list_group_meetings(db_session)]
     assert days == ["2017-12-20", "2017-06-03", "2017-02-15"]
+
+
+def test_the_organiser_gets_the_calendar_entry_without_being_invited(planned, office, outbox, db_session):
+    get_association(db_session).email = GUEST
+
+    press(office, SUMMONS, "send")
+
+    invitations = [(message.calendar_method, "attendee" in read_event(message)) for message in outbox()]
+    assert invitations == [*[("REQUEST", True)] * 5, ("PUBLISH", False)]

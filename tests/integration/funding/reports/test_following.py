@@ -3,9 +3,15 @@
 import pytest
 from sqlalchemy import select
 
+from app.association.organisation.queries import get_association
 from app.association.register.models import Record
 from app.funding.reports.domain.acceptance import Refusal
+from app.funding.reports.services.offers import offer_situation
+from app.kernel.core.features import Feature
+from app.meetings.agenda.domain.agenda import ItemKind
+from app.meetings.agenda.services.agenda import add_item
 from tests.factories.economy import KR, STAFF, create_financed_initiative
+from tests.factories.meetings import create_meeting
 from tests.factories.reports import create_initiative, send_report
 from tests.integration.funding.preparation.test_summoning import mark
 
@@ -58,3 +64,13 @@ def test_the_group_sees_a_refused_amount_but_not_the_reason(db_session, world, o
 
     assert f"{STAFF}: 700 kr av det som redovisas som använt godtas inte" in words
     assert "privat resa" not in words
+
+
+@pytest.mark.parametrize(("hidden", "names"), [([], ["insatsuppfoljning"]), ([Feature.APPLICATIONS], [])])
+def test_the_overview_is_offered_as_an_annex_unless_applications_are_turned_off(db_session, world, hidden, names):
+    meeting = create_meeting(db_session, world)
+    item = add_item(db_session, actor=None, meeting=meeting, heading="Insatsuppföljning", kind=ItemKind.INFORMATION)
+    get_association(db_session).hidden_features = hidden
+    db_session.commit()
+
+    assert [offer.name for offer in offer_situation(db_session, meeting, [item])] == names

@@ -198,3 +198,18 @@ def test_a_record_or_its_file_is_not_erased_twice(db_session, world, director, l
         services.confirm_and_erase(db_session, actor=director, plan=plan, ground=GROUND, credentials=credentials)
 
     assert len(db_session.scalars(select(Erasure)).all()) == 1
+
+
+def test_an_earlier_releases_log_entry_is_erased_with_its_own_record_only(db_session, director):
+    case = register.open_case(db_session, actor=director, heading="Fråga om en insats")
+    record = register.register_record(db_session, actor=director, case_id=case.id, content="Intyg")
+    logged = {"actor": director, "action": "registry.register_record", "subject": case}
+    audit_log.record(db_session, **logged, sentence=f"registrerade {NAME}", serial=record.serial, counterpart=NAME)
+    audit_log.record(db_session, **logged, sentence="registrerade Svar", serial=record.serial + 1, counterpart="Bo")
+    other, own = db_session.scalars(select(audit_log.AuditEntry).order_by(audit_log.AuditEntry.id.desc()).limit(2))
+
+    erase(db_session, director, record)
+
+    db_session.expire_all()
+    assert (own.sentence, own.details) == (ERASED_TEXT, {})
+    assert (other.sentence, other.details["counterpart"]) == ("registrerade Svar", "Bo")

@@ -393,3 +393,12 @@ def test_the_annual_report_is_signed_with_eid(provider, browser_of, db_session, 
     provider.visit(chair, path, chair.get(path).form())
 
     assert [signature.how for signature in document.signatures] == ["eid"]
+
+
+def test_a_corrected_version_is_not_advised_once_a_member_has_answered(db_session, world):
+    document = create_report_discharged_by(db_session, world, world.members[:1])
+
+    matter = find_matter(db_session, document.case_id)
+
+    assert matter.path == REPORT
+    assert matter.remedy.startswith("Årsredovisningen kan inte ersättas")

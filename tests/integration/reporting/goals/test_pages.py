@@ -25,6 +25,7 @@ from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
 from app.reporting.annual_report import services as year_documents
 from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.services import writing
 from app.reporting.goals import queries
 from app.reporting.goals.domain import GoalDocument
@@ -394,3 +395,13 @@ def test_a_file_that_was_left_unsaved_goes_when_the_next_is_read(db_session, dir
         equivalents.import_file(db_session, actor=director, name=name, content=SCB.encode())
 
     assert [file.name for file in queries.list_unsaved_files(db_session)] == ["andra.csv"]
+
+
+def test_a_goals_comment_is_printed_once_when_both_goal_documents_are_annexed(send, db_session, director):
+    send(f"{add_goal(send, db_session, 'Plan finns', 'yes')}/resultat", result="Nej", comment="Kön var lång.")
+    report = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    report.annexes = [AnnexKind.SCORECARD, AnnexKind.SOCIAL]
+
+    scorecard, *social = year_documents.build_draft(db_session, report).annexed
+
+    assert [repr(annex).count("Kön var lång.") for annex in (scorecard, social)] == [0, 1]

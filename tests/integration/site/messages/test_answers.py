@@ -8,14 +8,20 @@ from sqlalchemy import select
 from app.association.register.services import mark_case
 from app.documents.screening.models import FindingApproval
 from app.documents.screening.queries import list_file_findings, list_unapproved_findings
+from app.funding.applications.domain import OpinionState
+from app.kernel.core import clock
+from app.kernel.core.errors import NotFound
 from app.kernel.database import secrecy
 from app.kernel.mail.outbox import has_become_secret
 from app.records.erasure.queries.copies import list_release_approvals
+from app.site.messages.services.answers import load_for_answer
 from tests.factories import saved_mail
 from tests.integration.association.outgoing.test_own_lines import MARK, NUMBER
+from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, get_latest_round
 from tests.integration.kernel.mail.test_smtp import deliver_all
 from tests.integration.site.messages.test_messages import get_last_record
 from tests.support import smtp
+from tests.support.effects import refused
 from tests.support.emails import build_eml
 from tests.support.post import build_bounce, with_headers
 
@@ -153,3 +159,35 @@ def test_nobody_is_ticked_in_an_unclear_forward_and_an_address_can_be_typed(
 
     assert boxes == ["siv@x.example", "asa@kommun.example"]
     assert [(mail.recipient, mail.body.split()[:3]) for mail in outbox()] == [("bo@y.example", ["Hej", "Bo!", "Ja."])]
+
+
+def test_an_answer_repeats_no_personal_number_and_offers_no_broken_address(director, db_session):
+    record = saved_mail.register(
+        db_session, director, with_headers(build_eml(subject=f"Om {NUMBER}"), Cc="bo@kontoret")
+    )
+
+    audience = load_for_answer(db_session, record.case_id, record.serial, record.files[0].file_version_id)
+
+    assert audience.answered.subject == "Svar på ditt meddelande"
+    offered = {person.key for group in audience.list_offered() for person in group.people}
+    assert offered & {"asa@kommun.example", "bo@kontoret"} == {"asa@kommun.example"}
+
+
+def test_an_attachment_that_is_no_email_cannot_be_answered(director, db_session):
+    record = saved_mail.register(db_session, director, build_eml(files={"a.txt": b"Intyg"}))
+
+    with pytest.raises(NotFound):
+        load_for_answer(db_session, record.case_id, record.serial, record.files[1].file_version_id)
+
+
+def test_rule_k12_the_address_of_a_recused_member_cannot_be_typed(world, director, db_session):
+    application = create_application_in_preparation(db_session, world)
+    opinion = get_latest_round(db_session, application).opinions[0]
+    opinion.sent_at = clock.now()
+    opinion.ground = "party"
+    opinion.state = OpinionState.RECUSED
+    record = saved_mail.register(db_session, director, LETTER, application.case_id)
+    address = world.group_users[0].person.email
+
+    with refused(db_session, "message.barred"):
+        load_for_answer(db_session, record.case_id, record.serial, record.files[0].file_version_id, address)

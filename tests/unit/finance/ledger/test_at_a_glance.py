@@ -218,3 +218,23 @@ def test_the_five_years_begin_with_the_first_that_is_known():
     ]
     assert table.remark == "Uppgifter saknas för 2024 och 2025."
     assert build_history_chart(years[:2]) is None
+
+
+def test_a_year_without_initiatives_says_why_it_has_no_bars():
+    pace = Pace(build_year({RENT: {"budget": 100_000, "booked": 60_000}}), {})
+
+    assert pace.exhibit == "Ingen enskild insats har budget, beviljade medel eller bokförda kostnader 2026."
+
+
+def test_an_overrun_that_is_expected_to_grow_gives_both_amounts():
+    year = build_year({TEAM: {"budget": 600_000, "booked": 750_000, "office_estimate": 800_000}})
+
+    assert [plain(deviation.text) for deviation in Pace(year, {}).deviations] == [
+        "Teamet har överskridit budgeten med 150 000 kr, och väntas göra det med 200 000 kr."
+    ]
+
+
+def test_a_past_year_that_is_partly_booked_says_how_far_the_books_go():
+    caveat = build_standing(build_year(BAD_YEAR), today=date(2027, 1, 4)).caveat
+
+    assert plain(caveat).startswith("Året är slut, men bokföringen är bara inläst till och med den 31 augusti 2026.")

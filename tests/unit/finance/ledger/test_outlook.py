@@ -1,5 +1,6 @@
 """The table of the year: each krona once, the forecast, and how wrong it was."""
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -166,3 +167,15 @@ def test_whole_books_that_name_no_initiative_give_it_neither_an_outcome_nor_a_fo
     measures = (Measure.BOOKED, Measure.FORECAST)
     assert [ledger.amount(measure, 2026, STEPS.activity) for measure in measures] == [None, None]
     assert [ledger.sum_for_initiatives(measure, 2026) for measure in measures] == [200_00, 200_00]
+
+
+def test_payments_that_are_not_entered_are_unknown_in_their_row_and_its_sums():
+    moved_in = BudgetItem.of(replace(build_funded_activity("Bron", initiative_id=8), payments_missing=True))
+    year = outlook([*build_entries(STEPS, granted=500, paid=200), *build_entries(moved_in, granted=300)])
+
+    (table,) = year.list_tables(only=(OutlookColumn.GRANTED, OutlookColumn.PAID))
+
+    texts = {row.label: [cell.text for cell in row.cells] for row in table.rows}
+    assert texts["Stegen"] == ["500", "200"]
+    assert texts["Bron"] == ["300", "Okänt"]
+    assert texts["Summa kostnader"] == ["800", "Okänt"]

@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date
 
 from app.finance.ledger.domain.year_cost import compute_year_cost
-from app.finance.ledger.domain.year_end import list_accruals, reconcile
+from app.finance.ledger.domain.year_end import Comparison, list_accruals, reconcile
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
@@ -125,3 +125,25 @@ def test_a_claim_that_does_not_state_what_is_disallowed_counts_by_what_was_open_
     costs = [compute_cost(GRANT, *claim(100, None, way), *reports((FEBRUARY, GRANT, YEAR_END))) for way in ways]
 
     assert costs == [400, 400, 430]
+
+
+def test_the_comparison_with_the_books_says_why_the_cost_is_more_than_what_is_used():
+    comparison = Comparison(ACTIVITY, booked=500, used=300, paid=500, cost=500)
+
+    assert comparison.verdict.text == "Stämmer med förbrukat och efterskänkt"
+
+
+def test_an_accrual_says_what_is_assumed_or_undecided_about_an_old_claim():
+    entries = [entry(Stage.GRANTED, GRANT), entry(Stage.PAID, GRANT), *reports((FEBRUARY, GRANT, YEAR_END))]
+    in_doubt = entry(Stage.CLAIMED, 200, NOVEMBER, claim_id=1, disallowed=200, is_in_doubt=True)
+
+    (assumed,) = list_accruals(2027, [*entries, *claim(100, None)])
+    (undecided,) = list_accruals(2027, [*entries, in_doubt])
+
+    assert (assumed.cost, undecided.cost) == (400, None)
+    assert replace_nbsp(assumed.remark) == (
+        "1 kr av ett äldre återkrav antas gälla kostnader som inte godtas. Årets kostnad är 4 kr."
+    )
+    assert replace_nbsp(undecided.remark) == (
+        "Preliminärt: ange på den senaste godkända rapporten om återkrävda kostnader på 2 kr ingår."
+    )

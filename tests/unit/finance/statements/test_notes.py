@@ -11,10 +11,11 @@ import pytest
 
 from app.finance.books.domain import book_tables
 from app.finance.books.domain.outcome import AccountPost
-from app.finance.statements.domain import accounts, checks, earlier_form, fields, notes, thousands
+from app.finance.statements.domain import accounts, checks, directions, earlier_form, fields, notes, thousands
 from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, build_count_cell
+from app.funding.ledger.domain.activities import build_project_activity
 from tests.factories.statements import (
     KR,
     LINES,
@@ -280,3 +281,20 @@ def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
     assert get_row_texts([chart.table], "budget.a") == ["1", "1 400"]
     counts = Table("counts", "Deltagare", ("Insats", "Antal"), (Row("a", "A", money.cells[1:]),))
     assert thousands.convert_exhibit(counts) == counts
+
+
+def test_a_cost_without_a_direction_has_its_own_row_and_counts_in_the_total():
+    booked = build_outcome(2024, individual=500, structural=200, **{"own-10": 30})
+
+    table = directions.build_table(accounts.Books(booked, None, LINES, None))
+
+    kronor = read_kronor_column([table], "directions")
+    assert kronor == {"individual": 500, "structural": 200, "unknown": 30, "total": 730}
+
+
+def test_only_an_own_project_with_costs_is_asked_for_a_description():
+    idle = build_project_activity("Vilande", 1)
+    running = build_project_activity("Teamet", 2)
+    booked = build_outcome(2024, AccountPost("4010", "Insatser", LINES["individual"], 500 * KR, running))
+
+    assert [missing.href for missing in directions.list_undescribed(booked, {idle: 7, running: 8})] == ["/insatser/8"]

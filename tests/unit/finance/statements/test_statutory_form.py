@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.outcome import Contingencies
-from app.finance.statements.domain import Frozen, checks, fields
+from app.finance.statements.domain import Frozen, checks, earlier_form, fields
 from app.funding.figures.domain.exhibits import Cell, Row, Table, Unit
 from tests.factories.statements import KR, build_expected, build_outcome, build_tables, get_row_texts, replace_nbsp
 
@@ -230,3 +230,10 @@ def test_rule_last_compares_with_a_report_that_was_signed_in_the_earlier_form():
 
     assert list_differences() == []
     assert list_differences(provisions=(170, 100)) == [f"LAST:balance_sheet.provisions:{10 * KR}"]
+
+
+def test_a_whole_years_income_statement_keeps_its_columns_in_the_earlier_form():
+    today = get_table(TABLES, "income_statement")
+    frozen = build_earlier_table("income_statement", income=(5000, 900))
+
+    assert earlier_form.restate([today], [frozen]) == [today]

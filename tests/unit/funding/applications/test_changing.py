@@ -19,6 +19,7 @@ from app.funding.applications.domain import DecisionKind, changes
 from app.funding.applications.domain.changes import Change, Grant, Topic
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.rulings.domain import Matter, Ruling, build_change_lines, normalise_end_date, validate_ruling
+from app.funding.rulings.domain.terms import list_fields
 from app.kernel.core.errors import DomainError
 
 LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
@@ -141,3 +142,13 @@ def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     payments = build_changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
     assert sum(payment.ore for payment in payments) == after.total
     assert all(payment.ore > 0 for payment in payments)
+
+
+@pytest.mark.parametrize(
+    ("topic", "ends_on", "defaults"),
+    [(Topic.TIME, date(2019, 6, 30), ["2019-06-30"]), (Topic.MONEY, BEFORE.ends_on, [])],
+)
+def test_the_ruling_has_an_end_date_only_if_the_change_moves_it(topic, ends_on, defaults):
+    matter = Matter("Älvby kommun", "Vägen ut", ends_on=ends_on, change=Change(topic, BEFORE))
+
+    assert [field.default for field in list_fields(matter, ()) if field.name == "ends_on"] == defaults

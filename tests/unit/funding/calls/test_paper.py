@@ -8,11 +8,12 @@ from io import BytesIO
 
 import pytest
 
+from app.documents.word.stamps import Origin
 from app.funding.applications.domain.form import FieldType
 from app.funding.applications.domain.tailoring import MORE, CustomQuestion, TailoredForm
 from app.funding.applying.domain.checks import check_application
-from app.funding.calls.domain.form_blocks import Unread, read_blocks
-from app.funding.calls.domain.word_form import list_printed_pages, parse_filled_form
+from app.funding.calls.domain.form_blocks import Unread, read_blocks, read_file_origin
+from app.funding.calls.domain.word_form import list_printed_pages, map_answer_texts, parse_filled_form
 from app.kernel.core.errors import DomainError
 from app.kernel.text.office_archive import MAX_UNPACKED_MB
 from tests.factories import office_xml as xml
@@ -221,3 +222,16 @@ def test_another_kind_of_archive_has_no_blocks_and_a_huge_one_is_refused():
     assert read_blocks(pack("xl/workbook.xml", 1)) == []
     with pytest.raises(DomainError, match=r"paper\.too_long"):
         read_blocks(pack("word/document.xml", MAX_UNPACKED_MB * 1024**2 + 1))
+
+
+def test_a_file_with_corrupt_properties_has_no_origin():
+    assert read_file_origin(pack("docProps/core.xml", 10)) == Origin("", "", "", "")
+
+
+def test_a_table_above_the_first_page_and_a_footnote_are_not_compared_as_answers():
+    answer = ["Insatsen", [["Insatsens namn", "Steget"]]]
+
+    texts = map_answer_texts(PAGES, [[["Insatsens namn", "Omslag"]], *answer, Unread("En fotnot.")])
+
+    assert list(texts) == ["initiative.name"]
+    assert texts == map_answer_texts(PAGES, answer)

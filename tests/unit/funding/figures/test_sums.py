@@ -14,6 +14,7 @@ from app.finance.budget.domain.plan import BudgetItem
 from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, RowWeight, Table, WholeDocument, build_count_cell
+from app.funding.figures.domain.sums import map_sums_across
 from app.imports.existing_data.documents import read_source
 from app.kernel.text.table_reader import read_sheets
 from app.kernel.text.table_writer import Ore, Total, to_xlsx
@@ -182,3 +183,11 @@ def test_libreoffice_calculates_the_stored_values_and_klubba_reads_what_it_saves
         assert read_values(saved[name]) == read_values(content)
     assert parse_books_file(saved["balances.xlsx"]) == parse_books_file(files["balances.xlsx"])
     assert read_source("budget.xlsx", saved["budget.xlsx"]) == read_source("budget.xlsx", files["budget.xlsx"])
+
+
+@pytest.mark.parametrize(("total", "sums"), [(22, {(0, 3): range(1, 3)}), (23, {})])
+def test_a_total_is_the_sum_only_of_columns_that_add_up_to_it(total, sums):
+    columns = ("Insats", "Platser", "Kvinnor", "Män", "Totalt")
+    table = build_table(("Stegen", 30, 10, 12, total), columns=columns, build_cell=build_count_cell)
+
+    assert map_sums_across(table) == sums

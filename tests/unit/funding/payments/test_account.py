@@ -17,7 +17,7 @@ from app.funding.payments.domain import (
 )
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
-from app.funding.payments.domain.debt import Debt, OpenClaim
+from app.funding.payments.domain.debt import Debt, OpenClaim, validate_repaid_lines
 from app.kernel.core.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)
@@ -198,3 +198,19 @@ def test_a_waived_advance_does_not_follow_a_change_to_another_line():
     money = Account(lines, {(1, 2017): 900, (2, 2017): 200}, [GrantedPart(STAFF, 1, 800)], {(2, RENT): 200})
 
     assert rules.compute_advance_rebooking(money, 2) == [GrantedPart(STAFF, 1, -40), GrantedPart(RENT, 1, 40)]
+
+
+def test_a_claim_is_derived_from_the_final_report_only_while_a_debt_is_unclaimed():
+    owing = account(paid=800, used=750)
+
+    assert Debt(owing, []).explain_claim(50)[-1] == ("Att återbetala", 50)
+    assert Debt(owing, [OpenClaim(1, 50, [2017])]).explain_claim(50) == []
+
+
+def test_a_debt_of_another_year_does_not_stop_the_repayment_of_a_claim():
+    lines = [LineAccount(STAFF, 800, paid=800, used=750), LineAccount(NEXT, 500, paid=500, used=500)]
+    owing = Account(lines, {(1, 2017): 800, (1, 2018): 500})
+
+    validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, [2018])]), {NEXT: 50})
+    with pytest.raises(DomainError, match="repaid_line"):
+        validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, [2017])]), {NEXT: 50})

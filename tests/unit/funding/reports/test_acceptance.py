@@ -7,7 +7,13 @@ import pytest
 
 from app.funding.agreements.domain import GrantedLine
 from app.funding.reports.domain import Period
-from app.funding.reports.domain.acceptance import CostQuestion, EarlierStatement, Refusal, validate_nothing_after
+from app.funding.reports.domain.acceptance import (
+    CostQuestion,
+    EarlierStatement,
+    Refusal,
+    validate_nothing_after,
+    validate_statement,
+)
 from app.funding.reports.domain.sheet import Sheet, map_used_by_line
 from app.kernel.core.errors import DomainError
 
@@ -42,3 +48,14 @@ def test_a_cost_in_a_year_after_the_last_day_cannot_be_accepted():
         validate_nothing_after(date(2025, 12, 31), questions, {})
     validate_nothing_after(date(2025, 12, 31), questions, {LINE: TRIP})
     validate_nothing_after(date(2026, 1, 1), questions, {})
+
+
+@pytest.mark.parametrize(
+    ("statement", "code"),
+    [({("Lokal", 2026): TRIP}, "report.changed"), ({LINE: Refusal(6, "För 850709-9805.")}, "report.personal_number")],
+)
+def test_a_statement_names_no_unreported_line_and_no_personal_number(statement, code):
+    with pytest.raises(DomainError) as refusal:
+        validate_statement([CostQuestion(LINE, 9)], statement)
+
+    assert refusal.value.code == code

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.funding.agreements.domain import PlannedReport, build_default_reports
-from app.funding.reports.domain import ReportState, compute_periods, get_write_blocker
+from app.funding.reports.domain import Period, ReportState, compute_periods, get_write_blocker
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
 
@@ -82,3 +82,9 @@ def test_time_from_before_the_upgrade_is_not_asked_for_again():
         ("Tidigare rapporter", "2024-03-01 – 2024-06-30"),
         ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
     ]
+
+
+def test_a_final_report_that_the_initiative_outlived_is_not_called_a_progress_report():
+    period = Period(2, date(2026, 1, 1), date(2026, 9, 30), date(2026, 11, 30), final=False, is_superseded=True)
+
+    assert period.title == "Tidigare slutrapport"

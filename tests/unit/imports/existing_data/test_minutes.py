@@ -540,3 +540,10 @@ def test_a_date_after_a_heading_is_no_case_number():
 
 def test_only_days_close_to_each_other_are_read_as_one_meeting():
     assert [shorten_date_ranges(text) for text in ("13 - 14 maj", "Rum 2 - 14 maj")] == ["13 maj", "Rum 2 - 14 maj"]
+
+
+def test_only_a_date_that_was_found_is_said_to_be_read_from_the_file():
+    (assumption,) = minutes.list_assumptions(parse_row(FRONT, TWO))
+
+    assert assumption.startswith("Sammanträdesdatum 2025-02-14 är avläst")
+    assert list(minutes.list_assumptions(scan("Protokoll.pdf"))) == []

@@ -7,7 +7,7 @@ import pytest
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.funding.applications import queries
-from app.funding.applying.services import attachments, completions
+from app.funding.applying.services import attachments, completions, detaching
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.meetings.agenda.domain.agenda import ItemKind
@@ -157,3 +157,20 @@ def test_detaching_withdraws_the_ticked_annex_with_the_same_file(
     office.post(f"{file_url}/ta-bort", data={"withdraw": f"annex:{meeting.id}:{file_id}"})
 
     assert list_withdrawn_file_ids(db_session, meeting.id) == {file_id}
+
+
+def test_putting_a_file_back_does_not_undo_the_applicants_own_removal(
+    db_session, office_actor, application, ask, attach, answer
+):
+    ask(application, points=[("files", "Bifoga intyget.")])
+    attachment = attach(application, b"Intyg")
+    answer(application)
+    removed_at = ask(application, points=[("files", "Byt intyget.")]).sent_at
+    attachment.removed_at = removed_at
+
+    for detached in (True, False):
+        detaching.set_detached(
+            db_session, office_actor, application_id=application.id, file_id=attachment.id, detached=detached
+        )
+
+    assert (attachment.detachment, attachment.removed_at) == (None, removed_at)

@@ -6,7 +6,9 @@ import pytest
 
 from app.funding.applications.domain import ApplicationState as S
 from app.funding.applications.domain.calls import CriteriaStatus
+from app.funding.applications.services import Colleague
 from app.funding.applying.services import submissions
+from app.funding.calls.services import invite_to_call, notices
 from app.funding.casework import exchange
 from app.funding.casework.routes.tasks import list_handling_tasks
 from app.funding.casework.services.reminders import list_awaited
@@ -18,6 +20,7 @@ from tests.factories.applications import create_application
 from tests.factories.people import create_person
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import send_opinion_for_member
+from tests.support.effects import refused
 
 OLD = "Insatsen når unga."
 NEW = "Bara personer över 55 år."
@@ -233,3 +236,33 @@ def test_the_office_hears_of_a_passed_day_and_of_no_email_that_was_not_made(call
     words = office.get(f"/ansokningar/utlysningar/{call.id}").words
     assert "Sista ansökningsdag har passerat" in words
     assert "får e-post." not in words
+
+
+def test_the_office_lets_nobody_into_a_call_that_is_called_off(db_session, call, draft, make, office_actor):
+    other = make(S.DRAFT)
+    nils = Colleague("Nils", "Nyström", "nils@medlefors.example")
+    call.is_called_off = True
+
+    with refused(db_session, "application.call_called_off"):
+        submissions.extend_submission_deadline(
+            db_session, actor=office_actor, application_id=draft.id, until=date(2017, 6, 1), reason="Sjukdom"
+        )
+    with refused(db_session, "application.call_called_off"):
+        invite_to_call(db_session, actor=office_actor, call_id=call.id, colleague=nils, build_link=str, page_of=str)
+    with refused(db_session, "application.call_called_off"):
+        notices.move_application(db_session, actor=office_actor, call_id=call.id, application_id=other.id)
+
+
+def test_what_is_moved_into_a_call_must_be_undecided_and_only_a_draft_gets_its_terms(
+    db_session, call, make, office_actor, outbox
+):
+    draft, sent, decided = map(make, (S.DRAFT, S.REGISTERED, S.DECIDED))
+    call.closes_on = date(2017, 4, 28)
+
+    for application in (draft, sent):
+        notices.move_application(db_session, actor=office_actor, call_id=call.id, application_id=application.id)
+    with refused(db_session, "application.not_pending"):
+        notices.move_application(db_session, actor=office_actor, call_id=call.id, application_id=decided.id)
+
+    assert (draft.call, sent.call, sent.criteria) == (call, call, "")
+    assert ["Sista ansökningsdag är den 28 april 2017." in mail.body for mail in outbox()] == [True, False]

@@ -7,16 +7,29 @@ import pytest
 from app.association.organisation.models import Body
 from app.association.register import queries as register
 from app.association.register.domain import CaseState
+from app.association.register.services import open_case
+from app.decisions.matters.services import stating
+from app.decisions.matters.services.appeals import hold_changed
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState as S
-from app.funding.applications.domain import Stance
+from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applying.services import submissions
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.casework.services import intake
 from app.funding.preparation import documents
 from app.funding.preparation.services import rounds
+from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from tests.integration.funding.preparation.preparing_acts import send_opinion_for_member
+from app.meetings.agenda.domain.agenda import ItemKind
+from app.meetings.agenda.services.agenda import add_item
+from tests.factories import board, earlier_release
+from tests.factories.meetings import create_meeting
+from tests.factories.people import create_world
+from tests.integration.funding.preparation.preparing_acts import (
+    create_application_in_preparation,
+    get_latest_round,
+    send_opinion_for_member,
+)
 
 FATIMA = "fatima@medlefors.example"
 
@@ -196,3 +209,50 @@ def test_an_untold_last_day_for_opinions_is_a_task(app, db_session, round_, grou
     office.post(url, data=office.get(url).form())
 
     assert (list_days(), list_recipients(outbox, "Att yttra sig om")) == ([], sorted(group))
+
+
+def test_a_resumed_round_with_a_position_asks_nobody_and_drops_a_last_day_that_has_passed(
+    db_session, round_, applicant_actor, office_actor, outbox
+):
+    ids = {"application_id": round_.application_id}
+    rounds.set_position(db_session, actor=office_actor, version=round_.version_id, stance=Stance.GRANT, **ids)
+    round_.due_on = date(2017, 2, 14)
+    submissions.withdraw_application(db_session, actor=applicant_actor, **ids)
+
+    application = intake.resume_application(db_session, actor=office_actor, **ids)
+
+    assert (application.state, round_.due_on) == (S.IN_PREPARATION, None)
+    assert list_recipients(outbox, "Att yttra sig om") == []
+
+
+def test_one_that_the_board_tabled_before_the_group_had_a_position_is_resumed_as_unprepared(db_session, clock):
+    world = create_world(db_session)  # with passwords, to sign the minutes
+    office_actor = world.actor(world.director, Role.DIRECTOR)
+    application = create_application_in_preparation(db_session, world)
+    round_ = get_latest_round(db_session, application)
+    ruling = board.build_ruling(db_session, application, DecisionKind.TABLE)
+    meeting = create_meeting(db_session, world)
+    item = {"heading": "Vägen vidare", "kind": ItemKind.INFORMATION, "case_id": application.case_id}
+    add_item(db_session, actor=office_actor, meeting=meeting, **item)
+    board.summon_and_open(db_session, world, meeting)
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["vänta med ärendet"])
+    record = register.list_records(db_session, application.case_id)[-1]
+    paragraph = {"case_id": application.case_id, "record_id": record.id}
+    stated = stating.state_ruling(db_session, actor=office_actor, ruling=ruling, **paragraph)
+    stating.confirm_ruling(db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph)
+    assert (application.state, round_.open) == (S.READY_FOR_BOARD, False)
+    intake.dismiss_application(db_session, actor=office_actor, application_id=application.id, reason="Dubblett.")
+
+    intake.resume_application(db_session, actor=office_actor, application_id=application.id)
+
+    assert (application.state, round_.open) == (S.REGISTERED, False)
+
+
+def test_an_applicant_hears_from_the_court_only_in_her_own_case(db_session, make, office_actor, outbox):
+    application = make(S.DECIDED)
+    other = open_case(db_session, actor=office_actor, heading="Hyresavtal")
+
+    for case_id in (other.id, application.case_id):
+        hold_changed(db_session, case_id, None)
+
+    assert list_recipients(outbox, "Beslutet är inte längre stoppat") == [FATIMA]
