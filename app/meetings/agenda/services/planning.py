@@ -175,6 +175,15 @@ def edit_meeting(
     return meeting
 
 
+def advance_calendar_sequence(session: Session, meeting: Meeting) -> None:
+    """Count a change of a summoned meeting. Its first summons leaves the sequence at 0.
+
+    Any other meeting stays at 0, since a higher number shares its agenda (rule O5).
+    """
+    if meeting.calendar_sequence or queries.find_last_summons_with_document(session, meeting.id):
+        meeting.calendar_sequence += 1
+
+
 def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meeting, hours: Hours) -> None:
     """Give a meeting that has begun other days. The minutes say when that may be done.
 
@@ -183,6 +192,7 @@ def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meetin
     """
     require_no_overlap(session, body_id=meeting.body_id, hours=hours, own_id=meeting.id)
     sentence = f"rättade sammanträdets dag från {meeting.hours.dates} till {hours.dates}"
+    advance_calendar_sequence(session, meeting)
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         if hours.held_on != meeting.held_on:
             day = queries.allocate_meeting_date(session, meeting.body, hours.held_on, meeting.id)
@@ -193,8 +203,6 @@ def set_days_of_opened(session: Session, *, actor: Actor | None, meeting: Meetin
             meeting.day = day
         meeting.held_on = hours.held_on
         meeting.ends_on = hours.ends_on
-        if meeting.calendar_sequence:
-            meeting.calendar_sequence += 1
     for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
     _record_audit(session, actor, meeting, "day_corrected", sentence)

@@ -83,8 +83,7 @@ def record_not_held(
         )
     meeting.not_held_cause = cause
     meeting.cancelled_because = note.strip()
-    if meeting.calendar_sequence:
-        meeting.calendar_sequence += 1
+    planning.advance_calendar_sequence(session, meeting)
     session.add_all(comers)
     item_ids = [item.id for item in carrying.list_own_items(session, meeting)]
     carrying.return_matters(session, actor=actor, meeting=meeting, item_ids=item_ids)
@@ -109,7 +108,6 @@ def undo_not_held(session: Session, *, actor: Actor | None, meeting: Meeting) ->
     delete_roster(session, meeting)
     is_summoned = taking_back.has_standing_summons(session, meeting)
     event = MeetingEvent.UNDO_NOT_HELD if is_summoned else MeetingEvent.REINSTATE
-    if meeting.calendar_sequence:
-        meeting.calendar_sequence += 1
+    planning.advance_calendar_sequence(session, meeting)
     sentence = "ångrade registreringen av att sammanträdet inte kunde hållas"
     return planning.revive_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)

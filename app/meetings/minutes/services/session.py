@@ -20,6 +20,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.agenda.services.planning import advance_calendar_sequence
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import outcomes, sentences, sittings
 from app.meetings.minutes.domain.closing import place_closing
@@ -537,8 +538,7 @@ def follow_adjournments(session: Session, actor: Actor | None, meeting: Meeting,
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         meeting.ends_on = rows[-1].resumes_on if rows else planned_ends_on
         meeting.resumes_at = rows[-1].ends_at if rows else None
-        if meeting.calendar_sequence:
-            meeting.calendar_sequence += 1
+        advance_calendar_sequence(session, meeting)
 
 
 def end_at_adjournment(session: Session, meeting: Meeting, adjournment: Adjournment) -> None:

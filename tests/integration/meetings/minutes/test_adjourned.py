@@ -251,3 +251,47 @@ def test_meeting_during_the_adjournment_does_not_file_its_minutes(sitting, db_se
     assert item.clauses[0].text != proposed
     act(sitting, remove_adjournment, adjournment_id=row.id)
     assert item.clauses[0].text == proposed
+
+
+def test_an_adjournment_needs_a_paragraph_before_it(sitting) -> None:
+    values = build_values(sitting, first_paragraph_id=sitting.facts.at(1).id)
+
+    assert refusal(sitting, adjourning.call_off_resumption) == "break.none_to_call_off"
+    assert refusal(sitting, adjourning.adjourn_to_day, **values) == "break.no_paragraph_before"
+
+
+def test_a_withdrawn_item_stays_withdrawn_when_the_second_day_is_called_off_and_on(sitting) -> None:
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
+    sitting.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
+
+    act(sitting, adjourning.call_off_resumption)
+    assert (sitting.row().outcome, sitting.row("Förstudie").outcome) == (Outcome.WITHDRAWN, Outcome.UNTREATED)
+    assert refusal(sitting, adjourning.adjourn_to_day, **build_values(sitting)) == "break.called_off"
+
+    for _ in range(2):
+        act(sitting, adjourning.undo_call_off)
+    assert (sitting.row().outcome, sitting.row("Förstudie").outcome) == (Outcome.WITHDRAWN, Outcome.NONE)
+
+
+@pytest.mark.parametrize("is_planned_for_two_days", [False, True])
+def test_a_corrected_first_day_leaves_the_days_of_resumption(sitting, is_planned_for_two_days) -> None:
+    day = timedelta(days=1)
+    if is_planned_for_two_days:
+        act(sitting, redating.correct_day, held_on=cycle.HELD, ends_on=cycle.HELD + day)
+    first = act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
+    later = {"starts_on": RESUMED, "starts_at": time(15), "resumes_on": RESUMED + day}
+    values = build_values(sitting, first_paragraph_id=sitting.about("Förstudie").id, **later)
+    second = act(sitting, adjourning.adjourn_to_day, **values)
+    assert refusal(sitting, redating.correct_day, held_on=RESUMED) == "redating.after_resumption"
+
+    act(sitting, redating.correct_day, held_on=cycle.HELD - day)
+
+    assert (first.starts_on, first.resumes_on) == (cycle.HELD - day, RESUMED)
+    assert (second.starts_on, sitting.meeting.ends_on) == (RESUMED, RESUMED + day)
+    assert first.planned_ends_on == (cycle.HELD if is_planned_for_two_days else None)
+
+
+def test_an_adjournment_is_a_new_version_for_the_calendars(sitting) -> None:
+    act(sitting, adjourning.adjourn_to_day, **build_values(sitting))
+
+    assert sitting.meeting.calendar_sequence == 1

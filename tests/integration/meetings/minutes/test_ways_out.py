@@ -14,14 +14,15 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.not_held import NotHeldCause
-from app.meetings.agenda.queries.agenda import list_removal_entries
-from app.meetings.agenda.services import planning, summoning
+from app.meetings.agenda.models import FormerMeetingDay
+from app.meetings.agenda.queries.agenda import list_annexes, list_removal_entries
+from app.meetings.agenda.services import annexes, planning, summoning
 from app.meetings.agenda.services.agenda import map_previous_meeting_names
 from app.meetings.calendar.queries import list_public_meetings
 from app.meetings.minutes import exchange, models
-from app.meetings.minutes.domain.terms import MotionKind, StatementKind
-from app.meetings.minutes.services import freezing, held, not_held, redating, taking_back, writing
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, MotionKind, StatementKind
+from app.meetings.minutes.services import changes, freezing, held, not_held, redating, taking_back, writing
+from app.meetings.minutes.services.session import close_meeting, open_meeting
 from app.reporting.year_end.queries import list_held_meetings
 from tests.factories import cycle
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -233,3 +234,84 @@ def test_reinstated_meeting_stays_in_the_public_calendar(db_session, world) -> N
     act(summoned, summoning.cancel_meeting, reason="Snöoväder.", link="")
     act(summoned, planning.reinstate_meeting)
     assert list_public_meetings(db_session, cycle.HELD) == [summoned.meeting]
+
+
+def summon(session, world) -> HeldMeeting:
+    return HeldMeeting(session, world, cycle.create_summoned_meeting(session, world))
+
+
+def test_not_held_and_its_undo_are_new_versions_for_the_calendars(db_session, world) -> None:
+    due = summon(db_session, world)
+
+    act(due, not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME)
+    assert due.meeting.calendar_sequence == 1
+    assert list_public_meetings(db_session, cycle.HELD) == [due.meeting]
+
+    act(due, not_held.undo_not_held)
+    assert refusal(due, not_held.undo_not_held) == "not_held.not_recorded"
+    assert due.meeting.calendar_sequence == 2
+
+
+@pytest.mark.parametrize(("prepare", "is_read"), [(summon, True), (record_afterwards, False)])
+def test_rule_o5_members_read_a_meeting_that_was_not_held_only_if_it_was_summoned(
+    db_session, world, as_user, prepare, is_read
+) -> None:
+    act(prepare(db_session, world), not_held.record_not_held, cause=NotHeldCause.NOBODY_CAME)
+
+    page = as_user(world.board_users[3]).get(f"{DAY}/dagordning")
+
+    assert (page.status_code == 200) is is_read
+
+
+def test_corrected_day_keeps_the_address_that_the_summons_has(held_meeting, db_session) -> None:
+    act(held_meeting, redating.correct_day, held_on=date(2016, 11, 17))
+
+    assert db_session.scalars(select(FormerMeetingDay.was_shared)).all() == [True]
+
+
+def test_a_meeting_of_two_days_keeps_its_length_when_its_day_is_corrected(db_session, world) -> None:
+    due = summon(db_session, world)
+    act(due, open_meeting)
+    act(due, redating.correct_day, held_on=cycle.HELD, ends_on=date(2016, 11, 19))
+    act(due, close_meeting, closed_at=time(12), closed_on=date(2016, 11, 19))
+    sequence = due.meeting.calendar_sequence
+
+    for _ in range(2):
+        act(due, redating.correct_day, held_on=date(2016, 11, 16))
+
+    assert due.meeting.ends_on == due.facts.closed_on == date(2016, 11, 17)
+    assert "17 november" in due.facts.paragraphs[-1].notes
+    assert due.meeting.calendar_sequence == sequence + 1
+
+
+def test_corrected_day_is_neither_after_the_justering_nor_before_the_board(held_meeting, clock) -> None:
+    clock.move(days=30)
+
+    assert refusal(held_meeting, redating.correct_day, held_on=date(2016, 11, 29)) == "redating.after_attestation"
+    assert refusal(held_meeting, redating.correct_day, held_on=date(2006, 11, 18)) == "meeting.no_members_that_day"
+
+
+def test_corrected_day_keeps_what_is_noted_of_somebody_whose_seat_had_ended(held_meeting, db_session, world) -> None:
+    leaver = held_meeting.facts.by_person(world.board_users[3].person_id)
+    arrival = {"kind": ChangeKind.ARRIVED, "from_paragraph_id": held_meeting.row().id}
+    act(held_meeting, changes.add_change, attendance_id=leaver.id, **arrival)
+    db_session.scalars(select(Seat).filter_by(person_id=leaver.person_id)).one().valid_to = cycle.HELD
+
+    act(held_meeting, redating.correct_day, held_on=date(2016, 11, 19))
+
+    guest = held_meeting.facts.attendee(leaver.id)
+    assert (guest.capacity, [change.kind for change in guest.changes]) == (Capacity.GUEST, [ChangeKind.ARRIVED])
+
+
+def test_taking_back_drops_absences_and_the_rulings_annex_but_not_the_proposals(db_session, world) -> None:
+    due = summon(db_session, world)
+    item_id = next(item.id for item in due.meeting.items if item.case_id)
+    proposed = act(due, annexes.add_annex, item_id=item_id, filename="Förslag.txt", content=b"100 kr")
+    act(due, open_meeting)
+    act(due, annexes.set_ruling_annex, item_id=item_id, paper=("Enligt beslutet", proposed.file_version_id, "a" * 16))
+    due.without_quorum()
+
+    act(due, taking_back.take_back_opening)
+
+    assert [annex.title for annex in list_annexes(db_session, due.meeting.id)] == ["Förslag"]
+    assert db_session.scalars(select(models.AttendanceChange)).all() == []
