@@ -94,9 +94,7 @@ def read_agenda(text: str) -> list[PastedItem]:
     items: list[PastedItem] = []
     parent: tuple[_Line, PastedItem] | None = None
     group_kind = None
-    for line, following in pairwise([*lines, None]):
-        if line is None:
-            continue
+    for line, following in zip(lines, [*lines[1:], None], strict=False):
         if not (line.number or line.has_letter or line.has_bullet or line.clock):
             if following and not items and _TITLE.fullmatch(line.text):
                 continue

@@ -26,7 +26,7 @@ from app.meetings.agenda.domain import ItemDetails, ReplyAnswer
 from app.meetings.agenda.domain.by_link import MAX_PACKET_BYTES
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.replies import get_reply
-from app.meetings.agenda.services import agenda, annexes, by_link, planning, summoning
+from app.meetings.agenda.services import agenda, annexes, by_link, planning, replying, returned_links, summoning
 from app.meetings.agenda.services.reminders import set_reminder
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
@@ -289,3 +289,19 @@ def test_emails_are_sent_without_an_unavailable_packet(db_session, world, direct
         by_link.attach(db_session, meeting, file)
         assert "utan handlingspaketet" in sending.load_history(db_session, meeting)[0].sentence
     assert {(email.next_try_at <= time.now(), len(email.attachments)) for email in emails} == {(True, 1)}
+
+
+def test_a_returned_link_is_not_renewed_for_somebody_whose_seat_has_ended(db_session, world, director, meeting, outbox):
+    set_papers_by_link(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting)
+    member = world.board_users[3]
+    reply_token = replying.seal_token(db_session, meeting, member.person_id, member.person.email)
+    papers_token = get_papers_link(outbox, member).rpartition("/")[2]
+    reply_kind, papers_kind = returned_links.list_link_kinds()
+
+    def find_holders():
+        return [reply_kind.find_holder(db_session, reply_token), papers_kind.find_holder(db_session, papers_token)]
+
+    assert [holder.filed_under.id for holder in find_holders()] == [member.person_id] * 2
+    db_session.scalars(select(Seat).filter_by(person_id=member.person_id)).one().valid_to = date(2017, 2, 1)
+    assert find_holders() == [None, None]

@@ -12,6 +12,7 @@ from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, annexes, carrying, planning, summoning, waiting
+from app.meetings.agenda.services.withdrawing import set_withdrawn
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -134,3 +135,49 @@ def test_an_item_that_two_cancellations_have_moved_ends_on_one_agenda(
 
     assert [count_on_agenda(db_session, one) for one in (meeting, march, april)] == [0, 0, 1]
     assert not list_waiting(db_session, april)
+
+
+def test_a_withdrawn_annex_stays_withdrawn_at_the_next_meeting(db_session, world, director, meeting, march, item):
+    about = {"actor": director, "meeting": meeting}
+    annex = annexes.add_annex(db_session, item_id=item.id, filename="Lön.txt", content=b"Fel fil", **about)
+    make.send_summons(db_session, world, meeting)
+    set_withdrawn(db_session, file_id=annex.file_version_id, withdrawn=True, **about)
+    cancel(db_session, director, meeting)
+
+    take_up(db_session, director, march)
+
+    assert [row.is_withdrawn for row in item_queries.list_annexes(db_session, march.id)] == [True]
+
+
+@pytest.mark.parametrize(("written", "expected"), [("", "Från februari."), ("Från mars.", "Från mars.")])
+def test_a_groups_report_brings_its_annex_to_the_prepared_item_and_overwrites_no_text(
+    db_session, director, meeting, march, written, expected
+):
+    report = {"actor": director, "heading": "Rapport från gruppen", "kind": ItemKind.GROUP_REPORT}
+    waiting.enqueue_matter(db_session, body_id=meeting.body_id, reason=WaitingReason.WISHED, **report)
+    first = take_up(db_session, director, meeting)
+    first.background = "Från februari."
+    annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=first.id, filename="Tal.txt", content=b"12")
+    cancel(db_session, director, meeting)
+    prepared = agenda.add_item(db_session, meeting=march, background=written, **report)
+
+    assert take_up(db_session, director, march) is prepared
+
+    assert prepared.background == expected
+    assert [row.title for row in item_queries.list_item_annexes(db_session, prepared)] == ["Tal"]
+
+
+def test_reinstating_leaves_a_list_of_decisions_that_the_office_has_reworded(db_session, director, meeting, march):
+    values = {"body_id": meeting.body_id, "reason": WaitingReason.NOTIFICATION, "kind": ItemKind.NOTIFICATION}
+    matters = []
+    for heading in ("Inköp", "Resa"):
+        matters.append(waiting.enqueue_matter(db_session, actor=director, heading=heading, **values))
+        listing = take_up(db_session, director, meeting)
+    listing.background = "Se förteckningen."
+    cancel(db_session, director, meeting)
+    elsewhere = waiting.take_up_matter(db_session, actor=director, meeting=march, waiting_id=matters[0].id)
+
+    planning.reinstate_meeting(db_session, actor=director, meeting=meeting)
+
+    assert listing.background == "Se förteckningen."
+    assert [matter.agenda_item_id for matter in matters] == [elsewhere.id, listing.id]

@@ -6,10 +6,13 @@ from datetime import timedelta
 
 import pytest
 
+from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.services import leaving
 from app.meetings.agenda.domain import InviteePart
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import agenda, planning, summoning
 from tests.factories import meetings as make
+from tests.factories.leaving import record_leaving
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -124,3 +127,15 @@ def test_guest_added_later_is_flagged_and_gets_a_first_summons(
     assert "Det här är nytt" not in guest_email.body
     assert {email.heading.partition(":")[0] for email in emails_by_recipient.values()} == {"Reviderad kallelse"}
     assert "Skicka en reviderad kallelse" not in office.get("/oversikt").words
+
+
+def test_an_undone_departure_leaves_an_invitation_that_was_made_since(db_session, director, seed, guest, invite):
+    invite(guest)
+    departure = record_leaving(db_session, director, guest.id, guest=Outcome.DROP)
+    assert guest.id not in {row.person_id for row in sending.list_invitee_entities(db_session, seed.id)}
+    planning.set_invitees(db_session, actor=director, meeting=seed, invited=[(guest.id, InviteePart.FOR_INFORMATION)])
+
+    leaving.take_back_departure(db_session, actor=director, person_id=guest.id, departure_id=departure.id)
+
+    invited = [(row.person_id, row.part) for row in sending.list_invitees(db_session, seed)]
+    assert invited == [(guest.id, InviteePart.FOR_INFORMATION)]

@@ -9,13 +9,16 @@ from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record, RecordFile
 from app.kernel.core.clock import today
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import by_link, offers
+from app.meetings.agenda.services.agenda import add_item
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories import meetings as make
+from tests.factories.economy import create_financed_initiative
 
 AGENDA = "/sammantraden/2017-02-24/dagordning"
 
@@ -87,3 +90,20 @@ def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(db_session,
 
     assert client.get(f"{link}/bilaga/1").status_code == 404
     assert by_link.find_packet_obstacle(db_session, meeting, summons.data).code == "summons.packet_secret"
+
+
+def test_a_report_whose_figures_are_gone_is_shown_as_outdated_and_a_press_says_why(db_session, world, director):
+    create_financed_initiative(db_session, world)
+    meeting = make.create_meeting(db_session, world, held_on=date(2017, 9, 22))
+    about = {"actor": director, "meeting": meeting}
+    item = add_item(db_session, heading="Insatsuppföljning 2017", **about)
+
+    def get_offer():
+        return next(offer for offer in list_offers(db_session, meeting) if offer.item_id == item.id)
+
+    offers.accept_offer(db_session, key=get_offer().key, **about)
+    item.heading = "Insatsuppföljning 2015"
+
+    assert get_offer().title.endswith("2015 (uppgifterna har ändrats)")
+    with pytest.raises(DomainError, match=r"report\.no_initiatives"):
+        offers.accept_offer(db_session, key=get_offer().key, **about)

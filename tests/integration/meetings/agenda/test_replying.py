@@ -9,14 +9,16 @@ import pytest
 from sqlalchemy import update
 
 from app.association.organisation.models import Seat
+from app.association.saved_mail.services.deeds import Post
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
+from app.kernel.text.emails import Message
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import InviteePart, ReplyAnswer
 from app.meetings.agenda.queries.replies import get_reply
-from app.meetings.agenda.services import agenda, planning, replying, summoning
+from app.meetings.agenda.services import agenda, planning, replies_by_mail, replying, summoning
 from tests.factories import meetings as make
 from tests.factories.people import create_person, create_seat
 
@@ -355,3 +357,47 @@ def test_rule_sub_a_substitute_whose_account_is_closed_is_still_asked(db_session
     say(world.board_users[2], NO)
 
     assert substitute.person.email in [message.recipient for message in outbox()[before:]]
+
+
+def test_a_substitute_who_cannot_be_emailed_is_still_released(db_session, world, summoned, say, outbox):
+    substitute = world.board_users[7]
+    say(world.board_users[2], NO)
+    substitute.person.email = ""
+    before = len(outbox())
+
+    say(world.board_users[2], YES)
+
+    assert (get_serves_for_id(db_session, summoned, substitute), list_new_emails(outbox, before)) == (None, [])
+
+
+def test_no_substitute_is_asked_if_the_meeting_moves_before_the_worker_has_its_lock(
+    db_session, world, summoned, say, outbox
+):
+    say(world.board_users[2], NO)
+    db_session.execute(
+        update(Seat).filter_by(person_id=world.board_users[7].person_id).values(valid_to=date(2017, 2, 20))
+    )
+    edit_meeting(db_session, world, summoned, held_on=date(2017, 3, 3))
+    before = len(outbox())
+
+    replying._update_substitutes(db_session, summoned, build_link=build_link)
+
+    assert list_new_emails(outbox, before) == []
+
+
+def test_an_emailed_reply_is_offered_to_the_office_with_what_is_recorded(db_session, world, director, say, clock):
+    def list_help(actor, sent_at):
+        post = Post(Message(sent_at=sent_at), "", [world.chair.person.email], None)
+        return [deed.help for deed in replies_by_mail.list_deeds(db_session, actor, post)]
+
+    earlier = kernel_clock.now()
+    clock.move(days=1)
+    say(world.chair, YES)
+
+    assert list_help(director, earlier) == ["Ett senare svar är registrerat: kommer."] * 3
+    assert list_help(director, kernel_clock.now()) == [
+        "En ersättare tillfrågas om det behövs.",
+        "Det svaret är redan registrerat.",
+        "",
+    ]
+    assert list_help(world.actor(world.auditor, Role.AUDITOR), earlier) == []

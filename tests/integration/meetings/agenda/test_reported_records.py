@@ -14,9 +14,18 @@ from app.decisions.matters.services.invariants import list_violations
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.queries import agenda as items
-from app.meetings.agenda.services import agenda, annexes, planning, reporting, restoring, summoning, withdrawing
+from app.meetings.agenda.services import (
+    agenda,
+    annexes,
+    planning,
+    reporting,
+    restoring,
+    summoning,
+    waiting,
+    withdrawing,
+)
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.outcomes import set_outcome
 from app.meetings.packets.services import making
@@ -276,3 +285,15 @@ def test_after_the_meeting_only_what_was_not_dealt_with_waits(desk, world, clock
 
     assert desk.list_waiting() == (records if outcome else [])
     assert list_violations(desk.session) == []
+
+
+def test_records_are_taken_up_apart_from_other_matters(desk):
+    values = {"body_id": desk.meeting.body_id, "reason": WaitingReason.WISHED, "kind": ItemKind.DECISION}
+    taken, left = (desk.run(waiting.enqueue_matter, heading=heading, **values) for heading in ("Hyran", "Resan"))
+    other_item = desk.run(waiting.take_up_matter, meeting=desk.meeting, waiting_id=taken.id)
+    desk.run(reporting.report_record, record=desk.note("Årsbok"), meeting_id=None)
+
+    desk.run(reporting.take_up_records, meeting=desk.meeting)
+
+    assert [item.heading for item in desk.list_items()] == ["Meddelanden"]
+    assert (other_item.background, left.waits) == ("", True)

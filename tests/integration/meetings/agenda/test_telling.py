@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+from datetime import date, time, timedelta
 
 import pytest
+from sqlalchemy import select, update
 
+from app.association.organisation.models import Seat
+from app.association.register.models import Record
 from app.kernel.core import clock as real_clock
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.agenda.routes.tasks import list_summons_tasks
-from app.meetings.agenda.services import agenda, outside
+from app.meetings.agenda.services import agenda, outside, telling
 from app.meetings.agenda.services.replying import give_answer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services.session import open_meeting
@@ -20,6 +23,7 @@ from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY
+from tests.integration.meetings.agenda.test_replying import edit_meeting
 
 APRIL = "/sammantraden/2017-04-07"
 
@@ -232,3 +236,34 @@ def test_an_applicant_is_told_of_a_move_and_of_a_cancellation(office, db_session
     assert "Sammanträdet den 7 april 2017 är inställt" in cancelled
     assert [email.body for email in outbox() if email.heading.startswith(subjects[1])] == [cancelled]
     assert due() == {}
+
+
+def test_a_move_past_the_end_of_a_seat_takes_the_meeting_out_of_that_calendar(
+    db_session, world, director, summoned, outbox
+):
+    leaver = world.board_users[3].person
+    db_session.execute(update(Seat).filter_by(person_id=leaver.id).values(valid_to=date(2017, 3, 31)))
+    edit_meeting(db_session, world, summoned, held_on=date(2017, 4, 7))
+    count = len(outbox())
+
+    telling.tell_holders(db_session, actor=director, meeting=summoned)
+
+    (removal,) = (email for email in outbox()[count:] if email.recipient == leaver.email)
+    assert removal.calendar_method == "CANCEL"
+    assert removal.heading == "Du kallas inte längre: Styrelsens sammanträde fredag den 24 februari 2017"
+
+
+def test_somebody_without_an_address_is_told_by_hand_and_that_is_registered_once(
+    db_session, world, director, summoned, outbox
+):
+    world.board_users[3].person.email = ""
+    edit_meeting(db_session, world, summoned, starts_at=time(10))
+    count = len(outbox())
+
+    telling.tell_holders(db_session, actor=director, meeting=summoned)
+    for _ in range(2):
+        telling.record_told_by_hand(db_session, actor=director, meeting=summoned)
+
+    notices = select(Record.counterpart).filter_by(content="Besked om att sammanträdet 2017-02-24 har ny tid")
+    assert db_session.scalars(notices.order_by(Record.id)).all() == ["11 mottagare", "1 mottagare"]
+    assert len(outbox()) == count + 11

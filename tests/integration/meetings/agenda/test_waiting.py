@@ -5,8 +5,11 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 
+from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.offices import Office
+from app.association.organisation.models import Seat
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_log import AuditEntry, Recorder
 from app.meetings.agenda import queries, services
@@ -15,7 +18,10 @@ from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.queries.agenda import list_item_entities, list_removal_entries
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.agenda.services.restoring import restore_removed
+from app.meetings.agenda.services.vacant_offices import list_offices_to_elect
 from app.meetings.agenda.services.waiting import take_up_matter
+from tests.factories.meetings import create_meeting
+from tests.factories.people import create_body
 
 DAY = date(2017, 2, 24)
 
@@ -184,3 +190,12 @@ def test_item_logged_without_a_position_is_restored_as_new(db_session, director,
     restore_removed(db_session, actor=director, meeting=meeting, entry_id=entry.id)
 
     assert [item.heading for item in list_item_entities(db_session, meeting.id)].count("Budget") == 1
+
+
+def test_an_election_to_a_vacant_office_waits_only_for_the_board(db_session, world, meeting):
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    db_session.execute(update(Seat).filter_by(person_id=world.chair.person_id).values(body_id=committee.id))
+    of_committee = create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 3))
+
+    assert list_offices_to_elect(db_session, meeting) == [Office.CHAIR]
+    assert list_offices_to_elect(db_session, of_committee) == []

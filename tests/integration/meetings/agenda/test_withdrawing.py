@@ -1,5 +1,6 @@
 """An annex that is withdrawn is read by nobody but the office, by any way, and the register keeps it."""
 
+from datetime import time
 from io import BytesIO
 
 import pytest
@@ -13,13 +14,16 @@ from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_log
+from app.kernel.database.secrecy import FILES
 from app.kernel.mail import delivery, transport
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import ItemAuthor, WithdrawnAnnex
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services import agenda, annexes, withdrawing
+from app.meetings.minutes.services.held import record_held_meeting
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
+from app.meetings.packets.services import withdrawing as packet_withdrawing
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
@@ -390,3 +394,49 @@ def test_a_summons_that_a_mark_stops_is_sent_anew_without_what_is_secret(
     assert [email.recipient for email in anew if email.sent_at] == [email.recipient for email in stopped]
     assert sent.file_version.sha256 not in {file["sha256"] for email in anew for file in email.attachments}
     assert "stoppade" not in office.get("/oversikt").words
+
+
+def test_unmarking_a_removed_annex_twice_is_logged_once(db_session, director, meeting, annex, file_id, sent):
+    annex.secrecy = PROVISION
+    annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1)
+
+    for _ in range(2):
+        withdrawing.unmark_file(db_session, director, meeting=meeting, file_id=file_id)
+
+    assert [entry.action for entry in audit_log.list_entries(db_session, meeting)].count("annex.unmarked") == 1
+
+
+def test_an_annex_that_the_newest_summons_lacks_is_read_only_in_the_older(
+    db_session, world, director, meeting, file_id, sent
+):
+    annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1)
+    make.send_summons(db_session, world, meeting)
+
+    (exposure,) = withdrawing.list_exposures(db_session, {FILES: {file_id}})
+
+    assert exposure.readers.endswith("kan fortfarande läsa den efter inloggning, i version 1 av kallelsen.")
+
+
+def test_a_meeting_that_was_held_without_a_summons_is_read_only_after_login(
+    db_session, director, meeting, file_id, clock
+):
+    set_papers_by_link(db_session, director, on=True)
+    clock.stop("2017-02-27T12:00")
+    record_held_meeting(db_session, actor=director, meeting=meeting, opened_at=time(9), closed_at=time(11))
+
+    (exposure,) = withdrawing.list_exposures(db_session, {FILES: {file_id}})
+
+    assert ("efter inloggning" in exposure.readers, "utan inloggning" in exposure.readers) == (True, False)
+
+
+def test_a_closed_packet_exposes_nothing_and_opens_when_the_annex_is_shared_again(
+    db_session, director, meeting, file_id, sent
+):
+    packets.request_packet(db_session, actor=director, meeting=meeting)
+    finish_packet(db_session, b"%PDF with")
+
+    withdrawing.set_withdrawn(db_session, director, meeting=meeting, file_id=file_id, withdrawn=True)
+    assert packet_withdrawing.list_exposures(db_session, {FILES: {file_id}}) == []
+
+    withdrawing.set_withdrawn(db_session, director, meeting=meeting, file_id=file_id, withdrawn=False)
+    assert len(packet_withdrawing.list_exposures(db_session, {FILES: {file_id}})) == 1

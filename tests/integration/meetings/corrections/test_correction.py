@@ -21,6 +21,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
+from app.meetings.agenda.services.waiting import take_up_matter
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.corrections.models import Correction, CorrectionProposal
@@ -28,6 +29,8 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services import changes
 from tests.factories import cycle, immediately
+from tests.factories.deciding import mark_secret
+from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, actor_for
 from tests.support.second_factor import build_signing_credentials
 from tests.unit.meetings.minutes.matters import grant
@@ -391,3 +394,17 @@ def test_rule_o3_a_rattelse_in_a_secret_case_is_reported_to_the_board_without_it
 
     reported = db_session.scalars(select(WaitingMatter).filter_by(correction_id=correction.id)).one()
     assert reported.told == f"gjord den 2016-11-21 av {correction.made_by}"
+
+
+def test_rule_o3_the_agenda_names_a_secret_rattelse_by_its_paragraph_alone(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    proposal = sign_correction(db_session, world, meeting, OF_DECISION)
+    correction = countersign_as_attester(db_session, world, meeting, proposal.sha256)
+    mark_secret(db_session, proposal.paragraph.case_id)
+    matter = db_session.scalars(select(WaitingMatter).filter_by(correction_id=correction.id)).one()
+
+    item = take_up_matter(db_session, actor=None, meeting=create_meeting(db_session, world), waiting_id=matter.id)
+
+    assert item.background.blocks == [
+        {"punkt": f"Rättelse av § {proposal.paragraph.number} den 2016-11-18, som läses efter inloggning"}
+    ]

@@ -8,8 +8,10 @@ from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.services import agenda
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.assumed import with_closing
+from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.shortcuts import NO_INFORMATION, Shortcut, find_shortcut
 from app.meetings.minutes.services import shortcuts, writing
+from app.meetings.minutes.services.closing import correct_opening
 from app.meetings.minutes.services.session import close_meeting
 
 CLOSED = "Ordföranden avslutar sammanträdet kl. 14.00."
@@ -82,3 +84,19 @@ def test_the_roll_call_notes_the_attendance_and_decides_nothing(opened):
     shortcuts.apply_shortcut(opened.session, paragraph_id=roll_call.id, shortcut=Shortcut.ROLL_CALL, **about)
 
     assert (roll_call.background, roll_call.clauses) == ("Närvaron antecknas i protokollet.", [])
+
+
+def test_information_is_noted_with_one_click(opened):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    report = writing.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
+    report.from_proposal = True
+
+    shortcuts.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.NOTED, **about)
+
+    assert report.texts == (NOTED_CLAUSE,)
+
+
+def test_a_refused_lock_leaves_the_times_of_a_meeting_that_another_has_closed(db_session, held_meeting):
+    correct_opening(db_session, actor=held_meeting.actor, meeting=held_meeting.meeting, opened_at=time(8))
+
+    assert (held_meeting.facts.hours.starts_at, held_meeting.facts.closed_at) == (time(9), time(14))

@@ -1,12 +1,16 @@
 """Sub-items and presenters, as the opening turns them into §§."""
 
+import pytest
 from sqlalchemy.orm import Session
 
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services import agenda
 from app.meetings.minutes.documents import opening_sentences
+from app.meetings.minutes.queries import get_paragraph
 from app.meetings.minutes.queries.frozen import list_items_left_out
 from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.sub_items import separate_sub_item
 from tests.factories.minutes import seed_minutes_summoned
 
 
@@ -28,3 +32,17 @@ def test_a_heading_above_decisions_gets_no_paragraph_and_lends_them_its_presente
     assert [p.heading for p in facts.paragraphs if "Avtal" in p.heading] == ["Avtal: Hyra", "Avtal: Städning"]
     assert opening_sentences(facts, len(facts.paragraphs))[-1] == "Föredragande: Ada Ek."
     assert list_items_left_out(db_session, seeded.meeting.id) == []
+
+
+def test_only_a_sub_item_whose_subheading_stands_gets_a_paragraph_of_its_own(db_session: Session) -> None:
+    seeded = seed_minutes_summoned(db_session)
+    common = {"actor": seeded.actor, "meeting": seeded.meeting}
+    item = agenda.add_item(db_session, **common, heading="Hyran", kind=ItemKind.INFORMATION, subordinate=True)
+    open_meeting(db_session, **common)
+    shared = next(paragraph for paragraph in seeded.facts.paragraphs if paragraph.sub_items)
+    get_paragraph(db_session, shared.id).background = "Omskrivet."
+
+    with pytest.raises(DomainError, match=r"minutes\.no_sub_item"):
+        separate_sub_item(db_session, **common, paragraph_id=seeded.facts.at(1).id, item_id=item.id)
+    with pytest.raises(DomainError, match=r"minutes\.subheading_gone"):
+        separate_sub_item(db_session, **common, paragraph_id=shared.id, item_id=item.id)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from datetime import date
 
+from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.services import annexes, waiting
@@ -93,3 +94,13 @@ def test_an_untreated_paragraph_that_was_added_returns_with_its_annex(held_meeti
     assert [(each.title, each.secrecy) for each in list_item_annexes(db_session, item)] == [
         ("Budet", "19 kap. 3 § OSL")
     ]
+
+
+def test_undoing_twice_is_logged_once(held_meeting, db_session) -> None:
+    act(held_meeting, untreated.leave_untreated, from_paragraph_id=lose_quorum(held_meeting))
+
+    for _ in range(2):
+        act(held_meeting, untreated.resume_treatment)
+
+    actions = [entry.action for entry in audit_log.list_entries(db_session, held_meeting.meeting)]
+    assert actions.count("minutes.treatment_resumed") == 1

@@ -5,16 +5,21 @@ from datetime import date
 import pytest
 from sqlalchemy import update
 
+from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Seat
 from app.association.organisation.services import duties
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.decisions.matters.routes import findings
 from app.decisions.matters.services import audit
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.services import replying
 from app.meetings.minutes.domain.sentences import presence_sentences
-from app.meetings.minutes.services import attendance, freezing
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind
+from app.meetings.minutes.services import attendance, changes, freezing
 from app.meetings.minutes.services.attendance import RosterMark
+from app.meetings.minutes.services.elections import record_office_election
 from app.meetings.minutes.services.session import sync_roster_with_seats
 from tests.factories import cycle, immediately
 
@@ -148,3 +153,39 @@ def test_the_worker_makes_an_urgent_task_as_soon_as_a_last_day_takes_a_quorum_aw
     change_seat(db_session, world.vice_chair, valid_to=date(2016, 10, 31))
 
     assert list_due_days() == {meeting.held_on}
+
+
+def test_rule_sub_the_roll_call_fills_and_frees_the_vacant_seat(db_session, world, meeting):
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    substitute = facts.by_person(world.board_users[8].person_id)
+    about = {"actor": None, "meeting": meeting, "attendance_id": substitute.id}
+
+    attendance.record_roll_call(db_session, present=True, **about)
+    assert cycle.load_minutes_facts(db_session, meeting).table.quorum(1).serving == 4
+
+    changes.add_change(db_session, kind=ChangeKind.ABSENT, from_paragraph_id=facts.at(3).id, **about)
+    attendance.record_roll_call(db_session, present=False, **about)
+
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    assert facts.table.quorum(1).serving == 3
+    assert [change.kind for change in facts.attendee(substitute.id).changes] == [ChangeKind.ABSENT]
+
+
+def test_a_substitute_cannot_be_elected_chair(held_meeting, world):
+    substitute = held_meeting.facts.by_person(world.board_users[8].person_id)
+
+    with pytest.raises(DomainError, match=r"election\.not_regular"):
+        held_meeting.do(record_office_election, attendance_id=substitute.id, office=Office.CHAIR)
+
+
+def test_an_updated_roster_keeps_the_role_that_the_elected_came_with(held_meeting, db_session, world):
+    elected = world.board_users[3]
+    attendance_id = held_meeting.facts.by_person(elected.person_id).id
+    held_meeting.do(record_office_election, "Förstudie", attendance_id=attendance_id, office=Office.VICE_CHAIR)
+    held_meeting.do(freezing.declare_immediate, "Förstudie")
+    held_meeting.do(freezing.freeze_immediate, "Förstudie")
+    change_seat(db_session, elected, role=Role.VICE_CHAIR)
+
+    sync_roster_with_seats(db_session, actor=None, meeting=held_meeting.meeting)
+
+    assert held_meeting.facts.attendee(attendance_id).capacity is Capacity.REGULAR

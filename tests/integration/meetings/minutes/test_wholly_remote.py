@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
 from app.meetings.agenda.queries.sent import format_time_and_place
 from app.meetings.minutes.domain.freezing import freezing_problems
 from app.meetings.minutes.domain.sentences import list_remote_attendees, presence_sentences
@@ -101,3 +102,22 @@ def test_rule_f16_the_lock_asks_about_a_link_that_nobody_used(db_session, world,
     answered = office.post(url, data=office.get(f"{DAY}/las").form(url) | {"remote": answer})
 
     assert (list_codes(db_session, meeting), answered.location) == (codes, f"{DAY}/{goes_to}")
+
+
+def test_rule_f16_nobody_is_put_in_the_room_of_a_remote_meeting(db_session, held_meeting):
+    about = {"actor": None, "meeting": held_meeting.meeting}
+    remote.set_wholly_remote(db_session, is_remote=True, **about)
+    chair_id = held_meeting.facts.chair.id
+
+    with pytest.raises(DomainError, match=r"attendance\.all_are_remote"):
+        attendance.edit_person(
+            db_session, attendance_id=chair_id, title="", organisation="", mode=Mode.IN_ROOM, **about
+        )
+
+
+def test_that_nobody_used_the_link_is_logged_once(db_session, held_meeting):
+    for _ in range(2):
+        remote.confirm_nobody_remote(db_session, actor=None, meeting=held_meeting.meeting)
+
+    logged = [entry.sentence for entry in audit_log.list_entries(db_session, held_meeting.meeting)]
+    assert logged.count("angav att ingen deltog på distans") == 1

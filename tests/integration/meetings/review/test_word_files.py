@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from io import BytesIO
+from zipfile import ZipFile
 
 import docx
 import pytest
@@ -12,12 +13,16 @@ from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.documents.files import services as files
 from app.documents.files.services.templates import read_delivered_template
 from app.documents.kinds import PROTOKOLL
+from app.kernel.core.errors import DomainError
 from app.kernel.text.rich_text import RichText
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.decisions import store_decision
 from app.meetings.review import queries
-from tests.factories import cycle
+from app.meetings.review.services.word_files import read_edited_minutes
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.services import record_act
+from tests.factories import cycle, immediately
 from tests.support.snapshots import snapshot
 from tests.support.word_editing import WordFile, save_in_libreoffice
 
@@ -355,3 +360,48 @@ def test_any_other_file_is_refused_and_an_unchanged_one_gives_nothing(db_session
         assert (response.status_code, message in response.words) == (422, True), name
     assert upload(office, content).status_code == 303
     assert list_comments(db_session, meeting) == []
+
+
+def read_file(session, world, meeting, content):
+    return read_edited_minutes(
+        session, actor=cycle.office(world), meeting=meeting, filename="protokoll.docx", content=content
+    )
+
+
+def test_a_word_file_whose_text_is_damaged_is_refused(db_session, world, meeting):
+    stream = BytesIO()
+    with ZipFile(BytesIO(read_delivered_template(PROTOKOLL))) as whole, ZipFile(stream, "w") as damaged:
+        for name in whole.namelist():
+            damaged.writestr(name, b"<w:docu" if name == "word/document.xml" else whole.read(name))
+
+    with pytest.raises(DomainError, match=r"review\.other_file"):
+        read_file(db_session, world, meeting, stream.getvalue())
+
+
+def test_a_copy_of_an_erased_version_is_not_taken_for_the_next_one(db_session, world, clock):
+    meeting, first = cycle.create_frozen_minutes(db_session, world)
+    actor = cycle.office(world)
+    old_copy = files.read_content(first.file_version)
+    freezing.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Ordval")
+    get_paragraph(db_session, immediately.HEADING).background = "Insatserna går bra."
+    clock.move(days=1)
+    second = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    erasure = record_act(db_session, actor, "version 1", Ground(GroundKind.PLAN, "3.1"))
+    files.blank_file(db_session, erasure, first.file_version)
+
+    with pytest.raises(DomainError, match=r"review\.other_file"):
+        read_file(db_session, world, meeting, old_copy)
+    edited = WordFile(files.read_content(second.file_version)).replace("går bra", "går utmärkt")
+    read_file(db_session, world, meeting, edited.save())
+
+    assert summarise(db_session, meeting) == [(immediately.HEADING, "background", "Insatserna går utmärkt.")]
+
+
+def test_rule_imm_a_change_in_an_attested_paragraph_cannot_be_applied(db_session, world, office):
+    meeting, _ = immediately.create_attested_paragraph(db_session, world)
+
+    upload(office, fetch(office).replace("31 mars", "31 maj").save())
+
+    (comment,) = list_comments(db_session, meeting)
+    assert comment.text == "Ändring i Word av en paragraf som redan är justerad. Den kan inte föras in."
+    assert not comment.is_applicable

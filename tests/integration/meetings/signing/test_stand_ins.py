@@ -249,3 +249,56 @@ def test_each_signer_is_told_what_a_stand_in_means_for_them(db_session, world, o
     assert "förra gången" not in read(other)
     assert [words for words in ("rättas", "är ändrad", "Ny lydelse") if words in read(secretary) + read(other)] == []
     assert ("Du behöver inte justera" in read(attester)) is (reason is SignerAbsence.PREVENTED)
+
+
+def test_only_a_signer_who_has_not_signed_is_replaced(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    immediately.sign(db_session, version, world.chair)
+
+    with pytest.raises(DomainError, match=r"stand_in\.not_signer"):
+        replace(db_session, world, meeting, world.vice_chair, world.board_users[3])
+    with pytest.raises(DomainError, match=r"stand_in\.has_signed"):
+        replace(db_session, world, meeting, world.chair, world.board_users[3])
+
+
+def test_restoring_a_signer_who_is_not_replaced_unlocks_nothing(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+
+    assert stand_ins.restore_signer(db_session, actor=None, meeting=meeting, person_id=world.chair.person_id)
+
+    assert queries.find_current_version(db_session, meeting.id).id == version.id
+
+
+def test_rule_imm_an_attested_paragraph_keeps_its_signers(db_session, world):
+    meeting, version = immediately.create_attested_paragraph(db_session, world)
+
+    assert replace(db_session, world, meeting, world.chair, world.board_users[3])
+
+    assert list_signer_ids(db_session, meeting, version.paragraph_id) == [
+        user.person_id for user in cycle.signers(world)
+    ]
+
+
+def test_rule_imm_a_paragraph_that_would_read_otherwise_is_left_unlocked(db_session, world):
+    meeting, version = immediately.create_frozen_paragraph(db_session, world)
+    world.board_users[1].person.family_name = "Nytt-Namn"
+
+    assert not replace(db_session, world, meeting, cycle.signers(world)[2], world.board_users[3])
+
+    assert queries.find_current_version(db_session, meeting.id, version.paragraph_id) is None
+
+
+def test_rule_imm_a_paragraph_that_the_stand_in_missed_is_left_unlocked(db_session, world):
+    meeting, paragraph = immediately.create_immediate_paragraph(db_session, world)
+    other = world.board_users[3]
+    about = {"actor": cycle.office(world), "meeting": meeting}
+    absence = {"kind": ChangeKind.ABSENT, "from_paragraph_id": paragraph.id}
+    changes.add_change(db_session, attendance_id=get_row(db_session, other).id, **absence, **about)
+    freezing.freeze_immediate(db_session, paragraph_id=paragraph.id, **about)
+
+    assert not replace(db_session, world, meeting, cycle.signers(world)[2], other)
+
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    problems = freezing.list_immediate_problems(db_session, facts, facts.by_id(paragraph.id))
+    assert "freeze.stand_in_unfit" in {problem.code for problem in problems}
+    assert queries.find_current_version(db_session, meeting.id, paragraph.id) is None

@@ -108,3 +108,41 @@ def test_the_next_meeting_and_courses_are_information():
 
 def test_a_follow_up_of_the_initiatives_is_information():
     assert read_kind("uppföljning av insatser") is ItemKind.INFORMATION
+
+
+def test_a_wrapped_line_continues_the_heading_note_or_att_sats_above():
+    lease, budget = read_agenda(
+        "1. Avtal om\nny lokal\nHyran höjs\nfrån april:\n- Kontoret\n- Förrådet\n"
+        "2. Budget\nFörslag till beslut:\natt anta budgeten\nför nästa år"
+    )
+
+    assert (lease.heading, lease.notes) == ("Avtal om ny lokal", ["Hyran höjs från april:", "– Kontoret", "– Förrådet"])
+    assert budget.clauses[-1] == "anta budgeten för nästa år"
+
+
+def test_the_tenth_sub_number_is_not_a_time():
+    last = read_agenda("9. Rapporter\n9.9 Hyran\n9.10 Resan")[-1]
+
+    assert (last.heading, last.clock, last.subordinate) == ("Resan", "", True)
+
+
+def test_a_kind_above_lettered_lines_is_their_item():
+    items = read_agenda("Informationsärenden\na) Hyran")
+
+    assert [(item.heading, item.subordinate) for item in items] == [("Informationsärenden", False), ("Hyran", True)]
+
+
+def test_a_kind_may_stand_before_the_heading():
+    assert [(item.heading, item.kind) for item in read_agenda("Information: Hyran")] == [("Hyran", "information")]
+
+
+def test_a_cell_that_contradicts_an_earlier_one_is_kept_as_a_note():
+    (item,) = read_agenda("Hyran\tInformation\tBeslut\t10 min\t15 min")
+
+    assert (item.kind, item.minutes, item.notes) == ("information", 10, ["Beslut", "15 min"])
+
+
+def test_a_line_that_is_far_too_long_is_not_searched_for_marks():
+    line = "Hyran, " * 100 + "10 min"
+
+    assert [(item.heading, item.minutes) for item in read_agenda(line)] == [(line, None)]

@@ -6,8 +6,9 @@ from datetime import date, time
 
 import pytest
 
+from app.kernel.text.sensitive import MASKED, SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain import ItemKind, MeetingState
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_meeting, next_step
+from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_meeting, next_step, scan_summons
 
 S = MeetingState
 
@@ -115,3 +116,11 @@ def test_a_past_meeting_that_was_never_summoned_lacks_only_members():
 
     assert check_before_meeting(build_facts(**past)) == ()
     assert [lack.place for lack in check_before_meeting(build_facts(**past, regulars=0))] == ["seats"]
+
+
+def test_a_heading_with_a_masked_personnummer_is_still_a_finding():
+    item = {"id": 7, "nr": "5", "rubrik": f"Klagomål från Bo Alm {MASKED}", "bilagor": []}
+
+    assert list(scan_summons({"arenden": [item]})) == [
+        SensitiveFinding(SensitiveKind.PERSONAL_NUMBER, "agenda_item:7", "Ärende 5", MASKED)
+    ]

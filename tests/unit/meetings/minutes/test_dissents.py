@@ -153,3 +153,9 @@ def test_rule_k2_over_several_days_a_time_alone_is_never_late():
     days = replace(build_minutes(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19))
     assert is_dissent_in_time(days, time(8))
     assert is_dissent_in_time(days, time(16))
+
+
+def test_rule_k2_a_dissent_may_support_the_proposal():
+    facts = build_minutes(dissents=(DissentFacts(1, KARIN, NOTIFIED_AT, is_for_proposal=True),))
+
+    assert dissent_sentences(facts, 1) == ["Karin Wallmark reserverar sig mot beslutet till förmån för förslaget."]

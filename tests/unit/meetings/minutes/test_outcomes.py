@@ -17,6 +17,7 @@ from app.meetings.minutes.domain.outcomes import (
     immediate_sentence,
     list_allowed_outcomes,
     outcome_problems,
+    untreated_problems,
 )
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import lacks_decision
@@ -105,3 +106,9 @@ def test_an_adjournment_outside_the_meeting_stops_the_freezing():
     problems = [p for p in freezing_problems(facts) if p.code == "freeze.break_outside"]
     assert [problem.position for problem in problems] == [3]
     assert problems[0].sentence.startswith("§ 59: ajourneringen kl. 13.30–14.30 ligger utanför")
+
+
+def test_rule_f13_a_paragraph_with_a_quorum_cannot_stay_untreated():
+    facts = minutes(board(), paragraphs=[paragraph(1, outcome=Outcome.UNTREATED)])
+
+    assert [problem.code for problem in untreated_problems(facts, facts.at(1))] == ["freeze.outcome_against"]
