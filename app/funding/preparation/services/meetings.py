@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -107,16 +107,16 @@ def move_meeting(
     if summons and held_on < clock.local_date(summons.sent_at):
         raise DomainError("group.before_summons", field="held_on")
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
-    earlier = None
+    earlier: Mapping[str, Any] = {}
     if held_on > clock.today() and not keeps_attendance:
         nobody = {"present": "", "absent": ""}
-        earlier = editing.save(session, meeting, nobody, version=meeting.version_id, labels=_LABELS)
+        earlier = editing.save(session, meeting, nobody, version=meeting.version_id, labels=_LABELS) or {}
     meeting.held_on = held_on
     summoning.redate_case(session, actor, meeting, earlier_day)
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         if round_.open and round_.due_on and round_.due_on > held_on:
             round_.due_on = held_on
-    _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier or {})
+    _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier)
     if held_on < clock.today() or meeting.is_cancelled:
         return 0
     if draft and draft.is_sent and draft.names:
