@@ -137,7 +137,7 @@ class Settings:
     metrics_token: str = field(default="", repr=False)  # without one there is no /metrics
     home: Path | None = None  # None means ``data_home()`` of the process
     fleet_name: str = ""  # the association's name in a fleet
-    pool_size: int = 5  # database connections that stay open between uses
+    pool_size: int = 8  # database connections that stay open between uses; one for each request that may run
     s3: S3Settings | None = None
     login_file: Path | None = None  # TOML: the identity providers
     fleet_overlap: str = ""  # in Swedish, the folders that also hold other associations' data
