@@ -54,7 +54,9 @@ def save_meeting(meeting: GroupMeeting) -> ViewResponse:
             with _saving(part, part.round.application.name):
                 part.save(session)
         # Last, since a move may change the rounds' due dates and so their versions.
-        notified = meetings.move_meeting(session, actor=actor, meeting_id=meeting.id, held_on=form.meeting_day)
+        notified = meetings.move_meeting(
+            session, actor=actor, meeting_id=meeting.id, held_on=form.meeting_day, keeps_attendance=True
+        )
     move = f"Det är flyttat. {describe_notified(notified)}" if is_moved else ""
     flash(f"Mötet är sparat. {move}".strip(), "success")
     if action == "report":
