@@ -32,6 +32,8 @@ from app.kernel.text import lemmas
 LONGEST_REST = 900  # seconds between two looks for work, when nothing changes
 _SHORTEST_REST = 60  # the shortest delay before a job or an e-mail is tried again
 _BACKOFF = 5  # each rest is so many times as long as the quiet before it
+_LONG_QUIET = 300  # seconds without a change, after which probably nobody is at work
+_IDLE_POLL_GAP = 30  # the heartbeat can be this much late
 _HEARTBEAT_INTERVAL = 180  # a worker counts as stopped after 300
 _CHECK_INTERVAL = 30 * 60  # a stored health report counts for an hour
 _PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however much changes
@@ -136,8 +138,7 @@ class _Loop:
         while not stop.is_set():
             if self._call(self._poll_for_changes):
                 self._start_due_tasks()
-            is_quiet = time.monotonic() - self._changed_at > _SHORTEST_REST
-            stop.wait(self._fleet.pause * (2 if is_quiet else 1))
+            stop.wait(_choose_poll_gap(self._fleet.pause, quiet=time.monotonic() - self._changed_at))
 
     def answer_bell(self) -> None:
         """Start the awaited tasks if the bell has rung; one that is running is started once it ends."""
@@ -201,6 +202,13 @@ class _Loop:
             time_limits.use(time_limits.WORKER)
             return worker.run_job(work)
         return False
+
+
+def _choose_poll_gap(pause: float, *, quiet: float) -> float:
+    """Return the seconds until the next poll, after so many without a change. Polls cost an idle fleet much."""
+    if quiet > _LONG_QUIET:
+        return max(2 * pause, _IDLE_POLL_GAP)
+    return 2 * pause if quiet > _SHORTEST_REST else pause
 
 
 def _run_periodic_tasks() -> None:

@@ -10,7 +10,7 @@ from flask import current_app
 from sqlalchemy import event, text
 
 from app import create_app
-from app.fleet.worker import FleetWorker, _Task
+from app.fleet.worker import FleetWorker, _choose_poll_gap, _Task
 from app.kernel.database import bell, db
 from app.kernel.health import conditions, heartbeat
 from app.kernel.jobs import worker as jobs
@@ -151,3 +151,8 @@ def test_task_runs_after_a_change_and_then_backs_off():
             task.started_at = now
 
     assert starts == [1, 61, 366, 1266, 2166, 2501, 2561, 2866]
+
+
+@pytest.mark.parametrize(("pause", "gaps"), [(5, [5, 5, 10, 10, 30]), (50, [50, 50, 100, 100, 100])])
+def test_a_quiet_association_is_polled_less_often(pause, gaps):
+    assert [_choose_poll_gap(pause, quiet=seconds) for seconds in (0, 60, 61, 300, 301)] == gaps
