@@ -26,6 +26,7 @@ from app.meetings.agenda.services.annexes import add_annex
 
 LARGE_MEETING = date(2027, 3, 12)
 DOCUMENT_BUDGET = 3.0
+STARTS = 3  # of a server, for what can be timed only once in each
 _TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 
@@ -56,6 +57,11 @@ class BenchRow:
             f"| {self.label} | {self.floor_ms:.1f} | {self.own_ms:.1f} | {round(self.budget_ms, 1):g} "
             f"| {verdict} | {self.note} |"
         )
+
+
+def choose_median_row(rows: Sequence[BenchRow]) -> BenchRow:
+    """Return the middle one of several measurements of one thing, by the share of its budget that each takes."""
+    return sorted(rows, key=lambda row: row.own_ms / row.budget_ms)[len(rows) // 2]
 
 
 def median_ms(work: Callable[[], object], rounds: int, timer: Callable[[], float]) -> float:

@@ -53,6 +53,11 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     load_ms = _time_command(env, "routes", rounds=3)
     with start_server(env):
         pass  # the first start after a change compiles the templates
+    starts = [list(_measure_start(env, cookie, load_ms)) for _ in range(bench.STARTS)]
+    yield from map(bench.choose_median_row, zip(*starts, strict=True))
+
+
+def _measure_start(env: dict[str, str], cookie: str, load_ms: float) -> Iterator[BenchRow]:
     with start_server(env) as (pid, port):
         start_ms = sum(map(_read_total_ms, _list_processes(pid)))
         note = "floor: loading the application once"

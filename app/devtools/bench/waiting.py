@@ -2,6 +2,8 @@
 
 import os
 import re
+import shutil
+import subprocess
 import tempfile
 import time
 from contextlib import closing
@@ -16,7 +18,7 @@ from sqlalchemy import func, select
 from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
-from app.devtools.bench.start import start_server
+from app.devtools.bench.start import KLUBBA, start_server
 from app.documents.files import services as files
 from app.documents.pdf import to_archival_pdf
 from app.documents.sealing.models import PdfExport
@@ -59,14 +61,23 @@ class _Director:
 
 
 def measure(folder: Path) -> BenchRow:
-    """Start ``klubba run``, log in at once, and time the PDF to print from the click until it is stored."""
-    app = bench.create_throwaway_app(folder)
+    """Load the demonstration, and measure the wait in a few copies of it."""
+    folder.mkdir(exist_ok=True)
+    original = folder / "original"
     env = {
         "PATH": os.environ["PATH"],
         "PYTHONPATH": str(ROOT),
-        "KLUBBA_HOME": str(folder),
-        "SECRET_KEY": app.config["SECRET_KEY"],
+        "KLUBBA_HOME": str(original),
+        "SECRET_KEY": bench.create_throwaway_app(original).config["SECRET_KEY"],
     }
+    subprocess.run([*KLUBBA, "prepare"], env=env, check=True, stdout=subprocess.DEVNULL)
+    homes = [shutil.copytree(original, folder / str(number)) for number in range(bench.STARTS)]
+    return bench.choose_median_row([_measure_wait(home, env | {"KLUBBA_HOME": str(home)}) for home in homes])
+
+
+def _measure_wait(home: Path, env: dict[str, str]) -> BenchRow:
+    """Start ``klubba run``, log in at once, and time the PDF to print from the click until it is stored."""
+    app = bench.create_throwaway_app(home)
     with start_server(env) as (_, port):
         page = _find_signing_page(app)
         director = _Director(port)
