@@ -337,6 +337,11 @@ def find_recorded_decision(session: Session, document: YearDocument) -> Decision
     )
 
 
+def was_frozen_before(session: Session, document: YearDocument, record_id: int) -> bool:
+    registered_at = session.get_one(Record, record_id).registered_at
+    return document.frozen is not None and document.frozen.created_at <= registered_at
+
+
 def get_final_file(session: Session, document: YearDocument) -> FileVersion:
     """Return a final document's sealed PDF, or its Word file if there is no PDF yet."""
     export = find_sealed_export(session, document)

@@ -114,6 +114,12 @@ class DocumentMatter(Matter):
         """List the adoption, but only if this exact file was on the board's agenda."""
         return [self.build_ruling(Verdict.ADOPT, {})] if self.document.meeting_on else []
 
+    def may_rest_on_text(self, signed: DecisionRecorded) -> bool:
+        """A § says nothing about a file that was locked after it was signed."""
+        if signed.record_id == self.document.record_id:
+            return True
+        return queries.was_frozen_before(self.session, self.document, signed.record_id)
+
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         """Store the attested § (None clears it), and clear the meeting date."""
         document = self.document

@@ -8,12 +8,14 @@ import pytest
 
 from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
-from app.decisions.matters.services import lifecycle
+from app.decisions.matters.queries import list_signed
+from app.decisions.matters.services import lifecycle, stating
 from app.finance.books.domain.lines import STATE
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
 from app.kernel.core import clock as kernel_clock
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import WaitingMatter
@@ -24,7 +26,7 @@ from app.meetings.calendar.domain import DutyKind
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, sending
-from tests.factories import board, cycle, decisions, earlier_release
+from tests.factories import board, cycle, deciding, decisions, earlier_release
 from tests.factories import meetings as make_meetings
 from tests.factories import year_documents as make
 from tests.integration.decisions.matters.sitting import Sitting, hold
@@ -230,3 +232,22 @@ def test_a_file_that_is_replaced_after_the_meeting_becomes_the_paragraphs_annex(
 
     assert sitting.paragraph.annexes[-1].title == "Årsredovisning 2016, enligt styrelsens beslut"
     assert list_annex_file_ids(db_session, proposal) == [first, proposal.frozen_id]
+
+
+def test_two_people_cannot_rest_a_later_file_on_an_earlier_paragraph(db_session, world, director, clock):
+    document = make.create_frozen_report(db_session, world)
+    adopting.reopen_document(db_session, actor=director, document_id=document.id)
+    meeting = make_meetings.create_meeting(db_session, world)
+    item = {"heading": "Läget", "case_id": document.case_id, "clauses": ["lägga informationen till handlingarna"]}
+    agenda.add_item(db_session, actor=director, meeting=meeting, **item)
+    deciding.decide(db_session, world, clock, meeting, "Läget")
+    (signed,) = list_signed(db_session, document.case_id)
+    assert signed.text_only
+    clock.move(minutes=1)
+    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    ruling = decisions.build_ruling(db_session, document.case_id, Verdict.ADOPT)
+
+    with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
+        stating.state_ruling(
+            db_session, actor=director, case_id=signed.case_id, record_id=signed.record_id, ruling=ruling
+        )
