@@ -16,13 +16,14 @@ from sqlalchemy import create_engine, text
 
 from app import __version__
 from app.config import ROOT
+from app.kernel.database.db import require
 from scripts import offered, tested_commit
 from tests.support import postgres
 from tests.support.database import create_postgresql
 
-MEETING = """SELECT held_on FROM meeting WHERE state IN ('attested', 'posted', 'final')
+MEETING = """SELECT day FROM meeting WHERE state IN ('attested', 'posted', 'final')
     ORDER BY held_on DESC"""
-APPLICATION = "SELECT name FROM application WHERE state = 'decided' ORDER BY id"
+APPLICATION = "SELECT name FROM application WHERE id IN (SELECT application_id FROM agreement) ORDER BY id"
 _VERSION = re.compile(r'^(__version__ = ")[^"]+(")$', re.MULTILINE)
 
 
@@ -91,7 +92,7 @@ def gather(root: Path, version: str, today: date) -> None:
 
 
 def store_demo_snapshot(stored: Path, work: Path) -> None:
-    """Store backups and exported files of the demo data, as an installation has them."""
+    """Store backups and exported files of the crowded demonstration, which has a meeting in every state."""
     postgres.make_run_directory()
     try:
         database_urls = {
@@ -105,8 +106,7 @@ def store_demo_snapshot(stored: Path, work: Path) -> None:
     finally:
         postgres.clear_run_directory()
     with create_engine(database_urls["sqlite"]).connect() as connection:
-        day = str(connection.scalar(text(MEETING)))
-        name = str(connection.scalar(text(APPLICATION)))
+        day, name = (require(connection.scalar(text(query))) for query in (MEETING, APPLICATION))
     home = work / "sqlite"
     (stored / f"meeting-{day}.json").write_bytes(_run(home, "", "meeting", "export", day))
     (stored / "application.json").write_bytes(_run(home, "", "application", "export", name))
@@ -115,17 +115,19 @@ def store_demo_snapshot(stored: Path, work: Path) -> None:
 
 
 def _back_up(stored: Path, home: Path, database_url: str) -> None:
+    _run(home, database_url, "db", "upgrade")
+    _run(home, database_url, module="tests.support.crowded")
     _run(home, database_url, "prepare")
     _run(home, database_url, "audit", "seal")
     _run(home, database_url, "backup", str(stored / f"backup-{home.name}"))
 
 
-def _run(home: Path, database_url: str, *arguments: str) -> bytes:
+def _run(home: Path, database_url: str, *arguments: str, module: str = "app.command") -> bytes:
     """Run a command of the program, with nothing of this machine's own settings."""
     environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "KLUBBA_HOME": str(home)}
     if database_url:
         environment["DATABASE_URL"] = database_url
-    command = [sys.executable, "-m", "app.command", *arguments]
+    command = [sys.executable, "-m", module, *arguments]
     return subprocess.run(command, env=environment, check=True, stdout=subprocess.PIPE).stdout
 
 

@@ -35,6 +35,7 @@ from app.funding.payments.queries import list_payments, list_with_missing_paymen
 from app.funding.reports.queries import list_all_schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
+from app.kernel.core.days import MeetingDate
 from app.kernel.database import db
 from app.kernel.ops import backup, backup_database, schema
 from app.meetings.minutes import exchange as of_minutes
@@ -268,7 +269,7 @@ def test_export_files_of_every_release_import_without_loss(unpacked: Path, app: 
     db_session.commit()
     application = (unpacked / "application.json").read_bytes()
     (meeting,) = unpacked.glob("meeting-*.json")
-    day = date.fromisoformat(meeting.stem.removeprefix("meeting-"))
+    day = MeetingDate.from_slug(meeting.stem.removeprefix("meeting-"))
 
     imported = of_applications.import_application(db_session, actor=None, content=application)
     name = imported.name

@@ -9,15 +9,17 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from app import create_app
 from app.decisions.extracts import queries as extracts_queries
 from app.decisions.extracts import services as extracts
 from app.decisions.extracts.domain import DeliveryMethod
-from app.devtools.demo import frozen_on, loading, people
+from app.devtools.demo import frozen_on, group_meetings, loading, people
 from app.devtools.demo.afterwards import get_last_attestation_day, get_paragraph
 from app.devtools.demo.plans import ITEMS, read_meetings
 from app.devtools.demo.play import Player
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
+from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
@@ -36,7 +38,7 @@ _SENT: dict[str, tuple[DeliveryMethod, str]] = {
 _POSTED = "Förbundets revisorer"
 
 
-def load(session: Session) -> None:
+def load(session: Session, *, summons_groups: bool = False) -> None:
     player = Player(people.load_association(session))
     parts: list[loading.Part] = [
         *loading.list_meeting_parts(player, MEETINGS),
@@ -44,6 +46,8 @@ def load(session: Session) -> None:
         partial(_attest_immediately, player),
         *loading.list_office_parts(player, consulted_on=player.today - timedelta(days=16)),
     ]
+    if summons_groups:
+        parts.append(partial(group_meetings.play_group_meetings, player.cast, player.today))
     loading.play_parts(player, parts)
 
 
@@ -93,3 +97,8 @@ def _attest_immediately(player: Player) -> None:
         player.post(meeting, paragraph.id)
         letters.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
         player.mark_emails_sent()
+
+
+if __name__ == "__main__":  # what a release stores
+    with create_app().app_context(), db.new_transaction() as writing:
+        load(writing, summons_groups=True)
