@@ -1,6 +1,7 @@
 """Documents for an application, from submission through review and decision to agreement."""
 
 from collections.abc import Mapping
+from typing import Any
 
 from app.documents.kinds.fields import COMMON_FIELDS, expected, handwritten, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
@@ -220,6 +221,14 @@ KOMPLETTERING = DocumentKind(
 )
 
 
+def _place_points(context: Mapping[str, Any]) -> dict[str, Any]:
+    """Put the points first if the applications are numbered after them."""
+    numbers = [item.get("nr") for item in context.get("arenden") or ()]
+    come_first = bool(numbers and context.get("ovrigt")) and "1" not in numbers
+    heading = "Övriga punkter" if numbers and not come_first else "Punkter"
+    return {"punkter_forst": come_first, "ovrigt_rubrik": heading, **context}
+
+
 GRUPPRAPPORT = DocumentKind(
     path="applications/grupprapport.docx",
     title="Rapport från beredande grupp",
@@ -251,11 +260,12 @@ GRUPPRAPPORT = DocumentKind(
                 "utan_stallning": optional("En mening när gruppen inte har tagit ställning."),
             },
         ),
+        "punkter_forst": Flag("Mötets punkter kommer före ansökningarna i kallelsen."),
         "ovrigt_rubrik": optional("”Övriga punkter” efter ansökningar, annars ”Punkter”."),
         "ovrigt": prose("Mötets punkter med anteckningar."),
     },
-    restating=("ovrigt_rubrik",),
-    complete=lambda context: {"ovrigt_rubrik": "Övriga punkter" if context.get("arenden") else "Punkter", **context},
+    restating=("punkter_forst", "ovrigt_rubrik"),
+    complete=_place_points,
     required=(
         "forbund.namn",
         "dokumenttyp",

@@ -81,7 +81,7 @@ def build_group_report_context(
             _build_report_item(number, round_, answers[round_.application_id], meeting.present)
             for number, round_ in enumerate(rounds, start=len(points) + 1)
         ],
-        "ovrigt": _build_points(meeting, points, skipped=len(rounds)),
+        "ovrigt": _build_points(meeting, points, come_last=not rounds),
     }
 
 
@@ -114,11 +114,11 @@ def _describe_meeting(meeting: GroupMeeting) -> Context:
 
 
 def _build_points(
-    meeting: GroupMeeting, own_points: Sequence[GroupPoint], *, skipped: int = 0, case_numbers: Sequence[str] = ()
+    meeting: GroupMeeting, own_points: Sequence[GroupPoint], *, come_last: bool = True, case_numbers: Sequence[str] = ()
 ) -> list[Any]:
     """Build the points as running text, which an office's own template prints too.
 
-    They have the numbers of the summons, where the applications come last; ``skipped`` ones are printed elsewhere.
+    They have the numbers of the summons, where the applications follow them. Övrigt has a number only at the end.
     """
     points: list[tuple[str, str]] = [(point.heading, point.note) for point in own_points]
     points += [
@@ -126,12 +126,12 @@ def _build_points(
     ]
     if not points:
         return parse_prose(meeting.other_points, pasted=True)
-    numbered = dict(enumerate(points, start=1))
+    parts = [(f"{number}. {heading}", note) for number, (heading, note) in enumerate(points, start=1)]
     if meeting.other_points:
-        numbered[len(points) + skipped + 1] = ("Övrigt", meeting.other_points)
+        parts.append((f"{len(parts) + 1}. Övrigt" if come_last else "Övrigt", meeting.other_points))
     blocks: list[Any] = []
-    for number, (heading, note) in numbered.items():
-        blocks += [{"mellanrubrik": f"{number}. {heading}"}, *parse_prose(note, pasted=True)]
+    for heading, note in parts:
+        blocks += [{"mellanrubrik": heading}, *parse_prose(note, pasted=True)]
     return blocks
 
 

@@ -122,6 +122,7 @@ SENTENCES = {
     "group.cancelled": "Mötet den {day} är inställt. Öppna det och välj Håll mötet ändå, eller välj en annan dag.",
     "group.was_held": "Mötet har rapport, skickade anteckningar eller ställningstaganden och kan inte ställas in.",
     "group.notes_sent": "Mötet har hållits, och anteckningarna är skickade. Skapa ett nytt möte för en kommande dag.",
+    "group.reported": "Mötet har hållits, och rapporten är diarieförd. Skapa ett nytt möte för en kommande dag.",
     "group.before_summons": "Datumet ligger före den dag då kallelsen skickades. Kontrollera årtalet.",
     "group.has_been": "Mötet har redan varit. Flytta det om datumet är fel.",
     "group.hours_missing": "Fyll i både när mötet börjar och när det slutar. Kalenderinbjudan behöver tiderna.",

@@ -272,7 +272,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
         choices = [str(name) for name in self.seated.choices or ()]
-        typed = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
+        typed = [_complete_name(line, choices) for line in (self.others.data or "").splitlines() if line.strip()]
         chosen = [name for name in choices if name in (*(self.seated.data or ()), *typed)]
         others = [line for line in typed if line not in choices]
         return {
@@ -299,6 +299,13 @@ class GroupMeetingForm(NumbersForm, EditForm):
 def _format_attendee(seat: SeatRow) -> str:
     """Return "Gun Berg, Norrsele kommun"."""
     return ", ".join(filter(None, (seat.name, seat.member_organisation)))
+
+
+def _complete_name(typed: str, seats: Sequence[str]) -> str:
+    """Return the line of the one seat whose holder has this name, or else what was typed."""
+    name = typed.strip().casefold()
+    matches = [seat for seat in seats if name in {seat.casefold(), seat.partition(", ")[0].casefold()}]
+    return matches[0] if len(matches) == 1 else typed.strip()
 
 
 def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:

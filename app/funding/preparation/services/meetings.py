@@ -109,6 +109,8 @@ def move_meeting(
     draft = summoning.draft_summons(session, meeting) if meeting.calendar_sequence else None
     earlier: Mapping[str, Any] = {}
     if held_on > clock.today() and not keeps_attendance:
+        if meeting.file_version:
+            raise DomainError("group.reported", field="held_on")
         nobody = {"present": "", "absent": ""}
         earlier = editing.save(session, meeting, nobody, version=meeting.version_id, labels=_LABELS) or {}
     meeting.held_on = held_on

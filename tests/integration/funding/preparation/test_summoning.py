@@ -410,9 +410,21 @@ def test_a_member_who_is_absent_beforehand_stays_so_with_a_new_surname(planned, 
     assert "Nygift" in office.get(PAGE).words
 
 
-def test_a_member_whose_name_is_typed_is_present_once(planned, office, db_session):
+def test_a_reported_meeting_is_not_moved_ahead_and_keeps_its_attendance(planned, office, db_session):
     names = office.get(PAGE).form()["seated"]
-    press(office, PAGE, seated=names[1:], others="\n".join(names[:2]))
+    press(office, PAGE, seated=names[1:])
+    press(office, f"{PAGE}/rapport")
+
+    refused = office.post(f"{PAGE}/flytta", data={"held_on": "2018-02-15"}, follow_redirects=True)
+
+    assert "rapporten är diarieförd" in refused.words
+    assert db_session.execute(select(GroupMeeting.held_on, GroupMeeting.absent)).one() == (date(2017, 2, 15), names[0])
+
+
+@pytest.mark.parametrize("spell", [str, lambda line: line.partition(",")[0].lower()], ids=["whole", "name alone"])
+def test_a_member_whose_name_is_typed_is_present_once(planned, office, db_session, spell):
+    names = office.get(PAGE).form()["seated"]
+    press(office, PAGE, seated=names[1:], others="\n".join(map(spell, names[:2])))
 
     assert db_session.execute(select(GroupMeeting.present, GroupMeeting.absent)).one() == ("\n".join(names), "")
 
@@ -423,8 +435,8 @@ def test_the_report_has_the_summons_numbers_and_the_page_says_when_it_is_outdate
     press(office, f"{PAGE}/rapport")
 
     text = read_docx_text(db_session.get(GroupMeeting, 1).file_version)
-    numbered = sorted(re.findall(r"^\d\. .+", text, re.MULTILINE))
-    assert numbered == ["1. Läget", "2. Utbildning", f"3. {application.name}", "4. Övrigt"]
+    headings = re.findall(r"^(\d\. .+|Punkter|Övrig.*|Ansökningar)$", text, re.MULTILINE)
+    assert headings == ["Punkter", "1. Läget", "2. Utbildning", "Övrigt", "Ansökningar", f"3. {application.name}"]
     pages = [office.get(PAGE), press(office, PAGE, others="Greta Gäst")]
     assert ["sedan rapporten gjordes" in page.words for page in pages] == [False, True]
     assert "Inbjudna: Greta Gäst." in pages[0].words
