@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.register.domain import MatterPaper
-from app.devtools.demo import ApplicationArgs, frozen_on, workday_on_or_before
+from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
@@ -41,7 +41,6 @@ from app.meetings.minutes.services import set_ruling
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
-_FRAME = 6_000_000
 _CRITERIA = (
     "Minst två slags parter delar behovet.",
     "Målen går att följa upp.",
@@ -70,9 +69,8 @@ class ApplicationPlayer:
     def set_up_frames_and_calls(self) -> None:
         """Set the years' frames, and publish one open and one closed call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
-            frame.set_frame(
-                **self.cast.office, year=year, ore=_FRAME * 100, source=f"Verksamhetsplan och budget {year}"
-            )
+            ore = budgeting.get_frame(is_this_year=year == self.today.year)
+            frame.set_frame(**self.cast.office, year=year, ore=ore, source=f"Verksamhetsplan och budget {year}")
         for title, opens, closes in (
             (f"Medel för insatser {self.today.year + 1}", -40, 35),
             (f"Medel för insatser {self.today.year}", -300, -240),

@@ -29,6 +29,12 @@ _RAISED = 150_000_00
 _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
+def get_frame(*, is_this_year: bool) -> int:
+    """Return the öre that the budgets will leave for applications. Papers that are played earlier print it."""
+    (kronor,) = (kronor for line, name, kronor in _SEED["later"]["rows"] if (line, name) == (INDIVIDUAL, ""))
+    return 100 * int(kronor) + (0 if is_this_year else _FREED)
+
+
 def play_budgets(session: Session, actor: Actor, today: date, consulted_on: date) -> None:
     """Play the budgets of past years, this year so far, and next year's as a draft."""
     past_years = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()

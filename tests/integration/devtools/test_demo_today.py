@@ -10,9 +10,12 @@ from app.decisions.governing.models import GoverningVersion
 from app.decisions.matters.services import audit
 from app.decisions.own_duties.models import OwnDutyDone
 from app.devtools.demo import loading
+from app.documents.files.models import Document, FileVersion
 from app.funding.preparation.models import GroupSending
+from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core import hooks
 from app.kernel.core.clock import now
+from app.kernel.core.money import format_kronor
 from app.site.dashboard.queries import list_recent_activities
 from tests.integration.kernel.http.rights.people import find_user
 
@@ -50,3 +53,7 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(db_session, cl
         db_session.scalars(select(GoverningVersion).where(GoverningVersion.record_id > 0)).one().wording_check is None
     )
     assert audit.list_findings(db_session) == []
+
+    briefs = db_session.scalars(select(FileVersion.data).join(Document).where(Document.kind == "beredningsunderlag"))
+    printed = {row["ram"] for brief in briefs for row in brief["ram"] if row["ar"] == str(today.year + 1)}
+    assert printed == {format_kronor(find_frame(db_session, today.year + 1).ore)}
