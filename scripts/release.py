@@ -24,6 +24,8 @@ from tests.support.database import create_postgresql
 MEETING = """SELECT day FROM meeting WHERE state IN ('attested', 'posted', 'final')
     ORDER BY held_on DESC"""
 APPLICATION = "SELECT name FROM application WHERE id IN (SELECT application_id FROM agreement) ORDER BY id"
+# Not the release's own day: early in a year, the demonstration has few of that year's payments and reports.
+_LOADED_AT, _STORED_AT = "2026-10-14T09:30+02:00", "2026-10-14T10:30+02:00"
 _VERSION = re.compile(r'^(__version__ = ")[^"]+(")$', re.MULTILINE)
 
 
@@ -116,15 +118,15 @@ def store_demo_snapshot(stored: Path, work: Path) -> None:
 
 def _back_up(stored: Path, home: Path, database_url: str) -> None:
     _run(home, database_url, "db", "upgrade")
-    _run(home, database_url, module="tests.support.crowded")
+    _run(home, database_url, module="tests.support.crowded", at=_LOADED_AT)
     _run(home, database_url, "prepare")
     _run(home, database_url, "audit", "seal")
     _run(home, database_url, "backup", str(stored / f"backup-{home.name}"))
 
 
-def _run(home: Path, database_url: str, *arguments: str, module: str = "app.command") -> bytes:
+def _run(home: Path, database_url: str, *arguments: str, module: str = "app.command", at: str = _STORED_AT) -> bytes:
     """Run a command of the program, with nothing of this machine's own settings."""
-    environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "KLUBBA_HOME": str(home)}
+    environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "KLUBBA_HOME": str(home), "KLUBBA_CLOCK": at}
     if database_url:
         environment["DATABASE_URL"] = database_url
     command = [sys.executable, "-m", module, *arguments]

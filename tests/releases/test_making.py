@@ -8,10 +8,12 @@ from datetime import date
 from pathlib import Path
 
 import pytest
+from sqlalchemy import text
 
 from app.config import ROOT
+from app.kernel.database import db
 from scripts import release
-from tests.support import postgres
+from tests.support import demonstration, postgres
 
 
 @pytest.fixture
@@ -70,3 +72,14 @@ def test_release_archives_sort_numerically_and_have_no_owner(tmp_path: Path):
     with tarfile.open(tmp_path / "10.tar.xz") as packed:
         members = {m.name: (m.uid, m.gid, m.uname, m.gname) for m in packed}
     assert members == {".": (0, 0, "", ""), "./meeting.json": (0, 0, "", "")}
+
+
+@pytest.mark.slow
+def test_the_demonstration_has_the_meeting_and_the_application_that_a_release_exports(make_app, tmp_path: Path):
+    url, file = demonstration.create_empty_database(tmp_path)
+    app = make_app(database_url=url, storage_dir=tmp_path / "files")
+    demonstration.install_demo(app, file, tmp_path / "files")
+
+    with app.app_context(), db.new_session(read_only=True) as session:
+        assert session.scalar(text(release.APPLICATION)) == "Vägen vidare"
+        assert session.scalar(text(release.MEETING)).startswith("2018-")
