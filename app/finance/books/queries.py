@@ -126,9 +126,13 @@ def _load_books_in_use(session: Session, first_year: int, last_year: int) -> lis
         books_in_use = db.execute(session, statement).scalars().all()
         placements_by_book: dict[int, dict[str, LinePlacement]] = {book.id: {} for book in books_in_use}
         activities = read_activities(session) if books_in_use else Activities({}, {})
-        make_placement = cache(LinePlacement)  # most accounts share the same few lines
+
+        @cache  # most accounts share the same few lines
+        def make_placement(line: str | None, activity_id: int | None) -> LinePlacement:
+            return LinePlacement(line, activities.get(activity_id))
+
         for row in db.fetch_tuples(session, _select_placements(book_ids=[*placements_by_book])):
-            placements_by_book[row.book_id][row.key] = make_placement(row.line, activities.get(row.activity_id))
+            placements_by_book[row.book_id][row.key] = make_placement(row.line, row.activity_id)
         for year in uncached_years:
             year_books = (book for book in books_in_use if book.ends_on.year == year)
             books_by_year[year] = [_PlacedBook(book, placements_by_book[book.id], activities) for book in year_books]
@@ -175,12 +179,11 @@ def _compute_outcome(
     resolved_activities = {
         activities.get(project_id): activities.resolve(project_id, year) for project_id in activities.joins
     }
-    placements = {
-        key: replace(placement, activity=resolved_activities[placement.activity])
-        if placement.activity in resolved_activities
-        else placement
-        for key, placement in placed_book.places.items()
-    }
+    placements = dict(placed_book.places)
+    if resolved_activities:
+        for key, placement in placed_book.places.items():
+            if placement.activity in resolved_activities:
+                placements[key] = replace(placement, activity=resolved_activities[placement.activity])
     line_activities = find_line_activities(lines_by_key, activities, year)
     mapping = BookMapping(placements, lines_by_key, book.parsed.names, book.dimension, line_activities)
     ends_on = date(year, 12, 31) if before else book.ends_on

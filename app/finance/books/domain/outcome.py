@@ -190,18 +190,26 @@ class BookMapping:
         split_accounts = {account for amounts in objects.values() for account in amounts}
         posts: list[AccountPost] = []
         for account, ore in sorted(balances.amounts.items()):
-            posts += self._split_by_object(account, ore, objects if account in split_accounts else {})
-        return tuple(post for post in posts if post.ore)
+            placement = self.places.get(account, _UNPLACED)
+            line = self.lines.get(placement.line or "")
+            if line is None:
+                continue
+            remainder = line.section.sign * ore
+            if account in split_accounts:
+                shares = list(self._split_by_object(account, line, objects))
+                posts += shares
+                remainder -= sum(share.ore for share in shares)
+            if remainder:
+                activity = placement.activity or self.line_activities.get(line.key)
+                posts.append(AccountPost(account, self.names.get(account, ""), line, remainder, activity))
+        return tuple(posts)
 
     def _split_by_object(
-        self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
+        self, account: str, line: BookLine, objects: Mapping[str, Mapping[str, int]]
     ) -> Iterator[AccountPost]:
-        """Yield a post for each object's share of an account, then one for the remainder."""
-        account_placement, name = self.places.get(account, _UNPLACED), self.names.get(account, "")
-        line = self.lines.get(account_placement.line or "")
-        if line is None:
-            return
-        sign = line.section.sign
+        """Yield a post for each object's share of an account."""
+        account_placement = self.places[account]
+        name = self.names.get(account, "")
         for key, amounts in objects.items():
             if not (object_ore := amounts.get(account)):
                 continue
@@ -211,11 +219,7 @@ class BookMapping:
                 object_placement.activity or account_placement.activity or self.line_activities.get(object_line.key)
             )
             object_name = self.names.get(key) or key.partition(":")[2]
-            ore -= object_ore
-            yield AccountPost(account, name, object_line, sign * object_ore, activity, object_name)
-        yield AccountPost(
-            account, name, line, sign * ore, account_placement.activity or self.line_activities.get(line.key)
-        )
+            yield AccountPost(account, name, object_line, line.section.sign * object_ore, activity, object_name)
 
     def _choose_object_line(self, placement: LinePlacement, account_line: BookLine) -> BookLine:
         """Choose the line for an object's share of an account.
