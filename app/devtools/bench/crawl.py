@@ -17,7 +17,6 @@ from app.devtools.bench import BenchRow, budgets, pages
 from app.kernel.core import clock
 
 _REMEASURED, _ROUNDS = 40, 4
-_CLOSE_SHARE, _CLOSE_ROUNDS = 0.85, 20  # so near its budget, or over it, chance would decide a short measurement
 _LISTED_SHARE = 0.6  # of its budget
 # Links lead to many years, and only the last has all of these.
 _OF_LAST_YEAR = ("/aret/{}/arsredovisning", "/aret/{}", "/mal/{}", "/indikatorer/{}")
@@ -108,8 +107,8 @@ def _measure_slowest_pages(installation: pages.Installation, costs: list[PageCos
     budget_by_cost = {cost: budgets.get_for_endpoint(endpoint) for endpoint, cost in slowest.items()}
     for cost in sorted(budget_by_cost, key=lambda page_cost: -page_cost.ms / budget_by_cost[page_cost])[:_REMEASURED]:
         [page] = pages.measure_page(f"`{cost.path}`", cost.path, installation, rounds=_ROUNDS)
-        if page.own_ms > _CLOSE_SHARE * budget_by_cost[cost]:
-            [page] = pages.measure_page(page.label, cost.path, installation, rounds=_CLOSE_ROUNDS)
+        if page.own_ms > pages.CLOSE_SHARE * budget_by_cost[cost]:
+            [page] = pages.measure_page(page.label, cost.path, installation, rounds=pages.CLOSE_ROUNDS)
         yield BenchRow(page.label, page.floor_ms, page.own_ms, budget_by_cost[cost], page.note)
 
 

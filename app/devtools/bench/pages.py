@@ -36,6 +36,7 @@ Call = Callable[[], object]
 Installation = tuple[Flask, FlaskClient]
 
 ROUNDS, _TURNS_PER_ROUND, _PER_TURN = 8, 2, 3
+CLOSE_SHARE, CLOSE_ROUNDS = 0.9, 32  # so near its budget, or over it, chance would decide a short measurement
 YEARS = 20
 _YEARS_READ = 3  # by pages that compare with earlier years, in fewer statements if there are none
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
@@ -94,7 +95,7 @@ def measure_meeting(folder: Path) -> Iterator[BenchRow]:
 def measure_lists(aged: Sequence[Installation]) -> Iterator[BenchRow]:
     """Measure each list in associations of one year and of twenty."""
     for label, path in (*LISTS, *SEARCHES):
-        yield _build_growth_row(YEARS, *measure_page(label, path, *aged))
+        yield _measure_growth(YEARS, label, path, aged)
 
 
 def _measure_meeting_page(place: tuple[str, str], budget: int, installation: Installation) -> BenchRow:
@@ -143,7 +144,14 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
             outcomes.seed_years(writing, director, range(last + 1 - count, last + 1))
         installations.append((app, bench.log_in_as_director(app)))
     for label, path in figures.PAGES:
-        yield _build_growth_row(figures.YEARS, *measure_page(label, path.format(year=last), *installations))
+        yield _measure_growth(figures.YEARS, label, path.format(year=last), installations)
+
+
+def _measure_growth(year_count: int, label: str, path: str, installations: Sequence[Installation]) -> BenchRow:
+    young, old = measure_page(label, path, *installations)
+    if label in budgets.LISTS and old.own_ms > CLOSE_SHARE * min(budgets.GROWTH * young.own_ms, budgets.LISTS[label]):
+        young, old = measure_page(label, path, *installations, rounds=CLOSE_ROUNDS)
+    return _build_growth_row(year_count, young, old)
 
 
 def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
