@@ -628,7 +628,7 @@ def list_departures(session: Session, person_id: int) -> Sequence[Departure]:
     return session.scalars(statement.order_by(Departure.last_day.desc())).all()
 
 
-def select_names_with_last_day(person_ids: sa.CompoundSelect[Any]) -> Statement:
+def select_names_with_last_day(person_ids: sa.Select[int]) -> Statement:
     last_day = select(func.max(Departure.last_day)).where(Departure.person_id == Person.id)
     return (
         select(Person.id.label("person_id"), Person.name.label("name"), last_day.scalar_subquery().label("last_day"))

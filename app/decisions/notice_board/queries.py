@@ -612,8 +612,12 @@ def list_vouched_periods(session: Session, since: datetime) -> list[VouchedPerio
 
 @prepared
 def _select_vouched(*, since: datetime) -> Statement:
+    """Only a notice that is up can be vouched for, so the rest of the log is not read."""
+    was_up = Posting.taken_down_at.is_(None) | (Posting.taken_down_at >= since)
+    meeting_ids = select(MinutesVersion.meeting_id).select_from(Posting).join(Posting.minutes_version).where(was_up)
     return (
         select(AuditEntry.details, AuditEntry.actor_name, AuditEntry.at)
+        .where(AuditEntry.subject_type == Meeting.__tablename__, AuditEntry.subject_id.in_(meeting_ids))
         .where(AuditEntry.action == VOUCHED, AuditEntry.at >= since)
         .order_by(AuditEntry.at, AuditEntry.id)
     )

@@ -276,8 +276,13 @@ def find_latest_contingency_record(session: Session, day: date) -> ContingencyRe
 
 def map_contingencies_by_day(session: Session, days: Collection[date]) -> dict[date, Contingencies]:
     """Return the pledges and contingent liabilities of those of the days that they are entered for."""
-    records = session.scalars(select(ContingencyRecord).where(ContingencyRecord.day.in_(days)))
+    records = db.execute(session, _select_contingencies(days=[*days])).scalars()
     return {record.day: db.from_row(Contingencies, record) for record in records}
+
+
+@db.prepared
+def _select_contingencies(*, days: Sequence[date]) -> db.Statement:
+    return select(ContingencyRecord).where(ContingencyRecord.day.in_(days))
 
 
 def find_first_years(session: Session) -> tuple[int | None, int | None]:

@@ -66,7 +66,7 @@ def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
             EntryKind.RECEIVED
         ):
             text = f"Inbetalt av {share.name}"
-            yield replace(decided, stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
+            yield decided._replace(stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
 
 
 def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
@@ -123,7 +123,7 @@ class Sources:
 
         Forecasts for a delårsrapport are made after its last day.
         """
-        entries = [replace(entry, day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry for entry in self.entries]
+        entries = [entry._replace(day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry for entry in self.entries]
         return replace(self, entries=entries)
 
     def hindsight(self, year: int) -> str:
@@ -187,7 +187,7 @@ def read_cost_entries(session: Session, year: int, *, all_years: bool = False) -
         if entry.stage is Stage.USED and entry.has_several_lines and closes_year and entry.counts_on(None):
             initiative = session.get_one(Initiative, db.require(entry.activity).initiative_id)
             if not initiative.is_own:
-                entries[place] = replace(entry, beyond_lines=sum_beyond_lines(session, initiative, year))
+                entries[place] = entry._replace(beyond_lines=sum_beyond_lines(session, initiative, year))
     return [*entries, *_reverse_groundless_waivers(session, entries, year)]
 
 
@@ -198,7 +198,7 @@ def _reverse_groundless_waivers(session: Session, entries: Sequence[Entry], year
         initiative = session.get_one(Initiative, db.require(activity).initiative_id)
         for key, ore in map_groundless_waivers(session, initiative).items():
             if key.year == year:
-                yield replace(entry, ore=-ore)
+                yield entry._replace(ore=-ore)
 
 
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:

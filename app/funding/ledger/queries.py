@@ -2,7 +2,6 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import replace
 from datetime import date, datetime
 from enum import Enum, auto
 from typing import Any
@@ -384,7 +383,7 @@ def _to_entries(rows: Iterable[Any]) -> list[Entry]:
     entries: dict[tuple[Any, ...], Entry] = {}
     for row, activity in _pair_with_activities(rows):
         key, entry = (row.stage, row.source_id, row.undone_id, row.application_id, row.year), _to_entry(row, activity)
-        entries[key] = replace(entry, endings=entries[key].endings + entry.endings) if key in entries else entry
+        entries[key] = entry._replace(endings=entries[key].endings + entry.endings) if key in entries else entry
     return list(entries.values())
 
 
@@ -488,7 +487,7 @@ def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
             )
     for entries in used.values():
         endings = tuple(Ending(db.require(entry.day), db.require(entry.known_on)) for entry in entries)
-        yield from (replace(entry, endings=endings[place:]) for place, entry in enumerate(entries, 1))
+        yield from (entry._replace(endings=endings[place:]) for place, entry in enumerate(entries, 1))
 
 
 def _to_reported_entry(row: Any, activity: Activity, stage: Stage, known_at: datetime) -> Entry:

@@ -164,24 +164,29 @@ def list_decisions(session: Session, year: int, *, whole: bool = True) -> list[E
     secret_ids = () if whole else set(session.scalars(select_secret_minutes_ids()))
     return [
         row._replace(heading=WITHHELD, clauses=()) if row.minutes_id in secret_ids else row
-        for row in _list_decisions_where(session, _held_in_year(year))
+        for row in _list_decisions(session, _select_decisions(_held_in_year(year)))
     ]
 
 
 def list_decisions_about_case(session: Session, case_number: str) -> list[EarlierDecisionRow]:
     """Return the §§ that name a case."""
-    return _list_decisions_where(session, EarlierParagraph.case_number == case_number)
+    return _list_decisions(session, _select_decisions(EarlierParagraph.case_number == case_number))
 
 
 def map_decisions_by_citation(session: Session, days: Collection[date]) -> dict[tuple[date, int], EarlierDecisionRow]:
     """Return the imported §§ of the given days, keyed by (day, § number)."""
-    rows = _list_decisions_where(session, EarlierMinutes.held_on.in_(days)) if days else []
+    rows = _list_decisions(session, _select_decisions_on(days=[*days])) if days else []
     return {(row.held_on, row.number): row for row in reversed(rows)}
 
 
-def _list_decisions_where(session: Session, *conditions: ColumnElement[bool]) -> list[EarlierDecisionRow]:
+@db.prepared
+def _select_decisions_on(*, days: list[date]) -> db.Statement:
+    return _select_decisions(EarlierMinutes.held_on.in_(days))
+
+
+def _select_decisions(*conditions: ColumnElement[bool]) -> db.Statement:
     paragraph = EarlierParagraph
-    rows = session.execute(
+    return (
         select(
             paragraph.minutes_id,
             paragraph.number,
@@ -200,7 +205,10 @@ def _list_decisions_where(session: Session, *conditions: ColumnElement[bool]) ->
         .where(*conditions)
         .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, paragraph.number, paragraph.id)
     )
+
+
+def _list_decisions(session: Session, statement: db.Statement | db.BoundStatement) -> list[EarlierDecisionRow]:
     return [
         db.from_row(EarlierDecisionRow, row, clauses=format_decision_lines(row.clauses, plain=row.plain))
-        for row in rows
+        for row in db.fetch_rows(session, statement)
     ]

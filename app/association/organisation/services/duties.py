@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple, Protocol
 
-from sqlalchemy import Row, Select, Subquery, exists, false, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Row, Select, exists, false, func, literal, or_, select, true, union_all
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.organisation import queries
@@ -19,6 +19,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook, PanelLink
 from app.kernel.database import db
 
+_NO_END = literal(date.max)
 HELD = "held"
 """The part of somebody who simply has a row."""
 
@@ -113,30 +114,32 @@ def list_stranded(session: Session, today: date) -> list[Stranded]:
 
 @db.prepared
 def _select_stranded(_kind_count: int, *, today: date) -> db.Statement:
-    person_ids = union_all(*(_select_stranded_ids(duty, today) for duty in list_duties() if duty.is_task))
-    return queries.select_names_with_last_day(person_ids)
+    kinds = [duty for duty in list_duties() if duty.is_task]
+    holder = union_all(*(_select_holders(duty, today) for duty in kinds)).subquery().c
 
-
-def _select_stranded_ids(duty: Duty, today: date) -> Select[int]:
-    columns = duty.select_open(today).subquery().c
-    names = [name for name in ("person_id", "held_on", "is_taken_over") if name in columns]
-    rows: Subquery = select(*(columns[name] for name in names)).distinct().subquery()  # each person is judged once
-    person_id = rows.c.person_id
-
-    def is_answered(outcome: Outcome) -> Any:
+    def is_answered(outcome: Outcome) -> ColumnElement[bool]:
         answer = exists().where(
-            Departure.person_id == person_id,
+            Departure.person_id == holder.person_id,
+            Departure.last_day < holder.held_on,
             Handover.departure_id == Departure.id,
-            Handover.duty == duty.key,
+            Handover.duty == holder.duty,
             Handover.outcome == outcome,
         )
-        if duty.is_dated:
-            answer = answer.where(Departure.last_day < rows.c.held_on)
         return answer.correlate_except(Departure, Handover)
 
-    reasons = [queries.has_left(person_id, today), is_answered(Outcome.WAIT)]
-    if duty.is_by_seat:
-        last_day = select(func.max(func.coalesce(Seat.valid_to, literal(date.max)))).where(Seat.person_id == person_id)
-        reasons.append(last_day.correlate_except(Seat).scalar_subquery() < today)
-    is_taken_over = rows.c.get("is_taken_over", false())
-    return select(person_id).where(or_(*reasons), ~is_answered(Outcome.KEEP), ~is_taken_over)
+    seats_end = select(func.max(func.coalesce(Seat.valid_to, _NO_END))).where(Seat.person_id == holder.person_id)
+    has_lost_seat = holder.is_by_seat & (seats_end.correlate_except(Seat).scalar_subquery() < today)
+    is_gone = or_(queries.has_left(holder.person_id, today), is_answered(Outcome.WAIT), has_lost_seat)
+    return queries.select_names_with_last_day(select(holder.person_id).where(is_gone, ~is_answered(Outcome.KEEP)))
+
+
+def _select_holders(duty: Duty, today: date) -> Select[*tuple[Any, ...]]:
+    """Select each person once, or once for each day of a dated duty."""
+    row = duty.select_open(today).subquery().c
+    holders = select(
+        row.person_id,
+        (row.held_on if duty.is_dated else _NO_END).label("held_on"),
+        literal(duty.key).label("duty"),
+        (true() if duty.is_by_seat else false()).label("is_by_seat"),
+    )
+    return holders.where(~row.get("is_taken_over", false())).distinct()

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 from functools import cached_property
-from typing import Self
+from typing import NamedTuple, Self
 
 from app.funding.ledger.domain.activities import Activity, initiative_key
 from app.kernel.core.money import sum_by_key
@@ -85,8 +85,7 @@ class Ending:
         return cls(date.min, known_on)
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(NamedTuple):
     """An amount at one stage, derived from a §, a budget row, a payment, a report or an account.
 
     Costs have an activity. Income and financial items have none, and count in no measure.

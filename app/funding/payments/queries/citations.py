@@ -79,7 +79,7 @@ def _select_replaced() -> db.Statement:
         select(*columns, RecordedDecision.meeting_on, func.min(later.written_at).label("replaced_at"))
         .join_from(decision, RecordedDecision, RecordedDecision.record_id == decision.former_record_id)
         .join(later, (later.application_id == decision.application_id) & (later.id > decision.id) & (later.cause != ""))
-        .where(decision.kind.in_(sorted(OUTCOMES)))
+        .where(decision.former_record_id.is_not(None), decision.kind.in_(sorted(OUTCOMES)))
         .group_by(decision.id, *columns, RecordedDecision.meeting_on)
         .order_by(decision.id)
     )

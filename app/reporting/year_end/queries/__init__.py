@@ -17,7 +17,6 @@ from app.finance.statements.domain import PaperKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar import queries as calendar
@@ -128,11 +127,17 @@ def _select_audit_entries(*, year: int, before: int, after: int, first: date, la
 
 def list_held_meetings(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
-    return agenda_queries.list_meetings_where(
-        session,
-        _is_in_year(Meeting.held_on, year) | (Meeting.held_on == also),
-        Meeting.held_on <= clock.today(),
-        Meeting.state != MeetingState.CANCELLED,
+    return db.execute(session, _select_held_meetings(year, also=also, today=clock.today())).scalars().all()
+
+
+@db.prepared
+def _select_held_meetings(year: int, /, *, also: date | None, today: date) -> db.Statement:
+    return (
+        select(Meeting)
+        .where(_is_in_year(Meeting.held_on, year) | (Meeting.held_on == also))
+        .where(Meeting.held_on <= today, Meeting.state != MeetingState.CANCELLED)
+        .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
+        .options(joinedload(Meeting.body))
     )
 
 

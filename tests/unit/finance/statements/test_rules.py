@@ -360,7 +360,7 @@ def test_the_driftredovisning_notes_rounding_across_a_row_and_from_last_year(
     opening, cost = 500 * KR + opening_ore, 100 * KR + cost_ore
     now = build_outcome(2024, build_post("cash", opening - cost), build_post("rent", cost))
     budget = statements.build_expected("Budget 2024", {"rent": 200})
-    budget = replace(budget, entries=[replace(entry, ore=entry.ore + budget_ore) for entry in budget.entries])
+    budget = replace(budget, entries=[entry._replace(ore=entry.ore + budget_ore) for entry in budget.entries])
     books = accounts.Books(now, build_outcome(2023, build_post("cash", opening)), LINES)
 
     table = checks.add_rounding_note(operations.build_operating_table(books, budget, None))
