@@ -159,11 +159,11 @@ def apply_another_amount(session, actor, application, ruling, *rest, apply=decis
 
 def forget_what_has_ended(row, activity, to_entry=ledger._to_entry):
     entry = to_entry(row, activity)
-    return replace(entry, ore=0) if entry.endings else entry
+    return entry._replace(ore=0) if entry.endings else entry
 
 
 def know_at_once(row, activity, to_entry=ledger._to_entry):
-    return replace(to_entry(row, activity), known_on=row.day)
+    return to_entry(row, activity)._replace(known_on=row.day)
 
 
 HELD = ["propose", "place", "send", "hold"]

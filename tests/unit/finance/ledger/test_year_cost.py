@@ -112,7 +112,7 @@ def test_an_accrual_remarks_on_overspending_and_on_payments_that_are_unknown():
     moved_in = replace(ACTIVITY, payments_missing=True)
 
     (overspent,) = list_accruals(2027, [*entries, entry(Stage.PAID, 300)])
-    (unknown,) = list_accruals(2027, [replace(each, activity=moved_in) for each in entries])
+    (unknown,) = list_accruals(2027, [each._replace(activity=moved_in) for each in entries])
 
     assert overspent.accrued == 200
     assert replace_nbsp(overspent.remark) == "4 kr är förbrukat utöver det beviljade och ersätts inte."
