@@ -102,11 +102,11 @@ def _measure(kind: str, answers: int) -> bool:
         test_database = database.prepare_sqlite(Path(name)) if is_sqlite else database.prepare_postgresql()
         test_database.clean()
         app = create_app(Settings.from_env({"DATABASE_URL": test_database.url, "KLUBBA_FILES": name}))
-        before, slowness_before = _processor_seconds(), reference.measure_slowness(100)
+        before, slowness_before = _processor_seconds(), reference.measure_slowness(600)
         counts, seconds = crowd(app, answers, concurrency=32)
         used = _processor_seconds() - before
         app.extensions["engine"].dispose()
-    scaled_seconds = seconds / statistics.mean((slowness_before, reference.measure_slowness(100)))
+    scaled_seconds = seconds / statistics.mean((slowness_before, reference.measure_slowness(600)))
     is_in_time = scaled_seconds <= _MINUTE * answers / _ANSWERS
     is_correct = counts == compute_expected_counts(answers)
     click.echo(

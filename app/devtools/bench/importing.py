@@ -3,6 +3,7 @@
 import csv
 import gc
 import sqlite3
+import statistics
 import time
 from contextlib import closing
 from functools import partial
@@ -14,12 +15,13 @@ from app.devtools.demo.people import load_association
 from app.kernel.text import lemmas
 
 ROWS = 5000
+_ROUNDS = 5  # a shared machine changes speed during one import, which the scaling cannot see
 
 
-def measure(folder: Path, rows: int = ROWS) -> BenchRow:
+def measure(folder: Path, rows: int = ROWS, rounds: int = _ROUNDS) -> BenchRow:
     """Benchmark importing a register, compared with plain SQLite and a tenth of the rows."""
     lemmas.load_dictionary()  # as a running server has
-    tenth, whole = (reference.measure_scaled(partial(_measure_import, folder, count)) for count in (rows // 10, rows))
+    tenth, whole = (_measure_median(folder, count, rounds) for count in (rows // 10, rows))
     insert_plainly = partial(_insert_plainly, folder / f"{rows}.csv")
     floor = reference.measure_scaled(partial(bench.median_ms, insert_plainly, 5, time.process_time))
     return BenchRow(
@@ -31,9 +33,15 @@ def measure(folder: Path, rows: int = ROWS) -> BenchRow:
     )
 
 
-def _measure_import(folder: Path, rows: int) -> float:
+def _measure_median(folder: Path, rows: int, rounds: int) -> float:
+    imports = (partial(_measure_import, folder, rows, number) for number in range(rounds))
+    return statistics.median(map(reference.measure_scaled, imports))
+
+
+def _measure_import(folder: Path, rows: int, number: int) -> float:
     """Import a generated CSV register into a new app, and return the CPU milliseconds."""
-    app, file = bench.create_throwaway_app(folder / f"import-{rows}"), folder / f"{rows}.csv"
+    app = bench.create_throwaway_app(folder / f"import-{rows}-{number}")
+    file = folder / f"{rows}.csv"
     with bench.seeding_session(app) as session:
         load_association(session)
     lines = (
