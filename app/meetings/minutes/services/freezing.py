@@ -243,9 +243,21 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
 
 
 def _fix_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
-    """Note that §§ with motions are locked in today's wording, without bumping their versions."""
+    """Note that §§ are locked by today's rules and wording, without bumping their versions."""
     if ids := [paragraph.id for paragraph in paragraphs if paragraph.deliberation.motions]:
         session.execute(update(Paragraph).where(Paragraph.id.in_(ids)).values(names_sides=True))
+    for paragraph in paragraphs:
+        _note_no_ruling(session, paragraph)
+
+
+def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
+    """Store the draft of an untouched § in the case of a document that is not proposed (rule DEC).
+
+    Without one it would pass for an earlier release's text, which two people may read as adopting a later file.
+    """
+    matter = register.find_matter(session, paragraph.case_id) if paragraph.stored_draft is None else None
+    if matter and not matter.accepts_ruling and register.find_funding_case(session, paragraph.case_id) is None:
+        session.execute(update(Paragraph).where(Paragraph.id == paragraph.id).values(draft=paragraph.draft.to_json()))
 
 
 def _add_version(

@@ -115,7 +115,7 @@ class DocumentMatter(Matter):
         return [self.build_ruling(Verdict.ADOPT, {})] if self.document.meeting_on else []
 
     def may_rest_on_text(self, signed: DecisionRecorded) -> bool:
-        """A § says nothing about a file that was locked after it was signed."""
+        """A § says nothing about a file that was locked after it was signed, unless it still awaits its ruling."""
         if signed.record_id == self.document.record_id:
             return True
         return queries.was_frozen_before(self.session, self.document, signed.record_id)

@@ -452,6 +452,7 @@ def test_a_finding_on_a_review_leads_to_the_document_but_adopts_nothing(
 
     assert find_links(office, f"/sammantraden/beslut/kontroll/{finding.key}", f"Öppna {NAME}") == [path]
     (signed,) = list_signed(db_session, case_id)
+    assert not signed.text_only
     ruling = find_matter(db_session, get_document(db_session).case_id).build_proposal().ruling
     with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
         stating.state_ruling(db_session, actor=director, case_id=case_id, record_id=signed.record_id, ruling=ruling)

@@ -23,6 +23,8 @@ from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.services import agenda, planning
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import freezing
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, sending
@@ -234,17 +236,25 @@ def test_a_file_that_is_replaced_after_the_meeting_becomes_the_paragraphs_annex(
     assert list_annex_file_ids(db_session, proposal) == [first, proposal.frozen_id]
 
 
-def test_two_people_cannot_rest_a_later_file_on_an_earlier_paragraph(db_session, world, director, clock):
+@pytest.mark.parametrize("frozen", ["before the signing", "after the signing", "after an earlier release's signing"])
+def test_two_people_cannot_rest_a_later_file_on_an_earlier_paragraph(db_session, world, director, clock, frozen):
     document = make.create_frozen_report(db_session, world)
     adopting.reopen_document(db_session, actor=director, document_id=document.id)
     meeting = make_meetings.create_meeting(db_session, world)
     item = {"heading": "Läget", "case_id": document.case_id, "clauses": ["lägga informationen till handlingarna"]}
     agenda.add_item(db_session, actor=director, meeting=meeting, **item)
-    deciding.decide(db_session, world, clock, meeting, "Läget")
+    at = deciding.open_at(db_session, world, clock, meeting, "Läget")
+    freezing.freeze_minutes(db_session, actor=director, meeting=cycle.close(db_session, world, meeting))
+    if frozen == "before the signing":
+        adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    if "earlier release" in frozen:
+        db_session.get_one(Paragraph, at["paragraph_id"]).draft = None
+    cycle.freeze_and_sign(db_session, world, meeting)
+    if frozen != "before the signing":
+        clock.move(minutes=1)
+        adopting.freeze_document(db_session, actor=director, document_id=document.id)
     (signed,) = list_signed(db_session, document.case_id)
-    assert signed.text_only
-    clock.move(minutes=1)
-    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    assert (signed.text_only, document.record_id) == ("earlier release" in frozen, None)
     ruling = decisions.build_ruling(db_session, document.case_id, Verdict.ADOPT)
 
     with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
