@@ -18,10 +18,10 @@ ROWS = 5000
 _ROUNDS = 5  # a shared machine changes speed during one import, which the scaling cannot see
 
 
-def measure(folder: Path, rows: int = ROWS, rounds: int = _ROUNDS) -> BenchRow:
+def measure(folder: Path, rows: int = ROWS) -> BenchRow:
     """Benchmark importing a register, compared with plain SQLite and a tenth of the rows."""
     lemmas.load_dictionary()  # as a running server has
-    tenth, whole = (_measure_median(folder, count, rounds) for count in (rows // 10, rows))
+    tenth, whole = (_measure_median(folder, count) for count in (rows // 10, rows))
     insert_plainly = partial(_insert_plainly, folder / f"{rows}.csv")
     floor = reference.measure_scaled(partial(bench.median_ms, insert_plainly, 5, time.process_time))
     return BenchRow(
@@ -33,8 +33,8 @@ def measure(folder: Path, rows: int = ROWS, rounds: int = _ROUNDS) -> BenchRow:
     )
 
 
-def _measure_median(folder: Path, rows: int, rounds: int) -> float:
-    imports = (partial(_measure_import, folder, rows, number) for number in range(rounds))
+def _measure_median(folder: Path, rows: int) -> float:
+    imports = (partial(_measure_import, folder, rows, number) for number in range(_ROUNDS))
     return statistics.median(map(reference.measure_scaled, imports))
 
 
