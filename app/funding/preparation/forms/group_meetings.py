@@ -303,7 +303,7 @@ def _format_attendee(seat: SeatRow) -> str:
 
 def _complete_name(typed: str, seats: Sequence[str]) -> str:
     """Return the line of the one seat whose holder has this name, or else what was typed."""
-    name = typed.strip().casefold()
+    name = " ".join(typed.split()).casefold()
     matches = [seat for seat in seats if name in {seat.casefold(), seat.partition(", ")[0].casefold()}]
     return matches[0] if len(matches) == 1 else typed.strip()
 

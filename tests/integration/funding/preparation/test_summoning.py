@@ -421,7 +421,9 @@ def test_a_reported_meeting_is_not_moved_ahead_and_keeps_its_attendance(planned,
     assert db_session.execute(select(GroupMeeting.held_on, GroupMeeting.absent)).one() == (date(2017, 2, 15), names[0])
 
 
-@pytest.mark.parametrize("spell", [str, lambda line: line.partition(",")[0].lower()], ids=["whole", "name alone"])
+@pytest.mark.parametrize(
+    "spell", [str, lambda line: line.partition(",")[0].lower().replace(" ", "  ")], ids=["whole", "name alone"]
+)
 def test_a_member_whose_name_is_typed_is_present_once(planned, office, db_session, spell):
     names = office.get(PAGE).form()["seated"]
     press(office, PAGE, seated=names[1:], others="\n".join(map(spell, names[:2])))
@@ -437,6 +439,8 @@ def test_the_report_has_the_summons_numbers_and_the_page_says_when_it_is_outdate
     text = read_docx_text(db_session.get(GroupMeeting, 1).file_version)
     headings = re.findall(r"^(\d\. .+|Punkter|Övrig.*|Ansökningar)$", text, re.MULTILINE)
     assert headings == ["Punkter", "1. Läget", "2. Utbildning", "Övrigt", "Ansökningar", f"3. {application.name}"]
+    on_screen = office.get(f"{PAGE}/rapport").tree.xpath("//article//*[self::h2 or self::h3]/text()")
+    assert on_screen[-len(headings) :] == headings
     pages = [office.get(PAGE), press(office, PAGE, others="Greta Gäst")]
     assert ["sedan rapporten gjordes" in page.words for page in pages] == [False, True]
     assert "Inbjudna: Greta Gäst." in pages[0].words
