@@ -255,7 +255,9 @@ def _note_no_ruling(session: Session, paragraph: ParagraphFacts) -> None:
 
     Without one it would pass for an earlier release's text, which two people may read as adopting a later file.
     """
-    matter = register.find_matter(session, paragraph.case_id) if paragraph.stored_draft is None else None
+    if paragraph.stored_draft or paragraph.case_id is None:
+        return
+    matter = register.find_matter(session, paragraph.case_id)
     if matter and not matter.accepts_ruling and register.find_funding_case(session, paragraph.case_id) is None:
         session.execute(update(Paragraph).where(Paragraph.id == paragraph.id).values(draft=paragraph.draft.to_json()))
 
