@@ -13,7 +13,9 @@ from app.kernel.core.hooks import PanelLink
 
 def _select_open_cases(_after: date) -> Select[*tuple[Any, ...]]:
     columns = (Case.responsible_id.label("person_id"), Case.id.label("row_id"), Case.number, Case.heading)
-    return select(*columns).where(Case.state == CaseState.OPEN, Case.struck_at.is_(None))
+    return select(*columns).where(
+        Case.responsible_id.is_not(None), Case.state == CaseState.OPEN, Case.struck_at.is_(None)
+    )
 
 
 def list_duties() -> list[Duty]:
