@@ -42,12 +42,12 @@ def main(names: Collection[str] = ()) -> None:
         parts = _map_parts(folder, build_aged)
         if unknown := set(names) - {*parts, CRAWL}:
             raise click.UsageError(f"No part {', '.join(sorted(unknown))}. There are: {', '.join([*parts, CRAWL])}.")
+        if not names or CRAWL in names:  # first, since it is the likeliest to fail
+            slowest_pages, faults = crawl.measure_all_pages(*build_aged())
+            _echo_rows(slowest_pages)
         for part, measure in parts.items():
             if not names or part in names:
                 rows += _echo_rows(measure())
-        if not names or CRAWL in names:
-            slowest_pages, faults = crawl.measure_all_pages(*build_aged())
-            _echo_rows(slowest_pages)
     if names:
         _fail_on_misses([*rows, *slowest_pages], faults)
     else:
