@@ -33,6 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
 from app.kernel.database import storage, time_limits
+from app.kernel.database.constants import inline_constants
 
 P = ParamSpec("P")
 
@@ -63,7 +64,7 @@ def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
     @lru_cache(maxsize=128)
     def cached_statement(names: tuple[str, ...], *shape: Any) -> Statement:
         values: dict[str, Any] = {name: sa.bindparam(name) for name in names}
-        return build(*shape, **values)
+        return inline_constants(build(*shape, **values))
 
     @wraps(build)
     def bind(*shape: P.args, **values: P.kwargs) -> BoundStatement:
