@@ -87,8 +87,8 @@ def test_backlogs_are_worked_off_without_rest_and_in_turns(fleet, monkeypatch):
     monkeypatch.setattr("app.fleet.worker._SLOTS", 1)
 
     def job():
-        wait_until(lambda: done or (started and len(started[0].get_slots(job)._line) == len(names)))
-        time.sleep(0.02)  # the one before has time to get back in line
+        if len(done) < 5:  # the other has work left, and must be back in line
+            wait_until(lambda: started and len(started[0].get_slots(job)._line) == len(names))
         done.append(current_app.extensions["settings"].storage_dir)
         return done.count(done[-1]) < 3
 
