@@ -22,6 +22,7 @@ from app.devtools import bench, seed_people
 from app.devtools.bench import crawl
 from app.devtools.demo import loading
 from app.fleet.worker import LONGEST_REST
+from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_chain import SEAL_INTERVAL
 from app.kernel.jobs import worker
@@ -37,6 +38,7 @@ PAGES, SAMPLES = 40, 2000
 MAX_GB, MAX_P95_RATIO, MAX_IDLE_PERCENT = 2.5, 1.5, 5
 # The worker is not idle until it has sealed the last rows of each audit log.
 FOLLOW_UP_SECONDS = SEAL_INTERVAL.total_seconds() + 150
+_START = "2026-10-14T09:30+02:00"  # far from the nightly checks, during which the worker is not idle
 
 
 class Director:
@@ -70,7 +72,7 @@ class Director:
 
 def _create_template(folder: Path, secret: str) -> tuple[list[str], str]:
     """Fill a database with the demonstration; return some of its pages and a meeting's."""
-    settings = Settings.from_env({"KLUBBA_HOME": str(folder), "SECRET_KEY": secret})
+    settings = Settings.from_env({"KLUBBA_HOME": str(folder), "SECRET_KEY": secret, "KLUBBA_CLOCK": _START})
     folder.mkdir()
     app = create_app(settings)
     app.testing = True
@@ -141,7 +143,7 @@ def measure(folder: Path, count: int) -> bool:
         url, address = postgres.url(f"fleet_{name}"), f"http://{name}.localhost:{port}"
         _copy_template(name, template, fleet.write(name, DATABASE_URL=url, KLUBBA_URL=address))
     _copy_template("lone", template, folder / "lone")
-    shared = {**os.environ, "WEB_WORKERS": "1"}
+    shared = {**os.environ, "WEB_WORKERS": "1", "KLUBBA_CLOCK": clock.now().isoformat()}
     fleet_env = shared | fleet.env | {"PORT": str(port), "KLUBBA_HOME": str(fleet.homes)}
     lone_env = shared | {"PORT": str(lone_port), "KLUBBA_HOME": str(folder / "lone")}
     lone_env["DATABASE_URL"] = postgres.url("fleet_lone")

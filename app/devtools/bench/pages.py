@@ -8,6 +8,7 @@ import statistics
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 from itertools import product
 from pathlib import Path
@@ -55,11 +56,13 @@ PAPERS = (
     "papers of a meeting on one page: 25 items, 60 uploaded annexes and 8 documents",
     f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar",
 )
+# The lists are measured on a fixed day, since those of one year are empty in January.
+YEAR_END = datetime(2026, 12, 31, 12, tzinfo=clock.STOCKHOLM)
 LISTS = (
     ("list of meetings", "/sammantraden"),
     ("list of cases", "/diarium"),
     ("list of cases, searched", "/diarium?text=planering"),
-    ("list of decisions", f"/sammantraden/beslut/{clock.today().year}"),
+    ("list of decisions", f"/sammantraden/beslut/{YEAR_END.year}"),
     ("notice board", "/anslagstavla"),
     ("list of applications", "/ansokningar"),
     ("list of applications, searched", "/ansokningar?text=vägen&standing=granted"),
@@ -95,7 +98,9 @@ def measure_meeting(folder: Path) -> Iterator[BenchRow]:
 def measure_lists(aged: Sequence[Installation]) -> Iterator[BenchRow]:
     """Measure each list in associations of one year and of twenty."""
     for label, path in (*LISTS, *SEARCHES):
-        yield _measure_growth(YEARS, label, path, aged)
+        with clock.frozen_at(YEAR_END):
+            row = _measure_growth(YEARS, label, path, aged)
+        yield row
 
 
 def _measure_meeting_page(place: tuple[str, str], budget: int, installation: Installation) -> BenchRow:

@@ -25,6 +25,7 @@ from app.devtools.bench import (
     start,
     waiting,
 )
+from app.kernel.core import clock
 
 LOG = ROOT / "docs/development/benchmarks.md"
 MEASURED = "## Pages and documents"
@@ -43,7 +44,8 @@ def main(names: Collection[str] = ()) -> None:
         if unknown := set(names) - {*parts, CRAWL}:
             raise click.UsageError(f"No part {', '.join(sorted(unknown))}. There are: {', '.join([*parts, CRAWL])}.")
         if not names or CRAWL in names:  # first, since it is the likeliest to fail
-            slowest_pages, faults = crawl.measure_all_pages(*build_aged())
+            with clock.frozen_at(pages.YEAR_END):
+                slowest_pages, faults = crawl.measure_all_pages(*build_aged())
             _echo_rows(slowest_pages)
         for part, measure in parts.items():
             if not names or part in names:
@@ -55,7 +57,8 @@ def main(names: Collection[str] = ()) -> None:
 
 
 def _build_aged(folder: Path) -> list[pages.Installation]:
-    return [pages.build_after_years(folder / f"aged-{count}", count) for count in (1, pages.YEARS)]
+    with clock.frozen_at(pages.YEAR_END):
+        return [pages.build_after_years(folder / f"aged-{count}", count) for count in (1, pages.YEARS)]
 
 
 def _map_parts(
