@@ -21,6 +21,10 @@ SENTENCES = {
     "authority.beyond_paragraph": (
         "Beslutet går emot paragrafen eller det som vann när frågan ställdes. Ange det som beslutades."
     ),
+    "authority.other_version": (
+        "Förslaget har ändrats sedan paragrafen låstes, så styrelsen har inte prövat det som det är nu. "
+        "Ta upp det på ett nytt sammanträde."
+    ),
     "authority.minutes_held": (
         "Protokollet från sammanträdet den {day} förs i Klubba, och då gäller det som står i paragrafen. "
         f"Ange beslutet där om protokollet inte är låst. {_NEW_DECISION[:-1]} om det är justerat."
@@ -117,6 +121,10 @@ class Situation(Protocol):
     @property
     def takes_statement(self) -> bool:
         """Whether the § was signed as text that nobody was asked about, or with a ruling that never took effect."""
+
+    @property
+    def signed_with(self) -> MatterRuling | None:
+        """The ruling that the § had when it was signed."""
 
     @property
     def is_doubted(self) -> bool:
@@ -227,6 +235,8 @@ class Statement(Authority):
 
     def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
         if situation.takes_statement:
+            if ruling and situation.signed_with:
+                _require_signed_outcome(situation, ruling, situation.signed_with)
             return
         if ruling is None or not situation.is_within_paragraph(ruling):
             raise DomainError("authority.beyond_paragraph", field="ruling_verdict")
@@ -383,6 +393,14 @@ class OutsideDecision(Authority):
 
     def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
         """The signatures are on the minutes outside Klubba."""
+
+
+def _require_signed_outcome(situation: Situation, ruling: MatterRuling, signed: MatterRuling) -> None:
+    """A signed ruling that never took effect still says how the body decided, and on which version."""
+    if ruling.verdict is not signed.verdict and not (situation.is_doubted and situation.is_within_paragraph(ruling)):
+        raise DomainError("authority.beyond_paragraph", field="ruling_verdict")
+    if ruling.version != signed.version and not ruling.verdict.postpones:
+        raise DomainError("authority.other_version", field="ruling_verdict")
 
 
 def _require_latest_paragraph(situation: Situation) -> None:

@@ -144,6 +144,10 @@ class _Situation:
         return bool(unruled.list_unanswered_words(self.matter.session, decision.paragraph_id))
 
     @property
+    def signed_with(self) -> MatterRuling | None:
+        return self.decision.ruling
+
+    @property
     def is_doubted(self) -> bool:
         return self.decision.ruling is not None and bool(mending.list_open_kinds(self.matter, self.decision))
 

@@ -12,6 +12,7 @@ from app.meetings.minutes.queries.frozen import (
 from app.meetings.minutes.queries.treatments import (
     Treatment,
     has_locked_ruling,
+    list_locked_rulings,
     list_open_treatments,
     list_signed_treatments,
 )

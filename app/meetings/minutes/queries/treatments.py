@@ -63,8 +63,13 @@ def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> boo
 
     The lock has checked that the ruling can take effect, so what it rests on must not change.
     """
-    locked = (
-        select(Paragraph.id)
+    return bool(list_locked_rulings(session, case_ids))
+
+
+def list_locked_rulings(session: Session, case_ids: Collection[int | None]) -> list[MatterRuling]:
+    """List the rulings on these cases whose frozen §§ await their signatures."""
+    locked = session.scalars(
+        select(Paragraph.ruling)
         .join(MinutesVersion, MinutesVersion.meeting_id == Paragraph.meeting_id)
         .join(MinutesVersion.meeting)
         .where(Meeting.state.not_in(sorted(ATTESTED)))  # imported §§ have no record
@@ -72,7 +77,7 @@ def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> boo
         .where(Paragraph.record_id.is_(None), MinutesVersion.voided_at.is_(None))
         .where(or_(MinutesVersion.paragraph_id.is_(None), MinutesVersion.paragraph_id == Paragraph.id))
     )
-    return session.scalar(select(locked.exists())) is True
+    return [*filter(None, map(MatterRuling.from_json, locked))]
 
 
 def list_signed_treatments(session: Session, case_id: int) -> list[Treatment]:

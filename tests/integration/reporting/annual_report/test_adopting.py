@@ -261,3 +261,55 @@ def test_two_people_cannot_rest_a_later_file_on_an_earlier_paragraph(db_session,
         stating.state_ruling(
             db_session, actor=director, case_id=signed.case_id, record_id=signed.record_id, ruling=ruling
         )
+
+
+def lock_at_meeting(session, world, office, document, verdict):
+    (meeting,) = agenda_queries.list_meetings_about_case(session, document.case_id)
+    Sitting(session, world, office, hold(session, world, meeting), document.case_id).save(ruling_verdict=verdict)
+    freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
+    return meeting
+
+
+def test_the_file_stays_while_its_adoption_is_locked(office, db_session, world, director, proposal, refusal):
+    meeting = lock_at_meeting(db_session, world, office, proposal, "adopt")
+
+    assert refusal(adopting.reopen_document, proposal) == "awaits_signatures"
+
+    freezing.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Not 2 ändrades vid sammanträdet.")
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    assert proposal.state is DocumentState.DRAFTING
+
+
+@pytest.mark.parametrize("verdict", ["reject", "table"])
+def test_two_people_cannot_turn_another_verdict_into_the_adoption_of_a_new_file(
+    office, db_session, world, director, proposal, verdict
+):
+    meeting = lock_at_meeting(db_session, world, office, proposal, verdict)
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    make.write_section(db_session, world, proposal, "events", "En faktura saknades.")
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    (signed,) = list_signed(db_session, proposal.case_id)
+    adoption = decisions.build_ruling(db_session, proposal.case_id)
+
+    with pytest.raises(DomainError, match=r"authority\.beyond_paragraph"):
+        stating.state_ruling(
+            db_session, actor=director, case_id=signed.case_id, record_id=signed.record_id, ruling=adoption
+        )
+
+
+def test_a_file_that_release_4_let_in_after_the_lock_goes_to_a_new_meeting(
+    office, db_session, world, director, proposal
+):
+    meeting = lock_at_meeting(db_session, world, office, proposal, "adopt")
+    adopting.return_to_draft(db_session, director, proposal, "låste upp dokumentet")
+    make.write_section(db_session, world, proposal, "events", "En faktura saknades.")
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    adoption = decisions.build_ruling(db_session, proposal.case_id)
+
+    with pytest.raises(DomainError, match=r"authority\.other_version"):
+        decisions.state_and_confirm(db_session, world, proposal.case_id, adoption)
+    decisions.state_and_confirm(db_session, world, proposal.case_id, None)
+
+    assert [matter.heading for matter in adopting.list_waiting_matters(db_session)] == ["Årsredovisning 2016"]
