@@ -24,6 +24,10 @@ SENTENCES = {
         "Ärendet är uppe på ett sammanträde som har börjat. Vänta tills paragrafen är justerad, "
         "eller ta bort den ur protokollet om ärendet utgick."
     ),
+    "matter.adoption_locked": (
+        "Paragrafen som fastställer förslaget är låst för justering. Lås upp protokollet först om styrelsen beslutade "
+        "om ändringen. Annars skapar du en ny version när paragrafen är justerad."
+    ),
     "matter.not_open": (
         "Paragrafen kan inte avgöra ärendet. Den hör till ett annat organ, eller så är ärendet "
         "avslutat eller bereds på nytt."

@@ -23,7 +23,7 @@ SENTENCES = {
     ),
     "authority.other_version": (
         "Förslaget har ändrats sedan paragrafen låstes, så styrelsen har inte prövat det som det är nu. "
-        "Ta upp det på ett nytt sammanträde."
+        "Ta tillbaka ändringen. Går det inte, välj Avgör inte ärendet och ta upp förslaget på ett nytt sammanträde."
     ),
     "authority.minutes_held": (
         "Protokollet från sammanträdet den {day} förs i Klubba, och då gäller det som står i paragrafen. "
@@ -131,7 +131,7 @@ class Situation(Protocol):
         """Whether the audit has an open finding on the ruling that the § was signed with."""
 
     def is_within_paragraph(self, ruling: MatterRuling) -> bool:
-        """Tell whether a ruling puts that finding right, and goes no further."""
+        """Tell whether a ruling is the signed one, or goes no further than to put a finding right."""
 
     @property
     def in_effect(self) -> MatterRuling | None:
@@ -396,8 +396,8 @@ class OutsideDecision(Authority):
 
 
 def _require_signed_outcome(situation: Situation, ruling: MatterRuling, signed: MatterRuling) -> None:
-    """A signed ruling that never took effect still says how the body decided, and on which version."""
-    if ruling.verdict is not signed.verdict and not (situation.is_doubted and situation.is_within_paragraph(ruling)):
+    """A signed ruling that never took effect still says what the body decided, and on which version."""
+    if not situation.is_within_paragraph(ruling):
         raise DomainError("authority.beyond_paragraph", field="ruling_verdict")
     if ruling.version != signed.version and not ruling.verdict.postpones:
         raise DomainError("authority.other_version", field="ruling_verdict")

@@ -8,7 +8,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_mid_sentence
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS
-from app.association.register.domain.rulings import MatterStage
+from app.association.register.domain.rulings import MatterStage, Verdict
 from app.association.register.domain.wording import format_advice
 from app.decisions.matters import queries
 from app.decisions.matters.services.matter import Matter, find_matter
@@ -23,6 +23,15 @@ from app.meetings.minutes import queries as minutes
 
 PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})
 record_audit = audit_log.Recorder("matter")
+
+
+def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
+    """Refuse to change a proposal while a locked § adopts it as it is; the signatures would have no effect."""
+    versions = {
+        each.version for each in minutes.list_locked_rulings(session, [case_id]) if each.verdict is Verdict.ADOPT
+    }
+    if versions and (matter := find_matter(session, case_id)) and matter.version in versions:
+        raise DomainError("matter.adoption_locked")
 
 
 def list_deciding(matter: Matter) -> list[minutes.Treatment]:

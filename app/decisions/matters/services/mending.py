@@ -1,6 +1,6 @@
 """How far two people may put right a § that was signed with its ruling. Read-only.
 
-They may do so only while the audit has an open finding on that §, and only as far as it reaches.
+They may do so only if that ruling never took effect, or as far as an open finding of the audit reaches.
 """
 
 from app.association.register.domain import DecisionRecorded

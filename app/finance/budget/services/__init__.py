@@ -9,6 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
+from app.decisions.matters import services as matters
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import queries as books
 from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL
@@ -171,9 +172,10 @@ def update_draft_names(session: Session, actor: Actor | None, budget: Budget) ->
         session.flush()
 
 
-def _require_draft(budget: Budget) -> None:
+def _require_editable(session: Session, budget_year: BudgetYear, budget: Budget) -> None:
     if budget.state is not BudgetState.DRAFT:
         raise DomainError("budget.locked")
+    matters.require_no_locked_adoption(session, budget_year.case_id)
 
 
 def save_draft(
@@ -193,7 +195,7 @@ def save_draft(
         EditConflict: when somebody else has written other amounts since ``version``.
     """
     budget_year = lock_budget_year(session, budget.year)
-    _require_draft(budget)
+    _require_editable(session, budget_year, budget)
     saved_plan = queries.load_plan(session, budget)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
@@ -247,7 +249,7 @@ def remove_ended_projects(session: Session, *, actor: Actor | None, budget: Budg
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
     """Delete a draft; raises DomainError if it has been sent to the members."""
     budget_year = lock_budget_year(session, budget.year, version)
-    _require_draft(budget)
+    _require_editable(session, budget_year, budget)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")

@@ -84,6 +84,7 @@ def withdraw_proposal(session: Session, *, actor: Actor, budget: Budget, version
         raise DomainError("budget.changed")
     if budget.held:
         raise DomainError("budget.held")
+    matters.require_no_locked_adoption(session, budget_year.case_id)
     budget.state, budget.clause = BudgetState.DRAFT, ""
     agenda_services.take_case_off_agenda(session, actor, get_or_open_case_id(session, actor, budget_year))
     record_change(session, actor, budget_year, "withdrawn", f"låste upp version {budget.number} för ändring")

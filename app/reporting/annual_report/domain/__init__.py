@@ -227,10 +227,6 @@ SENTENCES = {
         "Texten innehåller något som ser ut som ett personnummer. Ta bort det, eller skriv varför det får stå kvar."
     ),
     "year_document.not_proposed": "Åtgärden kan bara utföras medan dokumentet är ett låst förslag.",
-    "year_document.awaits_signatures": (
-        "Paragrafen som fastställer dokumentet är låst för justering. Lås upp protokollet först om styrelsen beslutade "
-        "om ändringen. Annars skapar du en rättad version när paragrafen är justerad."
-    ),
     "year_document.not_adopted": "Dokumentet är inte fastställt, så det kan ändras som det är.",
     "year_document.answered": ("En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."),
     "year_document.no_cause": "Skriv varför dokumentet rättas.",

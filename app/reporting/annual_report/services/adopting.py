@@ -26,7 +26,6 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes import attach_stored_files, edit_annex
-from app.meetings.minutes import queries as minutes
 from app.reporting.annual_report import documents, domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
@@ -117,18 +116,11 @@ def reopen_document(session: Session, *, actor: Actor, document_id: int) -> None
     """Turn a proposal back into a draft; the frozen file stays in the register.
 
     Raises:
-        DomainError: ``year_document.not_proposed``; ``.awaits_signatures``.
+        DomainError: ``year_document.not_proposed``, ``matter.adoption_locked``.
     """
     document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
-    if _is_adoption_locked(session, document):
-        raise DomainError("year_document.awaits_signatures")
+    matters.require_no_locked_adoption(session, document.case_id)
     return_to_draft(session, actor, document, "låste upp dokumentet")
-
-
-def _is_adoption_locked(session: Session, document: YearDocument) -> bool:
-    """Tell whether a locked § adopts this file, which could not be had again once it is replaced."""
-    adoption = build_ruling(document, Verdict.ADOPT)
-    return any(map(adoption.has_same_effect, minutes.list_locked_rulings(session, [document.case_id])))
 
 
 def return_to_draft(

@@ -467,3 +467,42 @@ def test_a_line_that_is_renamed_after_the_decision_still_agrees_with_the_annex(d
     assert comparing.compare_with_annexes(db_session, budget, [annex.data]) == ""
     budget.lines[0].ore += KR
     assert comparing.compare_with_annexes(db_session, budget, [annex.data]).endswith("”Tolkning” och ”Tolkar”.")
+
+
+@pytest.mark.parametrize("action", ["withdraw_proposal", "save_draft", "discard_draft"])
+def test_a_budget_stays_as_it_is_while_its_adoption_is_locked(db_session, world, sitting, action):
+    is_draft = action != "withdraw_proposal"
+    if is_draft:
+        sitting.change_budget("1 000 000", "3 000 000")
+    sitting.lock()
+    service = getattr(drafting if is_draft else adopting, action)
+    arguments = {"amounts": {}} if action == "save_draft" else {}
+    version = budgets.find_budget_year(db_session, 2018).version_id
+
+    with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
+        service(db_session, actor=cycle.office(world), budget=sitting.budget, version=version, **arguments)
+    sitting.sign()
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+
+
+def test_two_people_put_only_the_signed_amounts_into_effect(db_session, world, sitting):
+    sitting.lock()
+    comment = sitting.budget.comment
+    sitting.budget.comment = "Ändrad efter låsningen, vilket 1.0.0 tillät."
+    cycle.freeze_and_sign(db_session, world, sitting.meeting)
+    (amount,) = (field.name for field in sitting.matter.fields if field.label == OPEN)
+
+    def state(terms):
+        decisions.state_and_confirm(
+            db_session, world, sitting.case_id, sitting.matter.build_ruling(Verdict.ADOPT, terms)
+        )
+
+    with pytest.raises(DomainError, match=r"authority\.other_version"):
+        state({})
+    sitting.budget.comment = comment
+    with pytest.raises(DomainError, match=r"authority\.beyond_paragraph"):
+        state({amount: 1_500_000 * KR})
+    state({})
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])

@@ -270,10 +270,11 @@ def lock_at_meeting(session, world, office, document, verdict):
     return meeting
 
 
-def test_the_file_stays_while_its_adoption_is_locked(office, db_session, world, director, proposal, refusal):
+def test_the_file_stays_while_its_adoption_is_locked(office, db_session, world, director, proposal):
     meeting = lock_at_meeting(db_session, world, office, proposal, "adopt")
 
-    assert refusal(adopting.reopen_document, proposal) == "awaits_signatures"
+    with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
+        adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
 
     freezing.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Not 2 ändrades vid sammanträdet.")
     adopting.reopen_document(db_session, actor=director, document_id=proposal.id)

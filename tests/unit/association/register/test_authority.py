@@ -141,19 +141,17 @@ def test_a_delegate_corrects_the_terms_but_not_the_verdict():
 
 
 @pytest.mark.parametrize("signed", Verdict)
-@pytest.mark.parametrize("is_doubted", [False, True])
-def test_a_signed_ruling_that_never_took_effect_binds_the_statement(signed, is_doubted):
+def test_a_signed_ruling_that_never_took_effect_binds_the_statement(signed):
     situation = {
         "takes_statement": True,
         "signed_with": MatterRuling(signed, version="first"),
-        "is_doubted": is_doubted,
-        "is_within_paragraph": lambda ruling: ruling.verdict is Verdict.REJECT,
+        "is_within_paragraph": lambda ruling: ruling.verdict is signed,
     }
     check = authority.Statement().check_ruling
 
     def list_accepted(version):
         return {v for v in Verdict if not find_refusal(check, MatterRuling(v, version=version), **situation)}
 
-    assert list_accepted("first") == ({signed, Verdict.REJECT} if is_doubted else {signed})
+    assert list_accepted("first") == {signed}
     assert list_accepted("second") == {signed} & {Verdict.TABLE, Verdict.REFER_BACK}
     assert find_refusal(check, None, **situation) is None
