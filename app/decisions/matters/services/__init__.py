@@ -2,6 +2,7 @@
 
 from app.decisions.matters.services.lifecycle import (
     format_citation,
+    is_adoption_locked,
     list_deciding,
     place_on_agenda,
     require_no_locked_adoption,

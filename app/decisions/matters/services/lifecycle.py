@@ -25,12 +25,17 @@ PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})
 record_audit = audit_log.Recorder("matter")
 
 
-def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
-    """Refuse to change a proposal while a locked § adopts it as it is; the signatures would have no effect."""
+def is_adoption_locked(session: Session, case_id: int | None) -> bool:
+    """Tell whether a § that awaits its signatures adopts the proposal as it is."""
     versions = {
         each.version for each in minutes.list_locked_rulings(session, [case_id]) if each.verdict is Verdict.ADOPT
     }
-    if versions and (matter := find_matter(session, case_id)) and matter.version in versions:
+    return bool(versions and (matter := find_matter(session, case_id)) and matter.version in versions)
+
+
+def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
+    """Refuse to change a proposal while its adoption is locked; the signatures would have no effect."""
+    if is_adoption_locked(session, case_id):
         raise DomainError("matter.adoption_locked")
 
 

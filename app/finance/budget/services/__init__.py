@@ -26,7 +26,7 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, counters, editing
+from app.kernel.database import audit_log, counters, db, editing
 from app.kernel.text.swedish import join_words
 
 _record_audit = audit_log.Recorder("budget")
@@ -102,11 +102,12 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     An own project gets nothing for the years after its last day.
 
     Raises:
-        DomainError: ``budget.open``.
+        DomainError: ``budget.open``, ``matter.adoption_locked``.
     """
     budget_year = lock_budget_year(session, year)
     if queries.find_open_version(session, year):
         raise DomainError("budget.open", year=year)
+    matters.require_no_locked_adoption(session, budget_year.case_id)
     latest_adopted = queries.find_latest_adopted_until(session, year)
     if latest_adopted and latest_adopted.year == year:
         number, amounts = (latest_adopted.number + 1, queries.load_plan(session, latest_adopted).amounts)
@@ -145,7 +146,7 @@ def _build_first_amounts(session: Session, year: int) -> Amounts:
 def sync_draft_contributions(session: Session, actor: Actor | None, year: int) -> None:
     """Update a year's draft, if any, with the members' current contributions."""
     draft = queries.find_open_version(session, year)
-    if draft is None or draft.state is not BudgetState.DRAFT:
+    if draft is None or not _is_editable(session, draft):
         return
     decided_by_line = queries.sum_decided_by_line(session, year)
     _set_amounts(session, draft, rules.apply_contributions(queries.load_plan(session, draft).amounts, decided_by_line))
@@ -165,17 +166,21 @@ def update_draft_names(session: Session, actor: Actor | None, budget: Budget) ->
     session.flush()  # the lock expires what is loaded
     budget_year = lock_budget_year(session, budget.year)
     amounts = queries.load_plan(session, budget).amounts
-    if budget.state is BudgetState.DRAFT and any(item != item.renamed for item in amounts):
+    if _is_editable(session, budget) and any(item != item.renamed for item in amounts):
         amounts, budget.reserved = rules.apply_new_names(amounts, budget.reserved)
         _set_amounts(session, budget, amounts)
         record_change(session, actor, budget_year, "written", f"bytte namn på ett projekt i version {budget.number}")
         session.flush()
 
 
-def _require_editable(session: Session, budget_year: BudgetYear, budget: Budget) -> None:
-    if budget.state is not BudgetState.DRAFT:
-        raise DomainError("budget.locked")
-    matters.require_no_locked_adoption(session, budget_year.case_id)
+def _is_editable(session: Session, budget: Budget) -> bool:
+    case_id = db.require(queries.find_budget_year(session, budget.year)).case_id
+    return budget.state is BudgetState.DRAFT and not matters.is_adoption_locked(session, case_id)
+
+
+def _require_editable(session: Session, budget: Budget) -> None:
+    if not _is_editable(session, budget):
+        raise DomainError("matter.adoption_locked" if budget.state is BudgetState.DRAFT else "budget.locked")
 
 
 def save_draft(
@@ -195,7 +200,7 @@ def save_draft(
         EditConflict: when somebody else has written other amounts since ``version``.
     """
     budget_year = lock_budget_year(session, budget.year)
-    _require_editable(session, budget_year, budget)
+    _require_editable(session, budget)
     saved_plan = queries.load_plan(session, budget)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
@@ -249,7 +254,7 @@ def remove_ended_projects(session: Session, *, actor: Actor | None, budget: Budg
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
     """Delete a draft; raises DomainError if it has been sent to the members."""
     budget_year = lock_budget_year(session, budget.year, version)
-    _require_editable(session, budget_year, budget)
+    _require_editable(session, budget)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")

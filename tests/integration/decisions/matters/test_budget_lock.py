@@ -1,0 +1,88 @@
+"""A budget between the lock of the § that adopts it and the last signature."""
+
+import pytest
+from sqlalchemy import select
+
+from app.association.organisation.domain import PartyType
+from app.association.register.domain.rulings import Verdict
+from app.finance.budget import queries as budgets
+from app.finance.budget import services as drafting
+from app.finance.budget.domain.sharing import Basis
+from app.finance.budget.services import adopting, contributing
+from app.funding.initiatives.models import Initiative
+from app.kernel.core.errors import DomainError
+from tests.factories import cycle, decisions
+from tests.integration.decisions.matters.sitting import KR
+from tests.integration.decisions.matters.test_budget_rulings import OPEN, BudgetSitting, propose_and_hold
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def sitting(db_session, world, as_user):
+    budget, meeting = propose_and_hold(db_session, world)
+    return BudgetSitting(db_session, world, as_user(world.director), budget, meeting)
+
+
+@pytest.mark.parametrize("action", ["withdraw_proposal", "save_draft", "discard_draft"])
+def test_a_budget_stays_as_it_is_while_its_adoption_is_locked(db_session, world, sitting, action):
+    is_draft = action != "withdraw_proposal"
+    if is_draft:
+        sitting.change_budget("1 000 000", "3 000 000")
+    sitting.lock()
+    service = getattr(drafting if is_draft else adopting, action)
+    arguments = {"amounts": {}} if action == "save_draft" else {}
+    version = budgets.find_budget_year(db_session, 2018).version_id
+
+    with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
+        service(db_session, actor=cycle.office(world), budget=sitting.budget, version=version, **arguments)
+    sitting.sign()
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+
+
+def test_two_people_put_only_the_signed_amounts_into_effect(db_session, world, sitting):
+    sitting.lock()
+    comment = sitting.budget.comment
+    sitting.budget.comment = "Ändrad efter låsningen, vilket 1.0.0 tillät."
+    cycle.freeze_and_sign(db_session, world, sitting.meeting)
+    (amount,) = (field.name for field in sitting.matter.fields if field.label == OPEN)
+
+    def state(terms):
+        decisions.state_and_confirm(
+            db_session, world, sitting.case_id, sitting.matter.build_ruling(Verdict.ADOPT, terms)
+        )
+
+    with pytest.raises(DomainError, match=r"authority\.other_version"):
+        state({})
+    sitting.budget.comment = comment
+    with pytest.raises(DomainError, match=r"authority\.beyond_paragraph"):
+        state({amount: 1_500_000 * KR})
+    state({})
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+
+
+def test_new_contributions_and_names_leave_a_draft_whose_adoption_is_locked(db_session, world, sitting):
+    sitting.change_budget("1 000 000", "3 000 000")
+    sitting.lock()
+    actor, members = cycle.office(world), budgets.list_members(db_session, 2018)
+    keys = {each.id: 1000 for each in members if each.party_type is PartyType.MUNICIPALITY}
+
+    contributing.split_contributions(
+        db_session, actor=actor, year=2018, version=0, ore=4_000_000 * KR, basis=Basis.INHABITANTS, keys=keys
+    )
+    db_session.scalars(select(Initiative)).one().name = "Teamen"
+    drafting.update_draft_names(db_session, actor, sitting.budget)
+    sitting.sign()
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+    assert {row.name for row in sitting.budget.lines} == {"", "Samverkansteamen"}
+
+
+def test_a_new_version_waits_for_the_signatures_on_a_second_adoption(db_session, world, sitting):
+    decisions.record_paragraph(db_session, sitting.case_id, ruling=sitting.matter.build_ruling(Verdict.ADOPT, {}))
+    sitting.lock()
+
+    with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
+        drafting.create_draft(db_session, actor=cycle.office(world), year=2018)
