@@ -2,8 +2,8 @@
 
 from app.decisions.matters.services.lifecycle import (
     format_citation,
-    is_adoption_locked,
     list_deciding,
+    list_locked_adoptions,
     place_on_agenda,
     require_no_locked_adoption,
 )

@@ -8,7 +8,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_mid_sentence
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS
-from app.association.register.domain.rulings import MatterStage, Verdict
+from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.association.register.domain.wording import format_advice
 from app.decisions.matters import queries
 from app.decisions.matters.services.matter import Matter, find_matter
@@ -25,17 +25,16 @@ PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})
 record_audit = audit_log.Recorder("matter")
 
 
-def is_adoption_locked(session: Session, case_id: int | None) -> bool:
-    """Tell whether a § that awaits its signatures adopts the proposal as it is."""
-    versions = {
-        each.version for each in minutes.list_locked_rulings(session, [case_id]) if each.verdict is Verdict.ADOPT
-    }
-    return bool(versions and (matter := find_matter(session, case_id)) and matter.version in versions)
+def list_locked_adoptions(session: Session, case_id: int | None) -> list[MatterRuling]:
+    """List the rulings that adopt the proposal's present version, and await their signatures."""
+    locked = [each for each in minutes.list_locked_rulings(session, [case_id]) if each.verdict is Verdict.ADOPT]
+    matter = find_matter(session, case_id) if locked else None
+    return [each for each in locked if matter and each.version == matter.version]
 
 
 def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
     """Refuse to change a proposal while its adoption is locked; the signatures would have no effect."""
-    if is_adoption_locked(session, case_id):
+    if list_locked_adoptions(session, case_id):
         raise DomainError("matter.adoption_locked")
 
 

@@ -22,6 +22,9 @@ SENTENCES = {
     "budget.no_line": "Välj vilken rad i årsredovisningen som ”{row}” hör till.",
     "budget.many": "En budget kan ha högst {most} rader.",
     "budget.held": ("Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."),
+    "budget.amended": (
+        "Styrelsen har ändrat belopp i budgeten. Lås dokumentet när paragrafen är justerad, så kommer de med."
+    ),
     "budget.no_meeting": "Välj ett sammanträde vars dagordning är öppen.",
     "budget.future": "Ange dagens datum eller ett tidigare.",
     "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",

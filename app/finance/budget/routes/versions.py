@@ -173,8 +173,8 @@ def begin(year: int) -> ViewResponse:
         if names := join_words(project.name for project in left_out):
             success_message += f" Medel till {names} är inte med för åren efter slutdatum."
     routes.run_button_action(success_message, services.create_draft, versioned=False, year=year)
-    draft = db.or_404(queries.find_open_version(db.session(), year))
-    return redirect_to(".write", year=year, number=draft.number)
+    draft = queries.find_open_version(db.session(), year)
+    return redirect_to(".write", year=year, number=draft.number) if draft else redirect_to(".year", year=year)
 
 
 @pages.route(f"{_VERSION_PATH}/andra", methods=GET_POST)

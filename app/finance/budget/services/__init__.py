@@ -175,7 +175,7 @@ def update_draft_names(session: Session, actor: Actor | None, budget: Budget) ->
 
 def _is_editable(session: Session, budget: Budget) -> bool:
     case_id = db.require(queries.find_budget_year(session, budget.year)).case_id
-    return budget.state is BudgetState.DRAFT and not matters.is_adoption_locked(session, case_id)
+    return budget.state is BudgetState.DRAFT and not matters.list_locked_adoptions(session, case_id)
 
 
 def _require_editable(session: Session, budget: Budget) -> None:

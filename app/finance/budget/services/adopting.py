@@ -97,6 +97,8 @@ def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> in
     if budget is None:
         return None
     load_decidable_plan(session, budget)
+    if any(ruling.terms for ruling in matters.list_locked_adoptions(session, budget_year.case_id)):
+        raise DomainError("budget.amended")
     budget.state, budget.held = BudgetState.PROPOSED, True
     record_change(session, actor, budget_year, "held", f"låste version {budget.number} i Verksamhetsplan och budget")
     return budget.id

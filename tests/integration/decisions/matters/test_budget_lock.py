@@ -5,6 +5,7 @@ from sqlalchemy import select
 
 from app.association.organisation.domain import PartyType
 from app.association.register.domain.rulings import Verdict
+from app.decisions.matters.domain import SENTENCES
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.sharing import Basis
@@ -13,7 +14,7 @@ from app.funding.initiatives.models import Initiative
 from app.kernel.core.errors import DomainError
 from tests.factories import cycle, decisions
 from tests.integration.decisions.matters.sitting import KR
-from tests.integration.decisions.matters.test_budget_rulings import OPEN, BudgetSitting, propose_and_hold
+from tests.integration.decisions.matters.test_budget_rulings import MOVED, OPEN, BudgetSitting, propose_and_hold
 
 pytestmark = pytest.mark.slow
 
@@ -80,9 +81,23 @@ def test_new_contributions_and_names_leave_a_draft_whose_adoption_is_locked(db_s
     assert {row.name for row in sitting.budget.lines} == {"", "Samverkansteamen"}
 
 
-def test_a_new_version_waits_for_the_signatures_on_a_second_adoption(db_session, world, sitting):
+def test_a_new_version_waits_for_the_signatures_on_a_second_adoption(db_session, sitting):
     decisions.record_paragraph(db_session, sitting.case_id, ruling=sitting.matter.build_ruling(Verdict.ADOPT, {}))
     sitting.lock()
 
-    with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
-        drafting.create_draft(db_session, actor=cycle.office(world), year=2018)
+    page = sitting.office.post("/budget/2018", follow_redirects=True)
+
+    assert page.status_code == 200
+    assert SENTENCES["matter.adoption_locked"] in page.words
+    assert len(budgets.list_versions(db_session, 2018)) == 1
+
+
+def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, world, sitting):
+    sitting.save(do="annex", **sitting.fill(MOVED))
+    sitting.lock()
+
+    with pytest.raises(DomainError, match=r"budget\.amended"):
+        adopting.hold_open_version(db_session, actor=cycle.office(world), year=2018)
+    sitting.sign()
+
+    assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])
