@@ -8,9 +8,9 @@ import subprocess
 import time
 import unicodedata
 import zipfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
-from functools import lru_cache
+from functools import cache, lru_cache
 from itertools import chain
 from pathlib import Path
 from threading import Lock
@@ -368,7 +368,7 @@ def check_fonts() -> Iterator[CheckResult]:
         message = "Det gick inte att se vilka teckensnitt som finns."
         yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
         return
-    font_names = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_METRIC_COMPATIBLE)
+    font_names = _read_template_fonts() | set(_METRIC_COMPATIBLE)
     matches = {name: _match_font(name) for name in sorted(font_names)}
     missing = {name: family for name, family in matches.items() if not _is_metric_compatible(name, family)}
     if not missing and find_missing_characters("☐"):
@@ -385,14 +385,15 @@ def check_fonts() -> Iterator[CheckResult]:
     yield CheckResult(FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}.")
 
 
-def _fonts_used_in(templates: Iterable[Path]) -> set[str]:
+@cache  # the built-in templates are part of the program
+def _read_template_fonts() -> frozenset[str]:
     names: set[str] = set()
-    for path in templates:
+    for path in (ROOT / "docs_templates").glob("*/*.docx"):
         with zipfile.ZipFile(path) as template:
             for part in template.namelist():
                 if part.startswith("word/") and part.endswith(".xml"):
                     names.update(_FONT_NAME.findall(template.read(part).decode("utf-8", "replace")))
-    return names
+    return frozenset(names)
 
 
 def _match_font(name: str) -> str:
