@@ -342,6 +342,7 @@ def test_the_boards_matter_goes_with_an_annulment_that_is_taken_back(case):
 
     case.appeal()
     annul()
+    case.browser.post(f"{case.page}/styrelsen")  # a second press
     case.record(court_case="99-17")
     assert list_waiting() == [True]
     case.record(outcome="rejected")

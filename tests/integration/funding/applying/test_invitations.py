@@ -225,3 +225,16 @@ def test_a_link_that_comes_back_in_post_is_replaced(db_session, application, inv
     quote_in_reply(db_session, link)
 
     assert new_client().get(link).location == f"/ansokningar/{application.id}"
+
+
+def test_an_accepted_invitation_is_not_withdrawn_from_an_old_page(db_session, applicant, application, invite):
+    invite(ARVID)
+    invitation = db_session.scalars(select(ColleagueInvitation)).one()
+    invitation.state = rules.InvitationState.ACCEPTED
+    db_session.flush()
+
+    invitations.withdraw_invitation(
+        db_session, actor=applicant, application_id=application.id, invitation_id=invitation.id
+    )
+
+    assert invitation.state is rules.InvitationState.ACCEPTED

@@ -283,3 +283,10 @@ def test_frozen_minutes_cannot_be_edited(client: HtmlClient, sign_in: Any, db_se
     assert "Protokollet kan inte ändras nu" in response.json["sentences"][0]
     page = client.post(f"{WRITE}/6", data=fields | {"background": "Skicka formuläret igen"})
     assert page.value("background") == "Skicka formuläret igen"
+
+
+def test_a_form_that_names_an_impossible_paragraph_saves_nothing(office, opened):
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen", "paragraph": 10**20}
+
+    assert office.post(f"{WRITE}/6", data=form).status_code in {404, 409, 422}
+    assert "om förlängningen" not in [paragraph.notes for paragraph in opened.facts.paragraphs]

@@ -133,7 +133,8 @@ def test_a_term_needs_its_decision_and_keeps_the_books_seven_years(office, db_se
 
 
 def test_the_review_is_a_task_once_a_year(office, db_session, director):
-    assert not queries.is_review_due(db_session, 2017)
+    services.finish_review(db_session, actor=director)
+    assert [queries.is_review_due(db_session, year) for year in (2017, 2018)] == [False, False]
     services.set_term(db_session, actor=director, key=Disposable.EMAILS, term=TERM)
     assert PATH in office.get("/oversikt").text
 

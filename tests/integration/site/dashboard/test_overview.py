@@ -338,5 +338,8 @@ def test_new_association_sees_first_steps_until_dismissed(
     make.send_summons(db_session, world, make.create_seed_meeting(db_session, world))
 
     assert "Så kommer ni igång" in client.get("/oversikt").words
-    client.post("/oversikt/dolj-forsta-stegen")
+    for _ in range(2):
+        client.post("/oversikt/dolj-forsta-stegen")
     assert "Så kommer ni igång" not in client.get("/oversikt").words
+    actions = db_session.scalars(select(audit_log.AuditEntry.action))
+    assert sum(action.endswith("first_steps") for action in actions) == 1
