@@ -116,7 +116,10 @@ def test_a_database_that_does_not_answer_is_never_taken_for_a_new_installation(v
     start_app(broken)
 
 
-def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(valid_env, caplog):
+def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(
+    valid_env, caplog, monkeypatch, tmp_path
+):
+    monkeypatch.setattr("app.config.ROOT", tmp_path)  # the checkout has data after `make run`
     start_app({**valid_env, "KLUBBA_URL": ""}, command="flask")
     without = {name: value for name, value in valid_env.items() if name != "DATABASE_URL"}
 
