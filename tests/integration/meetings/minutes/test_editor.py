@@ -288,5 +288,5 @@ def test_frozen_minutes_cannot_be_edited(client: HtmlClient, sign_in: Any, db_se
 def test_a_form_that_names_an_impossible_paragraph_saves_nothing(office, opened):
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen", "paragraph": 10**20}
 
-    assert office.post(f"{WRITE}/6", data=form).status_code in {404, 409, 422}
+    assert office.post(f"{WRITE}/6", data=form).status_code == 409
     assert "om förlängningen" not in [paragraph.notes for paragraph in opened.facts.paragraphs]
