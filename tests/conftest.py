@@ -235,6 +235,7 @@ def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     snapshots.forget()
     shared_app.extensions.pop("left_uncommitted", None)
     shared_app.extensions.pop("recent_uses", None)
+    shared_app.extensions.pop("worked_at", None)
 
 
 @pytest.fixture

@@ -10,8 +10,6 @@ from app.kernel.health import conditions
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 
-_SWEEP_INTERVAL = 3600  # seconds
-
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
@@ -22,7 +20,7 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(fetching.fetch_post)
     worker.punctual_jobs.add(fetching.fetch_post)
     worker.long_jobs.subscribe(screening.screen_next_message)
-    worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, _SWEEP_INTERVAL))
+    worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(checking.check_mailbox)
     if app.extensions["settings"].imap:
         menu.add_item(

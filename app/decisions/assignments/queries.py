@@ -139,13 +139,9 @@ def _select_unreported() -> db.Statement:
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
     """List the attested, unreported commissions due within 21 days and not yet queued."""
-    return list_commissions(
-        session,
-        Commission.reported_on.is_(None),
-        _IS_ATTESTED,
-        Commission.due_on <= today + QUEUE_LEAD_TIME,
-        ~exists().where(WaitingMatter.commission_id == Commission.id),
-    )
+    is_due = Commission.due_on <= today + QUEUE_LEAD_TIME
+    is_queued = exists().where(WaitingMatter.commission_id == Commission.id)
+    return _fetch_commissions(session, _select_unreported().where(is_due, ~is_queued))
 
 
 def lock_commission(session: Session, commission_id: int) -> Commission:

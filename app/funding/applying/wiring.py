@@ -41,7 +41,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(completion_rules.SENTENCES)
     errors.register_messages(invitation_rules.SENTENCES)
     app.register_blueprint(invitations.pages)
-    worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations))
+    worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations, worker.SWEEP_INTERVAL))
     register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
     register.matter_called.subscribe(declines.put_decline_on_agenda)
     other_holders.subscribe(board_day.list_holders)

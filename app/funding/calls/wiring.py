@@ -22,7 +22,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(question_rules.SENTENCES)
     errors.register_messages(word_form_rules.SENTENCES)
     app.register_blueprint(calls.funding)
-    worker.periodic_tasks.subscribe(sign_ups.delete_old_sign_ups)
+    worker.periodic_tasks.subscribe(worker.throttle(sign_ups.delete_old_sign_ups, worker.SWEEP_INTERVAL))
     worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
     menu.add_item(
         app,

@@ -16,7 +16,7 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.commands)
     worker.awaited_jobs.subscribe(saving.save_next_queued_import)
     outages.long_writers.subscribe(progress.describe_running)
-    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, 3600))
+    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, worker.SWEEP_INTERVAL))
     menu.add_item(
         app, menu.USER_MENU, "Importera", "moving_in.index", order=73, permission=domain.MOVE_IN, covers=("moving_in.",)
     )

@@ -95,6 +95,7 @@ PRAGMAS = (
 QUERY_CACHE_SIZE = 500  # enough for the busiest pages, and uses little memory
 _CONNECT_TIMEOUT_SECONDS = "5"  # after this, startup goes on without checking the database
 _MAX_CONNECTIONS = 15  # of one application in one process
+_TRY_LOCK = sa.text("SELECT pg_try_advisory_xact_lock(CAST(:key AS bigint))")
 SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
 
@@ -630,7 +631,7 @@ def try_lock(session: Session, name: str) -> bool:
     """
     if session.get_bind().dialect.name != "postgresql":
         return True
-    return bool(session.scalar(select(sa.func.pg_try_advisory_xact_lock(lock_key(name)))))
+    return bool(session.scalar(_TRY_LOCK, {"key": lock_key(name)}))
 
 
 def _is_retryable(error: StaleDataError | DBAPIError) -> bool:

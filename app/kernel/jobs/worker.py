@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import cache, partial
+from functools import cache, partial, update_wrapper
 
 from flask import Flask, current_app
 from sqlalchemy.orm import Session
@@ -29,6 +29,7 @@ log = logging.getLogger(__name__)
 
 OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
 SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
+SWEEP_INTERVAL = 3600  # seconds between two deletions of rows that are kept for a day or more
 _LONGEST_HOLD = 30.0  # seconds that a job of the backlog gives way, so that it never starves
 _LISTEN_INTERVAL = 0.05  # seconds
 
@@ -109,17 +110,27 @@ def run_job(job: Job) -> bool:
         return False
 
 
+class _Throttled:
+    """A periodic task that rests between two runs. It has the name of its work, and so its own lock."""
+
+    def __init__(self, work: Callable[[Session], None], seconds: float) -> None:
+        self._work, self._seconds = work, seconds
+        update_wrapper(self, work)
+
+    def is_resting(self) -> bool:
+        last_run: float | None = current_app.extensions.get("worked_at", {}).get(self._work)
+        return last_run is not None and time.monotonic() - last_run < self._seconds
+
+    def __call__(self, session: Session) -> None:
+        if not self.is_resting():
+            current_app.extensions.setdefault("worked_at", {})[self._work] = time.monotonic()
+            self._work(session)
+
+
 @cache  # return the same wrapper each time, so that subscribing stays idempotent
 def throttle(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
     """Wrap a periodic task that is too expensive for every round, to run once per ``seconds``."""
-
-    def throttled(session: Session) -> None:
-        last_run = current_app.extensions.setdefault("worked_at", {})
-        if time.monotonic() - last_run.get(work, -seconds) >= seconds:
-            last_run[work] = time.monotonic()
-            work(session)
-
-    return throttled
+    return _Throttled(work, seconds)
 
 
 def run_if_changed(work: Callable[[], None], mark: object) -> None:
@@ -150,7 +161,9 @@ def _run_periodic_tasks(precedence: Precedence | None = None) -> None:
 
 
 def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
-    """Run a task in its own transaction, or skip it if another worker holds its lock."""
+    """Run a task in its own transaction, or skip it if it is resting or another worker holds its lock."""
+    if isinstance(subscriber, _Throttled) and subscriber.is_resting():
+        return
     with db.new_transaction() as session:
         # Two workers would both find the same reminder due, and both queue it.
         if db.try_lock(session, f"{subscriber.__module__}.{subscriber.__qualname__}"):

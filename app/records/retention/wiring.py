@@ -9,15 +9,13 @@ from app.kernel.jobs import worker
 from app.records.retention import domain, routes
 from app.records.retention.services.unsent import delete_unused_logins
 
-_SWEEP_INTERVAL = 3600  # seconds
-
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_tasks)
-    worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, _SWEEP_INTERVAL))
-    worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, _SWEEP_INTERVAL))
+    worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, worker.SWEEP_INTERVAL))
+    worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, worker.SWEEP_INTERVAL))
     menu.add_item(
         app,
         "Diarium",

@@ -147,6 +147,11 @@ def is_still_summoned(session: Session, reply: Reply) -> bool:
 
 def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Sequence[Meeting]:
     """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
+    return db.execute(session, _select_meetings_with_lapsed_substitutions(today=today)).scalars().all()
+
+
+@db.prepared
+def _select_meetings_with_lapsed_substitutions(*, today: date) -> db.Statement:
     has_lost_seat = exists().where(
         Reply.meeting_id == Meeting.id,
         _IS_CURRENT,
@@ -154,7 +159,7 @@ def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Se
         or_(~_is_still_summoned(), ~_is_still_summoned(Reply.serves_for_id)),
     )
     coming = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
-    return session.scalars(select(Meeting).where(*coming, has_lost_seat).order_by(Meeting.id)).all()
+    return select(Meeting).where(*coming, has_lost_seat).order_by(Meeting.id)
 
 
 def build_summoned_from_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[SummonedPerson]:

@@ -68,6 +68,8 @@ def list_functions(value):
         return [value]
     if isinstance(value, staticmethod | classmethod | MethodType):
         return list_functions(value.__func__)
+    if isinstance(value, worker._Throttled):
+        return list_functions(value.__wrapped__)
     if inspect.isclass(value) and is_ours(value):
         members = (member for base in value.__mro__ if is_ours(base) for member in vars(base).values())
         return list_functions([member for member in members if not inspect.isclass(member)])
@@ -120,6 +122,7 @@ def list_commands(group, prefix="klubba"):
 def map_doors(app):
     """Map each route, command and job that can reach the gate to the gate's callers on its way."""
     jobs = [*worker.periodic_tasks, *worker.long_jobs, *worker.awaited_jobs]
+    assert all(map(list_functions, jobs))
     commands = [*list_commands(app.cli), *list_commands(klubba.main), ("klubba worker", klubba.fleet.worker.callback)]
     entries = [*app.view_functions.items(), *commands, *((f"job {job.__name__}", job) for job in jobs)]
     doors = {}

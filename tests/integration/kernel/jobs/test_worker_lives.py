@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import event
+from sqlalchemy.orm import Session
 
 from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import AuditEntry
@@ -67,3 +69,21 @@ def test_throttled_task_is_skipped_within_its_interval(db_session):
         worker.throttle(work, seconds)(db_session)
 
     assert len(calls) == 2
+
+
+def test_resting_task_opens_no_transaction(db_session):
+    db_session.commit()
+    task = worker.throttle(heartbeat.record_worker_alive)
+    transactions = []
+
+    def note(session, _transaction):
+        transactions.append(session)
+
+    event.listen(Session, "after_transaction_create", note)
+    try:
+        for _ in range(3):
+            worker.run_in_transaction(task)
+    finally:
+        event.remove(Session, "after_transaction_create", note)
+
+    assert len(set(transactions)) == 1
