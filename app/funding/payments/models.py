@@ -372,6 +372,12 @@ class RepaymentClaim(Base):
         return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
 
     @property
+    def outstanding_by_year(self) -> dict[int, int]:
+        """The öre that it asks for of each year, less what is repaid for that year."""
+        repayments = [payment.by_year for payment in self.payments if not payment.struck_on]
+        return {part.year: max(part.ore + sum(paid.get(part.year, 0) for paid in repayments), 0) for part in self.years}
+
+    @property
     def outstanding_vat(self) -> int:
         """The moms to be repaid together with what is outstanding."""
         repaid_vat = sum(payment.vat_ore for payment in self.payments if not payment.struck_on)

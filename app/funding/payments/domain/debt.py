@@ -11,11 +11,11 @@ from app.kernel.core.money import format_kronor, sum_by_key
 
 
 class OpenClaim(NamedTuple):
-    """What remains to be repaid on a claim, and the years that it concerns."""
+    """What remains to be repaid on a claim, in all and for each year that it concerns."""
 
     claim_id: int
     ore: int
-    years: Collection[int]
+    years: Mapping[int, int]
     vat_ore: int = 0
 
 
@@ -47,9 +47,7 @@ class Debt:
     def claimed_by_line(self) -> Counter[Key]:
         """What the open claims will pay off of each line's debt. Within a year, disallowed costs go first."""
         owed = Counter({line.key: line.owed for line in self.account.lines})
-        covered = Counter[Key]()
-        for claim in self.claims:
-            covered += _take(claim.ore, owed - covered, claim.years)
+        covered = sum(_share_among_claims(owed, self.claims).values(), Counter[Key]())
         refused = Counter({line.key: line.disallowed - line.repaid for line in self.account.lines}) & owed
         shares = Counter[Key]()
         for year, ore in sum_by_key((key.year, ore) for key, ore in covered.items()).items():
@@ -114,6 +112,22 @@ def _take(ore: int, available: Mapping[Key, int], first_years: Collection[int] =
     return +shares
 
 
+def _share_among_claims(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> dict[int | None, Counter[Key]]:
+    """Give the claims, by id, first what each asks for of each year, and then what they still lack."""
+    remaining = +Counter(amounts)
+    shares = {claim.claim_id: Counter[Key]() for claim in claims}
+    for claim in claims:
+        for year, ore in claim.years.items():
+            of_year = {key: most for key, most in remaining.items() if key.year == year}
+            shares[claim.claim_id] += _take(min(ore, claim.ore - shares[claim.claim_id].total()), of_year)
+        remaining -= shares[claim.claim_id]
+    for claim in claims:
+        rest = _take(claim.ore - shares[claim.claim_id].total(), remaining, claim.years)
+        shares[claim.claim_id] += rest
+        remaining -= rest
+    return {claim_id: share for claim_id, share in shares.items() if share}
+
+
 def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
     """Refuse a repayment that would pay off a claim and leave a debt of its years standing on another line."""
     if debt.account.claimed_costs:  # an old claim's line is assumed, and follows the repayment
@@ -133,16 +147,13 @@ def split_repayment(amounts: Mapping[Key, int], claims: Sequence[OpenClaim]) -> 
 
     Claims for the repaid years come first, then one of exactly the amount, then the oldest.
     """
-    remaining = +Counter(amounts)
-    total = remaining.total()
-    years = {key.year for key in remaining}
-    shares: dict[int | None, Counter[Key]] = {}
-    for claim in sorted(claims, key=lambda claim: (years.isdisjoint(claim.years), claim.ore != total)):
-        if remaining:
-            shares[claim.claim_id] = _take(claim.ore, remaining, claim.years)
-            remaining -= shares[claim.claim_id]
+    repaid = +Counter(amounts)
+    years = {key.year for key in repaid}
+    in_turn = sorted(claims, key=lambda claim: (years.isdisjoint(claim.years), claim.ore != repaid.total()))
+    shares = _share_among_claims(repaid, in_turn)
+    surplus = repaid - sum(shares.values(), Counter[Key]())
     last_id = next(reversed(shares), None)
-    return shares | {last_id: shares.get(last_id, Counter()) + remaining}
+    return shares | {last_id: shares.get(last_id, Counter()) + surplus}
 
 
 def split_repaid_vat(vat_ore: int, claim_ids: Sequence[int | None], claims: Sequence[OpenClaim]) -> list[int]:

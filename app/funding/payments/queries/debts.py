@@ -20,7 +20,7 @@ from app.kernel.database import db
 
 def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim]:
     return [
-        OpenClaim(claim.id, claim.outstanding, [part.year for part in claim.years], claim.outstanding_vat)
+        OpenClaim(claim.id, claim.outstanding, claim.outstanding_by_year, claim.outstanding_vat)
         for claim in queries.list_outstanding_claims(session, initiative)
     ]
 

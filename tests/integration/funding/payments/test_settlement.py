@@ -53,7 +53,7 @@ def test_a_set_off_between_years_is_listed_and_the_claim_is_explained(db_session
 def test_the_calculation_names_a_waiver_an_earlier_claim_and_what_the_office_adds():
     line = LineAccount(FIRST, agreed=100, paid=100, used=60, reported=60, waived=5)
 
-    assert Debt(Account([line], {}), [OpenClaim(1, 10, [2017])]).explain_claim(27)[2:] == [
+    assert Debt(Account([line], {}), [OpenClaim(1, 10, {2017: 10})]).explain_claim(27)[2:] == [
         ("Utbetalt, efter återbetalningar", 100),
         ("Avgår, det som förbundet ersätter", 60),
         ("Avgår, efterskänkt", 5),

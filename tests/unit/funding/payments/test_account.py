@@ -17,7 +17,7 @@ from app.funding.payments.domain import (
 )
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
-from app.funding.payments.domain.debt import Debt, OpenClaim, validate_repaid_lines
+from app.funding.payments.domain.debt import Debt, OpenClaim, split_repayment, validate_repaid_lines
 from app.kernel.core.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)
@@ -188,7 +188,7 @@ def test_disallowed_costs_fall_first_on_the_year_where_more_is_claimed_than_is_o
 def test_a_claim_covers_the_costs_that_are_not_accepted_before_unused_money():
     lines = [LineAccount(STAFF, 800, paid=800, used=700), LineAccount(RENT, 200, paid=200, used=150, disallowed=20)]
 
-    debt = Debt(Account(lines, {(1, 2017): 1000}), [OpenClaim(1, 30, [2017])])
+    debt = Debt(Account(lines, {(1, 2017): 1000}), [OpenClaim(1, 30, {2017: 30})])
 
     assert debt.claimed_by_line == {RENT: 20, STAFF: 10}
 
@@ -204,13 +204,27 @@ def test_a_claim_is_derived_from_the_final_report_only_while_a_debt_is_unclaimed
     owing = account(paid=800, used=750)
 
     assert Debt(owing, []).explain_claim(50)[-1] == ("Att återbetala", 50)
-    assert Debt(owing, [OpenClaim(1, 50, [2017])]).explain_claim(50) == []
+    assert Debt(owing, [OpenClaim(1, 50, {2017: 50})]).explain_claim(50) == []
 
 
 def test_a_debt_of_another_year_does_not_stop_the_repayment_of_a_claim():
     lines = [LineAccount(STAFF, 800, paid=800, used=750), LineAccount(NEXT, 500, paid=500, used=500)]
     owing = Account(lines, {(1, 2017): 800, (1, 2018): 500})
 
-    validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, [2018])]), {NEXT: 50})
+    validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, {2018: 50})]), {NEXT: 50})
     with pytest.raises(DomainError, match="repaid_line"):
-        validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, [2017])]), {NEXT: 50})
+        validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, {2017: 50})]), {NEXT: 50})
+
+
+def test_a_claim_over_two_years_covers_its_own_part_of_each():
+    lines = [LineAccount(key, agreed=100, paid=100, used=0) for key in (STAFF, NEXT)]
+    debt = Debt(Account(lines, {}), [OpenClaim(1, 70, {2017: 10, 2018: 60})])
+
+    assert debt.allocate_unclaimed(debt.unclaimed) == {STAFF: 90, NEXT: 40}
+
+
+def test_a_repayment_for_one_year_leaves_what_is_claimed_for_another():
+    claims = [OpenClaim(1, 70, {2017: 10, 2018: 60}), OpenClaim(2, 50, {2017: 50})]
+
+    assert split_repayment({STAFF: 60}, claims) == {1: {STAFF: 10}, 2: {STAFF: 50}}
+    assert split_repayment({STAFF: 125}, claims) == {1: {STAFF: 70}, 2: {STAFF: 55}}
