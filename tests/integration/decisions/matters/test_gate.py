@@ -59,6 +59,8 @@ def is_ours(value):
 
 def list_functions(value):
     """List the functions that using a value may run."""
+    if isinstance(value, worker._Throttled):
+        value = value.__wrapped__
     if isinstance(value, Hook | list | tuple | dict):
         members = value.values() if isinstance(value, dict) else value
         return [function for member in members for function in list_functions(member)]
@@ -68,8 +70,6 @@ def list_functions(value):
         return [value]
     if isinstance(value, staticmethod | classmethod | MethodType):
         return list_functions(value.__func__)
-    if isinstance(value, worker._Throttled):
-        return list_functions(value.__wrapped__)
     if inspect.isclass(value) and is_ours(value):
         members = (member for base in value.__mro__ if is_ours(base) for member in vars(base).values())
         return list_functions([member for member in members if not inspect.isclass(member)])
