@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import CasePanel
 from app.decisions.matters.routes import list_between_notes, redirect_to_paragraph
+from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX
 from app.documents.files.services import name_as_draft
 from app.documents.word import marks
@@ -111,6 +112,7 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,
+        awaits_signatures=not plan.adopted and bool(case_id and list_locked_adoptions(session, case_id)),
         between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
         **_build_consultation_context(session, year),
@@ -183,7 +185,7 @@ def write(year: int, number: int) -> ViewResponse:
     """Type or paste the amounts of a draft."""
     session, budget = db.session(), _get_version_or_404(year, number)
     is_post, action = request.method == "POST", request.form.get("do", "save")
-    if budget.state is not rules.BudgetState.DRAFT and not is_post:
+    if not is_post and not services.is_editable(session, budget):
         return redirect_to(".show", year=year, number=number)
     # pasted rows are previewed before saving
     if action == "save" and request.form.get("pasted", "").strip():

@@ -146,7 +146,7 @@ def _build_first_amounts(session: Session, year: int) -> Amounts:
 def sync_draft_contributions(session: Session, actor: Actor | None, year: int) -> None:
     """Update a year's draft, if any, with the members' current contributions."""
     draft = queries.find_open_version(session, year)
-    if draft is None or not _is_editable(session, draft):
+    if draft is None or not is_editable(session, draft):
         return
     decided_by_line = queries.sum_decided_by_line(session, year)
     _set_amounts(session, draft, rules.apply_contributions(queries.load_plan(session, draft).amounts, decided_by_line))
@@ -166,20 +166,21 @@ def update_draft_names(session: Session, actor: Actor | None, budget: Budget) ->
     session.flush()  # the lock expires what is loaded
     budget_year = lock_budget_year(session, budget.year)
     amounts = queries.load_plan(session, budget).amounts
-    if _is_editable(session, budget) and any(item != item.renamed for item in amounts):
+    if is_editable(session, budget) and any(item != item.renamed for item in amounts):
         amounts, budget.reserved = rules.apply_new_names(amounts, budget.reserved)
         _set_amounts(session, budget, amounts)
         record_change(session, actor, budget_year, "written", f"bytte namn på ett projekt i version {budget.number}")
         session.flush()
 
 
-def _is_editable(session: Session, budget: Budget) -> bool:
+def is_editable(session: Session, budget: Budget) -> bool:
+    """Whether a version is a draft that no locked § adopts."""
     case_id = db.require(queries.find_budget_year(session, budget.year)).case_id
     return budget.state is BudgetState.DRAFT and not matters.list_locked_adoptions(session, case_id)
 
 
-def _require_editable(session: Session, budget: Budget) -> None:
-    if not _is_editable(session, budget):
+def require_editable(session: Session, budget: Budget) -> None:
+    if not is_editable(session, budget):
         raise DomainError("matter.adoption_locked" if budget.state is BudgetState.DRAFT else "budget.locked")
 
 
@@ -200,7 +201,7 @@ def save_draft(
         EditConflict: when somebody else has written other amounts since ``version``.
     """
     budget_year = lock_budget_year(session, budget.year)
-    _require_editable(session, budget)
+    require_editable(session, budget)
     saved_plan = queries.load_plan(session, budget)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
@@ -254,7 +255,7 @@ def remove_ended_projects(session: Session, *, actor: Actor | None, budget: Budg
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
     """Delete a draft; raises DomainError if it has been sent to the members."""
     budget_year = lock_budget_year(session, budget.year, version)
-    _require_editable(session, budget)
+    require_editable(session, budget)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")

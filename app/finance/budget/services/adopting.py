@@ -94,11 +94,11 @@ def withdraw_proposal(session: Session, *, actor: Actor, budget: Budget, version
 def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> int | None:
     """Lock the open version for a verksamhetsplan that prints it; return its id, if any."""
     budget_year, budget = lock_budget_year(session, year), queries.find_open_version(session, year)
+    if any(ruling.terms for ruling in matters.list_locked_adoptions(session, budget_year.case_id)):
+        raise DomainError("budget.amended")
     if budget is None:
         return None
     load_decidable_plan(session, budget)
-    if any(ruling.terms for ruling in matters.list_locked_adoptions(session, budget_year.case_id)):
-        raise DomainError("budget.amended")
     budget.state, budget.held = BudgetState.PROPOSED, True
     record_change(session, actor, budget_year, "held", f"låste version {budget.number} i Verksamhetsplan och budget")
     return budget.id

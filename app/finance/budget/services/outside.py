@@ -10,9 +10,8 @@ from app.association.register.domain.authority import OutsideDecision
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.services import gate
 from app.finance.budget import queries
-from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget
-from app.finance.budget.services import lock_budget_year
+from app.finance.budget.services import lock_budget_year, require_editable
 from app.finance.budget.services.adopting import load_decidable_plan
 from app.finance.budget.services.matter import BudgetMatter
 from app.kernel.core import clock
@@ -30,8 +29,7 @@ def record_external_adoption(
     """
     matter = _lock_matter(session, budget, version)
     load_decidable_plan(session, budget)
-    if budget.state is not BudgetState.DRAFT:
-        raise DomainError("budget.locked")
+    require_editable(session, budget)
     if day > clock.today():
         raise DomainError("budget.future", field="day")
     previous_version = queries.find_adopted_version(session, budget.year)

@@ -1,5 +1,9 @@
 """A budget between the lock of the § that adopts it and the last signature."""
 
+import ast
+import re
+from pathlib import Path
+
 import pytest
 from sqlalchemy import select
 
@@ -92,7 +96,10 @@ def test_a_new_version_waits_for_the_signatures_on_a_second_adoption(db_session,
     assert len(budgets.list_versions(db_session, 2018)) == 1
 
 
-def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, world, sitting):
+@pytest.mark.parametrize("is_adopted", [False, True])
+def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, world, sitting, is_adopted):
+    if is_adopted:
+        decisions.record_paragraph(db_session, sitting.case_id, ruling=sitting.matter.build_ruling(Verdict.ADOPT, {}))
     sitting.save(do="annex", **sitting.fill(MOVED))
     sitting.lock()
 
@@ -101,3 +108,36 @@ def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, 
     sitting.sign()
 
     assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])
+
+
+def test_a_locked_draft_offers_no_change_and_takes_no_decision_from_outside(sitting):
+    home = "/budget/2018/1"
+    changes = f"//main//a[@href='{home}/andra' or @href='{home}/beslut'] | //main//form[@action='{home}']"
+    sitting.change_budget("1 000 000", "3 000 000")
+    assert len(sitting.office.get(home).tree.xpath(changes)) == 3
+    sitting.lock()
+
+    form = sitting.office.get(f"{home}/beslut").form() | {"day": "2017-01-02", "reference": "§ 8"}
+    refusal = sitting.office.post(f"{home}/beslut", data=form)
+
+    assert SENTENCES["matter.adoption_locked"] in refusal.words
+    assert sitting.office.get(home).tree.xpath(changes) == []
+    assert sitting.office.get(f"{home}/andra").location == home
+
+
+def test_whatever_writes_a_budget_asks_about_the_lock():
+    writes = re.compile(
+        r"_set_amounts\(|_write_cells\(|BudgetLine\(|(budget|draft|row)\.(lines|comment|reserved)\b.* = "
+    )
+    asks = re.compile(r"is_editable\(|require_editable\(|require_no_locked_adoption\(")
+    sources = {
+        f"{path.stem}.{node.name}": ast.unparse(node)
+        for path in Path(budgets.__file__).parent.rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.FunctionDef)
+    }
+
+    unasked = {name for name, source in sources.items() if writes.search(source) and not asks.search(source)}
+
+    by_signed_paragraph = {"effects._write_cells", "effects.adopt_by_paragraph", "effects.revoke_adoption"}
+    assert unasked == {"__init__._set_amounts", *by_signed_paragraph}
