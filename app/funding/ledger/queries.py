@@ -310,9 +310,24 @@ def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     )
 
 
+def _concerns_years(claim_id: Any, years: Any) -> ColumnElement[bool]:
+    """Build the condition that a claim asks for money of these years, or has been repaid for one of them."""
+    asked, payment, part = aliased(ClaimYear), aliased(Payment), aliased(PaymentPart)
+    is_for_years = select(part.id).where(part.payment_id == payment.id, part.year.in_(years)).exists()
+    repaid = select(payment.claim_id).where(payment.claim_id.is_not(None), is_for_years)
+    return or_(claim_id.in_(select(asked.claim_id).where(asked.year.in_(years))), claim_id.in_(repaid))
+
+
+def _select_repayments_for_other_years(_scope: _Scope, years: Any) -> Select[*tuple[Any, ...]]:
+    """Select the rest of what is repaid on some years' claims, since a claim follows its repayments."""
+    repayments = _select_payments(_Scope.ALL, years, (None, None)).where(Payment.claim_id.is_not(None))
+    return repayments.where(_concerns_years(Payment.claim_id, years), ~PaymentPart.year.in_(years))
+
+
 def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select claims by the year that they concern, each until it was withdrawn."""
+    """Select claims by the year that they concern, each until it was withdrawn. A scope of years takes them whole."""
     claim, application_id = RepaymentClaim, Initiative.application_id
+    within = _build_scope_filter(scope, keys, ClaimYear.year, application_id)
     return (
         _select_entries(
             Stage.CLAIMED,
@@ -329,7 +344,7 @@ def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
         )
         .join_from(claim, Initiative, Initiative.id == claim.initiative_id)
         .outerjoin(ClaimYear, ClaimYear.claim_id == claim.id)
-        .where(_build_scope_filter(scope, keys, ClaimYear.year, application_id))
+        .where(_concerns_years(ClaimYear.claim_id, keys) if scope is _Scope.YEARS else within)
         .group_by(claim.id, application_id, ClaimYear.year)
     )
 
@@ -513,7 +528,8 @@ def _to_reported_entry(row: Any, activity: Activity, stage: Stage, known_at: dat
 def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool) -> list[Entry]:
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
-    statement = _select_money(scope, _DEBTS if reports else (), keys=keys, **days)
+    debts = (*_DEBTS, _select_repayments_for_other_years) if scope is _Scope.YEARS else _DEBTS
+    statement = _select_money(scope, debts if reports else (), keys=keys, **days)
     entries = _to_entries(db.fetch_tuples(session, statement))
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys

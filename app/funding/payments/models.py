@@ -14,6 +14,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.claim_years import follow_repayments
 from app.funding.payments.domain.vat import format_with_vat
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import holds, points
@@ -373,9 +374,11 @@ class RepaymentClaim(Base):
 
     @property
     def outstanding_by_year(self) -> dict[int, int]:
-        """The öre that it asks for of each year, less what is repaid for that year."""
-        repayments = [payment.by_year for payment in self.payments if not payment.struck_on]
-        return {part.year: max(part.ore + sum(paid.get(part.year, 0) for paid in repayments), 0) for part in self.years}
+        """The öre still to be repaid for each year that it concerns."""
+        parts = (part for payment in self.payments if not payment.struck_on for part in payment.parts)
+        repaid = sum_by_key((part.year, -part.ore) for part in parts)
+        claimed = follow_repayments({part.year: part.ore for part in self.years}, repaid)
+        return {year: max(ore - repaid.get(year, 0), 0) for year, ore in claimed.items()}
 
     @property
     def outstanding_vat(self) -> int:

@@ -241,7 +241,7 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
         used = ledger.amount(Measure.USED, year, activity)
         claimed = ledger.receivable(year, activity, last_day)
-        claims = [claim for claim in ledger.list_at(Stage.CLAIMED, activity) if UNKNOWN_YEAR != claim.year <= year]
+        claims = [claim for claim in ledger.list_claims(activity) if claim.year <= year]
         claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
         returns = ledger.list_at(Stage.RETURNED, activity, year)
         has_grant = ledger.committed(year, activity) or any(

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import NamedTuple, Self
 
 from app.funding.ledger.domain.activities import Activity, initiative_key
+from app.funding.payments.domain.claim_years import follow_repayments
 from app.kernel.core.money import sum_by_key
 
 
@@ -178,12 +179,23 @@ class Ledger:
     def list_activities_at(self, *stages: Stage) -> set[Activity]:
         return {activity for stage in stages for activity in self._index[stage]}
 
+    def list_claims(self, activity: Activity) -> list[Entry]:
+        """List an activity's claims by year. A part that is repaid for another year concerns that year."""
+        entries = [entry for entry in self.list_at(Stage.CLAIMED, activity) if entry.year != UNKNOWN_YEAR]
+        claims = []
+        for claim_id, claim in {entry.claim_id: entry for entry in entries}.items():
+            asked = {entry.year: entry.ore for entry in entries if entry.claim_id == claim_id}
+            repaid = sum_by_key((e.year, -e.ore) for e in self.list_at(Stage.PAID, activity) if e.claim_id == claim_id)
+            claimed = follow_repayments(asked, repaid)
+            claims += [claim._replace(year=year, ore=claimed[year]) for year in {*asked, *repaid}]
+        return claims
+
     def receivable(self, year: int, activity: Activity, repaid_by: date = date.max) -> int:
         """Return the öre claimed back for a year, less what had been repaid by a day.
 
         What is repaid later stays in the sum, even if the rest of its claim has been withdrawn.
         """
-        claimed = sum_by_key((entry.claim_id, entry.ore) for entry in self.list_at(Stage.CLAIMED, activity, year))
+        claimed = sum_by_key((entry.claim_id, entry.ore) for entry in self.list_claims(activity) if entry.year == year)
         repaid_later: Counter[int] = Counter()
         for entry in self.list_at(Stage.PAID, activity, year):
             if entry.claim_id and entry.day and entry.day > repaid_by:

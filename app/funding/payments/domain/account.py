@@ -2,7 +2,7 @@
 
 import hashlib
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from itertools import product
@@ -599,11 +599,9 @@ def allocate_claim_to_year(account: Account, ore: int, year: int) -> dict[int, i
     return {year: ore}
 
 
-def allocate_claim(account: Account, ore: int, replaced: Iterable[tuple[int, int]] = ()) -> dict[int, int]:
-    """Split a claim by year: what is owed, then the (year, öre) of a claim that it replaces, then the latest paid."""
+def allocate_claim(account: Account, ore: int) -> dict[int, int]:
+    """Split a claim by year: what is owed, then the latest paid."""
     years = Counter(dict(_allocate_in_order(ore, account.owed_by_year.items())))
-    room_by_year = [(year, old - years[year]) for year, old in replaced]
-    years.update(dict(_allocate_in_order(ore - years.total(), room_by_year)))
     rest = [(year, paid - years[year]) for year, paid in reversed(account.paid_by_year.items())]
     years.update(dict(_allocate_in_order(ore - years.total(), rest)))
     return dict(years)
@@ -637,11 +635,11 @@ def revise_claim(claimed: int, owed_before: int, owed: int) -> int:
     return max(claimed - (owed_before - owed), 0)
 
 
-def validate_voiding(before: Account, after: Account, percent: int) -> None:
-    """Refuse to void an entry that later entries depend on."""
+def validate_voiding(before: Account, after: Account, percent: int, may_owe: Collection[Key] = ()) -> None:
+    """Refuse to void an entry that later entries depend on. The lines in ``may_owe`` may be left overdrawn."""
     for line in after.lines:
         year = line.key.year
         allowed = max(compute_move_limit(after, year, percent), sum_moved(before, year))
-        overdrawn = line.free < min(before.get_line(line.key).free, 0)
+        overdrawn = line.key not in may_owe and line.free < min(before.get_line(line.key).free, 0)
         if overdrawn or line.paid < 0 or (line.moved and sum_moved(after, year) > allowed):
             raise DomainError("payment.needed", line=line.key)

@@ -468,6 +468,17 @@ def void_waivers(session: Session, adjustment: Adjustment) -> None:
     _queue_voided(session, adjustment, name)
 
 
+def _list_lines_unused_since(session: Session, initiative: Initiative, row: VoidableEntry) -> set[Key]:
+    """Return a repayment's lines from which nothing has been paid, moved or released since. Their debt can return."""
+    if not isinstance(row, Payment) or row.kind is not PaymentKind.REPAID:
+        return set()
+    later = (each for each in queries.list_payments(session, initiative) if each.id > row.id and not each.struck_on)
+    paid = {part.key for payment in later for part in payment.parts if part.ore > 0}
+    changes = queries.list_line_changes(session, initiative)
+    changed = {each.key for each in changes if each.made_on >= row.made_on and not each.struck_on}
+    return {part.key for part in row.parts} - paid - changed
+
+
 def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) -> None:
     """Void an office entry with its linked rows, and e-mail the owner.
 
@@ -497,7 +508,8 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
     percent = organisation.get_charter(session).move_percent
-    rules.validate_voiding(before, queries.get_account(session, initiative), percent)
+    may_owe = _list_lines_unused_since(session, initiative, row)
+    rules.validate_voiding(before, queries.get_account(session, initiative), percent, may_owe)
     _log_adjustment(session, adjustment, "struck", f"makulerade posten {_describe_entry(row)}")
     _queue_voided(session, adjustment, name)
 

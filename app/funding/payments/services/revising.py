@@ -13,8 +13,10 @@ from app.funding.agreements import services as agreement_services
 from app.funding.payments import domain, notifications, queries, services
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.claim_years import revise_claims
 from app.funding.payments.domain.vat import carry_over_vat, compute_vat_share, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
+from app.funding.payments.queries.debts import list_open_claims
 from app.funding.payments.services import adjusting, waivers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -75,14 +77,14 @@ def _offset_cuts_against_releases(
 
 
 def adjust_money_after_revision(
-    session: Session, actor: Actor | None, initiative: Initiative, *, owed_before: int, cause: str
+    session: Session, actor: Actor | None, initiative: Initiative, *, before: rules.Account, cause: str
 ) -> None:
     """Stop approved payments that no longer fit, and let claims and waivers follow what is paid above the grant."""
     reason = f"Beslutet om medel är ändrat. Grund för ändringen: {cause}."
     adjusting.void_overruled_releases(session, actor, initiative)
     _stop_payments(session, actor, initiative, reason)
     waivers.lower_groundless_waivers(session, initiative)
-    _update_claim(session, actor, initiative, owed_before, reason)
+    _update_claim(session, actor, initiative, before, reason)
     services.record_account_change(
         session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"
     )
@@ -119,14 +121,16 @@ def _compute_added_vat(
     return max(min(compute_vat_share(added_ore, for_years), sum_paid(payments).vat_ore - claimed_vat), 0)
 
 
-def _update_claim(session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str) -> None:
+def _update_claim(
+    session: Session, actor: Actor | None, initiative: Initiative, before: rules.Account, reason: str
+) -> None:
     """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
     claimed = sum(claim.outstanding for claim in open_claims)
-    account = queries.get_account(session, initiative)
-    ore = rules.revise_claim(claimed, owed_before, account.owed)
-    if ore == claimed:
+    years = revise_claims(list_open_claims(session, initiative), before, queries.get_account(session, initiative))
+    if years is None:
         return
+    ore = sum(years.values())
     today = clock.today()
     vat_ore = carry_over_vat(sum(claim.outstanding_vat for claim in open_claims), claimed, ore)
     for claim in open_claims:
@@ -141,8 +145,6 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
         email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
         notifications.queue_to_owner(session, initiative, email)
     if ore:
-        replaced = [(part.year, part.ore) for claim in open_claims for part in claim.years]
-        years = rules.allocate_claim(account, ore, replaced)
         added_vat = _compute_added_vat(session, initiative, ore - claimed, years, vat_ore)
         disallowed = open_claims[0].unpaid_disallowed if open_claims else {}
         new_claim = RepaymentClaim(

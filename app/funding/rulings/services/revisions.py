@@ -93,7 +93,7 @@ def revise_decision(
     if initiative:
         lower_groundless_waivers(session, initiative)
 
-    owed_before = payment_queries.get_account(session, initiative).owed if initiative else 0
+    account_before = payment_queries.get_account(session, initiative) if initiative else None
     signed_agreement = _find_signed_agreement(session, application)
     previous, _ = _get_effect(session, application)
     decision = _build_row(session, application, ruling, previous.round, Stage.DECISION)
@@ -121,8 +121,8 @@ def revise_decision(
         initiative_services.apply_revised_decision(session, actor, initiative, cause)
         if previous.kind not in GRANTING and ruling.kind in GRANTING and application.extends_id is None:
             initiative_services.resume_after_revocation(session, actor, initiative)
-    if initiative:
-        payment_revising.adjust_money_after_revision(session, actor, initiative, owed_before=owed_before, cause=cause)
+    if initiative and account_before:
+        payment_revising.adjust_money_after_revision(session, actor, initiative, before=account_before, cause=cause)
     session.flush()
     return decision
 

@@ -209,17 +209,22 @@ class Office:
         return year, kronor
 
     def repay(self):
-        """Repay on a line that Klubba shows as owing, or else on the one with most paid."""
+        """Repay on a line that Klubba shows as owing, or else on the one with most paid. It may be of another year."""
         model = self.model
         years = [year for year in YEARS if model.sum_claimed(year)]
         if not years:
             return None
-        year = self.random.choice(years)
+        year = claimed_year = self.random.choice(years)
+        unclaimed_years = [line[1] for line in model.owed_by_line if line[1] not in years]
+        if unclaimed_years and self.random.random() < 0.7:
+            year = unclaimed_years[0]
         lines = queries.get_account(self.session, self.initiative).list_year_lines(year)
         line = max(lines, key=lambda line: (line.owed, line.paid))
-        kronor = min(max(model.sum_claimed(year) // self.random.choice((1, 1, 2)), 1), (line.owed or line.paid) // KR)
+        share = max(model.sum_claimed(claimed_year) // self.random.choice((1, 1, 2)), 1)
+        kronor = min(share, (line.owed or line.paid) // KR)
         to_frame = self.random.random() < 0.5 and (bool(line.owed) or not model.is_settled)
         self._adjust(adjusting.record_repayment, amounts={line.key: kronor * KR}, day=self.today, to_frame=to_frame)
+        model.claims += [(self.today, claimed_year, -kronor), (self.today, year, kronor)]
         model.repay(self.today, tuple(line.key), kronor, to_frame=to_frame)
         return line.key, kronor, to_frame
 

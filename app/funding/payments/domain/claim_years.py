@@ -1,0 +1,33 @@
+"""Which years a claim concerns, after repayments and revised decisions (rule BACK). Pure, in öre by year."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+
+from app.funding.payments.domain.account import Account, allocate_claim, revise_claim
+from app.funding.payments.domain.debt import OpenClaim
+
+
+def follow_repayments(asked: Mapping[int, int], repaid: Mapping[int, int]) -> Counter[int]:
+    """Move a claim's unpaid parts to the years that more is repaid for than it asked. Its total stays."""
+    unpaid, beyond = Counter(asked) - Counter(repaid), Counter(repaid) - Counter(asked)
+    moved = min(unpaid.total(), beyond.total())
+    return Counter(asked) - _take_oldest(moved, unpaid) + _take_oldest(moved, beyond)
+
+
+def _take_oldest(ore: int, available: Mapping[int, int]) -> Counter[int]:
+    shares = Counter[int]()
+    for year in sorted(available):
+        shares[year] = min(ore - shares.total(), available[year])
+    return shares
+
+
+def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
+    """Return the claim that replaces the open ones when a decision changes the debt; None if they stand."""
+    if not all(claim.years for claim in claims):  # from before claims had years
+        total = sum(claim.ore for claim in claims)
+        ore = revise_claim(total, before.owed, after.owed)
+        return None if ore == total else allocate_claim(after, ore)
+    owed_before, owed = Counter(before.owed_by_year), Counter(after.owed_by_year)
+    claimed = follow_repayments(sum((Counter(claim.years) for claim in claims), Counter[int]()), owed_before)
+    revised = Counter({year: revise_claim(claimed[year], owed_before[year], owed[year]) for year in claimed | owed})
+    return None if revised == claimed else dict(sorted((revised & Counter(after.paid_by_year)).items()))

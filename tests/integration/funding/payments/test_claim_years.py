@@ -1,0 +1,151 @@
+"""A claim on a grant of two years, through repayments and revised decisions. Amounts are thousands of kronor."""
+
+from datetime import date
+
+import pytest
+
+from app.finance.ledger.queries import list_accruals, read_ledger
+from app.funding.agreements.queries import find_agreement
+from app.funding.applications.domain import DecisionKind
+from app.funding.payments import queries
+from app.funding.payments.domain.account import Key
+from app.funding.payments.services import adjusting
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.queries import list_applied_lines
+from app.kernel.core.errors import DomainError
+from tests.factories.economy import KR
+from tests.factories.reports import send_report
+from tests.integration.funding.payments.cashier import record_later_paragraph
+from tests.integration.funding.payments.machine.model import GRANTED, YEARS
+from tests.integration.funding.payments.machine.office import Office
+from tests.integration.funding.rulings.test_revisions import revise
+
+pytestmark = pytest.mark.slow
+
+THOUSAND = 1000 * KR
+
+
+def for_staff(*amounts):
+    return {Key("Personal", year): amount * THOUSAND for year, amount in zip(YEARS, amounts, strict=True) if amount}
+
+
+class PaidGrant(Office):
+    def pay_earlier(self, amounts, day):
+        self._adjust(adjusting.record_earlier_payment, amounts=amounts, day=day)
+
+    def report_unused(self, *amounts):
+        self.go_to(date(2019, 2, 1))
+        used = {line: kronor * KR - for_staff(*amounts).get(line, 0) for line, kronor in GRANTED.items()}
+        while period := self._period:
+            so_far = {line: ore for line, ore in used.items() if line[1] <= period.ends_on.year}
+            send_report(self.session, self.director, self.initiative, so_far, accept=True)
+
+    def claim_for(self, year, amount):
+        self._adjust(adjusting.claim_repayment, claim=self._build_claim(amount * 1000, year))
+
+    def pay_back(self, *amounts):
+        self._adjust(adjusting.record_repayment, amounts=for_staff(*amounts), day=self.today, to_frame=False)
+        self.session.commit()
+        return max(queries.list_payments(self.session, self.initiative), key=lambda payment: payment.id)
+
+    def void(self, payment):
+        self._adjust(adjusting.request_voiding, row=payment)
+        version = queries.get_account_version(self.session, self.initiative)
+        second = adjusting.Adjustment(self.director, self.initiative, version, "")
+        adjusting.void_entry(self.session, second, row=payment)
+
+    def lower_by(self, *amounts):
+        application = find_agreement(self.session, self.initiative.application_id).application
+        lines = list_applied_lines(self.session, application.id)
+        granted = {(year, line.position): ore for line in lines for year, ore in line.years.items()}
+        for key, ore in for_staff(*amounts).items():
+            granted[key.year, lines[0].position] -= ore
+        ruling = Ruling(DecisionKind.GRANT_IN_PART, granted, reasons="Lägre kostnader")
+        revise(self.session, application, ruling, record_later_paragraph(self.session, application))
+
+    def list_receivables(self):
+        """Return what is claimed for each year, by that year's own ledger. The claims must say the same."""
+        self.session.commit()
+        self.session.expire_all()
+        ledgers = {year: read_ledger(self.session, year) for year in YEARS}
+        amounts = [each.receivable(year, each.find_initiative(self.initiative.id)) for year, each in ledgers.items()]
+        claims = queries.list_outstanding_claims(self.session)
+        assert amounts == [sum(claim.outstanding_by_year.get(year, 0) for claim in claims) for year in YEARS]
+        assert sum(amounts) == sum(claim.outstanding for claim in claims)
+        return [ore / THOUSAND for ore in amounts]
+
+
+@pytest.fixture
+def grant(db_session, clock):
+    grant = PaidGrant(db_session, clock, None)
+    grant.go_to(date(2018, 5, 2))
+    for line, kronor in GRANTED.items():
+        grant.pay_earlier({Key(*line): kronor * KR}, date(line[1], 4, 3))
+    return grant
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("year", "left"), [(2017, [20, 0]), (2018, [0, 20])])
+def test_a_claim_follows_a_repayment_for_another_year(db_session, grant, year, left):
+    grant.report_unused(10, 20)
+    grant.claim_for(year, 30)
+    grant.pay_back(4, 6)
+    assert grant.list_receivables() == left
+
+    grant.pay_back(6, 14)
+
+    assert grant.list_receivables() == [0, 0]
+    closings = [accrual for each in (*YEARS, 2019) for accrual in list_accruals(db_session, each)]
+    figures = [(each.cost, each.claimed, each.claimed_earlier) for each in closings]
+    assert [[ore / THOUSAND for ore in row] for row in figures] == [[90, 10, 0], [80, 20, 10]]
+
+
+def test_a_revised_decision_changes_only_its_own_years_claim(grant):
+    grant.claim_for(2017, 10)
+    grant.claim_for(2017, 7)
+    grant.lower_by(0, 12)
+    assert grant.list_receivables() == [17, 12]
+
+    grant.pay_back(17, 0)
+    grant.claim_for(2018, 8)
+    grant.lower_by(0, 5)
+
+    assert grant.list_receivables() == [0, 13]
+
+
+def test_an_eased_cut_does_not_move_the_claim_to_an_unclaimed_debt(grant):
+    grant.lower_by(0, 20)
+    grant.report_unused(10, 0)
+
+    grant.lower_by(0, 15)
+
+    assert grant.list_receivables() == [0, 15]
+
+
+def test_a_debt_that_another_years_claim_covers_is_not_claimed_twice(grant):
+    grant.report_unused(0, 20)
+    grant.claim_for(2017, 20)
+
+    grant.lower_by(0, 25)
+
+    assert grant.list_receivables() == [0, 25]
+
+
+def test_a_mistaken_repayment_of_a_cut_is_voided(grant):
+    grant.lower_by(10, 20)
+
+    grant.void(grant.pay_back(10, 20))
+
+    assert grant.list_receivables() == [10, 20]
+
+
+@pytest.mark.parametrize("is_released", [False, True])
+def test_a_repayment_stays_while_its_money_is_used_again(grant, is_released):
+    repayment = grant.pay_back(0, 5)
+    if is_released:
+        grant._adjust(adjusting.release_to_frame, amounts=for_staff(0, 5))
+    else:
+        grant.pay_earlier(for_staff(0, 5), grant.today)
+
+    with pytest.raises(DomainError, match=r"payment\.needed"):
+        grant.void(repayment)

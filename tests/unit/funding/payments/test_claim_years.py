@@ -1,0 +1,38 @@
+"""A claim's years, after repayments and revised decisions."""
+
+from collections import Counter
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from app.funding.payments.domain.account import Account, Key, LineAccount
+from app.funding.payments.domain.claim_years import follow_repayments, revise_claims
+from app.funding.payments.domain.debt import OpenClaim
+
+BY_YEAR = st.dictionaries(st.integers(2017, 2019), st.integers(1, 50))
+
+
+def owing(first, second):
+    cuts = {2017: first, 2018: second}
+    return Account([LineAccount(Key("Lokal", year), agreed=100 - cut, paid=100) for year, cut in cuts.items()], {})
+
+
+@given(BY_YEAR, BY_YEAR)
+def test_what_is_left_of_each_year_adds_up_to_what_is_left_of_the_claim(asked, repaid):
+    claimed = follow_repayments(asked, repaid)
+
+    assert claimed.total() == sum(asked.values())
+    assert (claimed - Counter(repaid)).total() == max(sum(asked.values()) - sum(repaid.values()), 0)
+
+
+def test_a_claim_without_years_is_revised_as_a_whole():
+    claims = [OpenClaim(1, 30, {})]
+
+    assert revise_claims(claims, owing(0, 0), owing(10, 10)) is None
+    assert revise_claims(claims, owing(0, 0), owing(10, 40)) == {2017: 10, 2018: 40}
+
+
+def test_a_revocation_claims_no_more_than_is_paid():
+    claims = [OpenClaim(1, 80, {2017: 80}), OpenClaim(2, 70, {2017: 70})]
+
+    assert revise_claims(claims, owing(0, 0), owing(100, 100)) == {2017: 100, 2018: 100}
