@@ -86,7 +86,9 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
     budget = budget or versions[0]
     plan = queries.load_plan(session, budget)
     case_id = budget_year.case_id or 0
-    case_meetings = agenda_queries.list_meetings_for_case(session, case_id, only_unsigned=True) if budget.clause else ()
+    is_current = case_id and budget is versions[0]
+    case_meetings = agenda_queries.list_meetings_for_case(session, case_id, only_unsigned=True) if is_current else ()
+    locked = list_locked_adoptions(session, case_id) if case_meetings else []
     adopted_version = next((version for version in versions if version.state is rules.BudgetState.ADOPTED), None)
     since = (
         adopted_version.decided_on + timedelta(days=1) if adopted_version and adopted_version.decided_on else date.min
@@ -107,12 +109,13 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         adopted_version=adopted_version,
         this_year=clock.today().year,
         meetings=[meeting for meeting in case_meetings if meeting.held_on >= since],
+        open_meeting=case_meetings[0] if case_meetings else None,
         revision=queries.build_revision_table(session, plan),
         places=register.map_decision_urls(
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,
-        awaits_signatures=not plan.adopted and bool(case_id and list_locked_adoptions(session, case_id)),
+        locked_adoption=locked[-1] if locked else None,
         between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
         **_build_consultation_context(session, year),

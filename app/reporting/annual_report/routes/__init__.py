@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.decisions.matters.routes import list_between_notes
+from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX
 from app.documents.signed_papers.queries import describe_scans
 from app.finance.statements.queries import list_part_year_end_dates
@@ -276,8 +277,11 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
     actor, awaited = require_actor(), queries.list_awaited_signers(session, year_document)
     ids_with_login = list_person_ids_with_login(session) if awaited else ()
     cited = [DecisionCited(year_document.record_id, year_document.paragraph_label)] if year_document.record_id else []
+    is_proposed = year_document.state is DocumentState.PROPOSED
+    is_open = is_proposed and not list_locked_adoptions(session, year_document.case_id)
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),
+        "may_reopen": is_open and actor.may(domain.WRITE_DOCUMENT),
         "is_public": secrecy.is_public(session, year_document),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,

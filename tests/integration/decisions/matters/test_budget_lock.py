@@ -103,6 +103,9 @@ def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, 
     sitting.save(do="annex", **sitting.fill(MOVED))
     sitting.lock()
 
+    shown = " ".join(sitting.office.get("/budget/2018").words.split())
+    assert "1 500 000" in shown
+    assert "blir 1 000 000" not in shown
     with pytest.raises(DomainError, match=r"budget\.amended"):
         adopting.hold_open_version(db_session, actor=cycle.office(world), year=2018)
     sitting.sign()
