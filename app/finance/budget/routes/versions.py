@@ -36,6 +36,7 @@ from app.kernel.text.swedish import format_day, join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.queries import find_duty_done
+from app.meetings.minutes.queries import list_locked_rulings
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -88,7 +89,9 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
     case_id = budget_year.case_id or 0
     is_current = case_id and budget is versions[0]
     case_meetings = agenda_queries.list_meetings_for_case(session, case_id, only_unsigned=True) if is_current else ()
-    locked = list_locked_adoptions(session, case_id) if case_meetings else []
+    adoptions = list_locked_adoptions(session, case_id) if case_meetings else []
+    # Another ruling is no news once the budget is on a second agenda.
+    locked = adoptions or (list_locked_rulings(session, [case_id]) if len(case_meetings) == 1 else [])
     adopted_version = next((version for version in versions if version.state is rules.BudgetState.ADOPTED), None)
     since = (
         adopted_version.decided_on + timedelta(days=1) if adopted_version and adopted_version.decided_on else date.min
@@ -115,7 +118,8 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,
-        locked_adoption=locked[-1] if locked else None,
+        locked_ruling=locked[-1] if locked else None,
+        locked_adoption=bool(adoptions),
         between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
         **_build_consultation_context(session, year),

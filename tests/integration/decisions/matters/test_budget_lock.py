@@ -144,3 +144,14 @@ def test_whatever_writes_a_budget_asks_about_the_lock():
 
     by_signed_paragraph = {"effects._write_cells", "effects.adopt_by_paragraph", "effects.revoke_adoption"}
     assert unasked == {"__init__._set_amounts", *by_signed_paragraph}
+
+
+@pytest.mark.parametrize("verdict", ["reject", "table"])
+def test_another_locked_decision_is_shown_and_lets_the_work_go_on(sitting, verdict):
+    sitting.save(ruling_verdict=verdict)
+    sitting.lock()
+
+    page = sitting.office.get("/budget/2018")
+
+    assert sitting.paragraph.ruling.clauses[0] in page.words
+    assert page.tree.xpath("//main//input[@name='do']/@value") == ["las-upp"]
