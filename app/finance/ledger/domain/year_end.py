@@ -234,8 +234,9 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
     """Yield each initiative that has money for a year, an advance or a claim. ``entries`` are of all years."""
     last_day = date(year, 12, 31)
     ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, last_day)
-    with_claims = ledger.list_activities_at(Stage.CLAIMED) | at_year_end.list_activities_at(Stage.CLAIMED)
-    activities = {*ledger.list_activities(year), *with_claims}
+    ever_claimed = [entry for entry in entries if entry.stage is Stage.CLAIMED]
+    ids_with_year = {claim.claim_id for claim in ever_claimed if claim.year != UNKNOWN_YEAR}
+    activities = {*ledger.list_activities(year), *(claim.activity for claim in ever_claimed if claim.activity)}
     for activity in sorted(activities, key=lambda activity: activity.sort_key):
         paid_by_year = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
@@ -247,8 +248,8 @@ def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
         has_grant = ledger.committed(year, activity) or any(
             entry.claim_id and entry.day and entry.day > last_day for entry in returns
         )
-        ever_claimed = (*claims, *at_year_end.list_at(Stage.CLAIMED, activity))
-        earlier_years = {claim.year for claim in ever_claimed} - {UNKNOWN_YEAR}
+        repayments = (entry for entry in ledger.list_at(Stage.PAID, activity) if entry.claim_id in ids_with_year)
+        earlier_years = {entry.year for entry in (*claims, *repayments)}
         claimed_earlier = sum(ledger.receivable(other, activity, last_day) for other in earlier_years if other < year)
         if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
             cost = (

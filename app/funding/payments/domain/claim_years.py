@@ -21,6 +21,13 @@ def _take_oldest(ore: int, available: Mapping[int, int]) -> Counter[int]:
     return shares
 
 
+def sum_claimed_by_year(claims: Sequence[OpenClaim], account: Account) -> Counter[int]:
+    """Sum what is left of the claims. If one names no year, they are all split as a new claim would be."""
+    if all(claim.years for claim in claims):
+        return sum((Counter(claim.years) for claim in claims), Counter[int]())
+    return Counter(allocate_claim(account, sum(claim.ore for claim in claims)))
+
+
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
     """Return the claim that replaces the open ones when a decision changes the debt; None if they stand."""
     if not all(claim.years for claim in claims):  # from before claims had years
@@ -28,6 +35,6 @@ def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) 
         ore = revise_claim(total, before.owed, after.owed)
         return None if ore == total else allocate_claim(after, ore)
     owed_before, owed = Counter(before.owed_by_year), Counter(after.owed_by_year)
-    claimed = follow_repayments(sum((Counter(claim.years) for claim in claims), Counter[int]()), owed_before)
+    claimed = follow_repayments(sum_claimed_by_year(claims, after), owed_before)
     revised = Counter({year: revise_claim(claimed[year], owed_before[year], owed[year]) for year in claimed | owed})
     return None if revised == claimed else dict(sorted((revised & Counter(after.paid_by_year)).items()))

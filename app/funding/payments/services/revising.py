@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -13,7 +13,8 @@ from app.funding.agreements import services as agreement_services
 from app.funding.payments import domain, notifications, queries, services
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.claim_years import revise_claims
+from app.funding.payments.domain.claim_years import revise_claims, sum_claimed_by_year
+from app.funding.payments.domain.debt import OpenClaim
 from app.funding.payments.domain.vat import carry_over_vat, compute_vat_share, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.queries.debts import list_open_claims
@@ -112,13 +113,17 @@ def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative
         notifications.queue_to_payees(session, request, email)
 
 
-def _compute_added_vat(
-    session: Session, initiative: Initiative, added_ore: int, years: Collection[int], claimed_vat: int
-) -> int:
-    """Return the moms on what a claim grows by, as on those years' payments, and within what the owner holds."""
+def _compute_vat(
+    session: Session, initiative: Initiative, claims: Sequence[OpenClaim], years: Mapping[int, int]
+) -> tuple[int, int]:
+    """Return the moms that a new claim keeps of those it replaces, and the moms on what each year grows by."""
     payments = queries.list_payments(session, initiative)
-    for_years = sum_paid(payment for payment in payments if any(part.year in years for part in payment.parts))
-    return max(min(compute_vat_share(added_ore, for_years), sum_paid(payments).vat_ore - claimed_vat), 0)
+    old, new = sum_claimed_by_year(claims, queries.get_account(session, initiative)), Counter(years)
+    paid = {year: sum_paid(payment for payment in payments if year in payment.by_year) for year in old | new}
+    with_vat = Counter({year: ore for year, ore in old.items() if paid[year].vat_ore}) or old
+    kept = carry_over_vat(sum(claim.vat_ore for claim in claims), with_vat.total(), (with_vat & new).total())
+    added = sum(compute_vat_share(ore, paid[year]) for year, ore in (new - old).items())
+    return kept, max(min(added, sum_paid(payments).vat_ore - kept), 0)
 
 
 def _update_claim(
@@ -126,13 +131,13 @@ def _update_claim(
 ) -> None:
     """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
-    claimed = sum(claim.outstanding for claim in open_claims)
-    years = revise_claims(list_open_claims(session, initiative), before, queries.get_account(session, initiative))
+    remainders = list_open_claims(session, initiative)
+    years = revise_claims(remainders, before, queries.get_account(session, initiative))
     if years is None:
         return
     ore = sum(years.values())
     today = clock.today()
-    vat_ore = carry_over_vat(sum(claim.outstanding_vat for claim in open_claims), claimed, ore)
+    vat_ore, added_vat = _compute_vat(session, initiative, remainders, years)
     for claim in open_claims:
         amount = claim.amount_words
         claim.struck_on = today
@@ -145,7 +150,6 @@ def _update_claim(
         email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
         notifications.queue_to_owner(session, initiative, email)
     if ore:
-        added_vat = _compute_added_vat(session, initiative, ore - claimed, years, vat_ore)
         disallowed = open_claims[0].unpaid_disallowed if open_claims else {}
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,

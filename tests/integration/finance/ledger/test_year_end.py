@@ -132,9 +132,10 @@ def test_a_claim_that_a_revised_ruling_replaces_hands_on_its_unpaid_disallowed_c
     repay(cashier, 1_000, "2017-11-08", to_frame=False)
     db_session.flush()
     db_session.expire(first)
+    before = cashier.account
 
     revising.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 20_000 * KR})
-    revising.adjust_money_after_revision(db_session, None, cashier.initiative, owed_before=0, cause="Rättelse")
+    revising.adjust_money_after_revision(db_session, None, cashier.initiative, before=before, cause="Rättelse")
 
     (second,) = payments.list_outstanding_claims(db_session)
     assert [(part.ore, part.disallowed_ore) for part in second.years] == [(9_000 * KR, 3_000 * KR)]

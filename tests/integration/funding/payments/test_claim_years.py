@@ -30,8 +30,8 @@ def for_staff(*amounts):
 
 
 class PaidGrant(Office):
-    def pay_earlier(self, amounts, day):
-        self._adjust(adjusting.record_earlier_payment, amounts=amounts, day=day)
+    def pay_earlier(self, amounts, day, vat_ore=0):
+        self._adjust(adjusting.record_earlier_payment, amounts=amounts, day=day, vat_ore=vat_ore)
 
     def report_unused(self, *amounts):
         self.go_to(date(2019, 2, 1))
@@ -77,10 +77,11 @@ class PaidGrant(Office):
 
 @pytest.fixture
 def grant(db_session, clock):
+    """Everything is paid, and 2017 with moms."""
     grant = PaidGrant(db_session, clock, None)
     grant.go_to(date(2018, 5, 2))
     for line, kronor in GRANTED.items():
-        grant.pay_earlier({Key(*line): kronor * KR}, date(line[1], 4, 3))
+        grant.pay_earlier({Key(*line): kronor * KR}, date(line[1], 4, 3), kronor * KR // 4 if line[1] == 2017 else 0)
     return grant
 
 
@@ -149,3 +150,23 @@ def test_a_repayment_stays_while_its_money_is_used_again(grant, is_released):
 
     with pytest.raises(DomainError, match=r"payment\.needed"):
         grant.void(repayment)
+
+
+def test_a_revised_claim_has_moms_only_for_the_year_that_was_paid_with_it(db_session, grant):
+    vat = []
+    for cuts in ((8, 0), (8, 12), (4, 12), (4, 0), (0, 4)):
+        grant.lower_by(*cuts)
+        vat += [claim.outstanding_vat / THOUSAND for claim in queries.list_outstanding_claims(db_session)]
+
+    assert vat == [2, 2, 1, 1, 0]
+
+
+def test_what_is_repaid_later_on_a_withdrawn_claim_is_a_receivable_at_each_year_end(db_session, grant):
+    grant.report_unused(9, 14)
+    grant.claim_for(2018, 14)
+    grant.pay_back(5, 0)
+
+    grant._adjust(adjusting.void_entry, row=queries.list_outstanding_claims(db_session)[0])
+
+    closings = [accrual for year in YEARS for accrual in list_accruals(db_session, year)]
+    assert [(each.claimed, each.claimed_earlier) for each in closings] == [(5 * THOUSAND, 0), (0, 5 * THOUSAND)]

@@ -27,11 +27,11 @@ def cut(cashier, kronor):
 
 def revise(cashier, kronor):
     """Cut the line for staff, and return what the adjustment of the money left behind."""
-    owed = cashier.account.owed
+    before = cashier.account
     cut(cashier, kronor)
     with cashier.effects() as effects:
         revising.adjust_money_after_revision(
-            cashier.session, None, cashier.initiative, owed_before=owed, cause="Rättelse 1"
+            cashier.session, None, cashier.initiative, before=before, cause="Rättelse 1"
         )
     return effects
 

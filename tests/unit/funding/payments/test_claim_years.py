@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.funding.payments.domain.account import Account, Key, LineAccount
-from app.funding.payments.domain.claim_years import follow_repayments, revise_claims
+from app.funding.payments.domain.claim_years import follow_repayments, revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
 
 BY_YEAR = st.dictionaries(st.integers(2017, 2019), st.integers(1, 50))
@@ -30,6 +30,7 @@ def test_a_claim_without_years_is_revised_as_a_whole():
 
     assert revise_claims(claims, owing(0, 0), owing(10, 10)) is None
     assert revise_claims(claims, owing(0, 0), owing(10, 40)) == {2017: 10, 2018: 40}
+    assert sum_claimed_by_year(claims, owing(10, 40)) == {2017: 10, 2018: 20}
 
 
 def test_a_revocation_claims_no_more_than_is_paid():
