@@ -320,8 +320,9 @@ def _concerns_years(claim_id: Any, years: Any) -> ColumnElement[bool]:
 
 def _select_repayments_for_other_years(_scope: _Scope, years: Any) -> Select[*tuple[Any, ...]]:
     """Select the rest of what is repaid on some years' claims, since a claim follows its repayments."""
-    repayments = _select_payments(_Scope.ALL, years, (None, None)).where(Payment.claim_id.is_not(None))
-    return repayments.where(_concerns_years(Payment.claim_id, years), ~PaymentPart.year.in_(years))
+    repayment = aliased(Payment)
+    ids = select(repayment.id).where(repayment.claim_id.is_not(None), _concerns_years(repayment.claim_id, years))
+    return _select_payments(_Scope.ALL, years, (None, None)).where(Payment.id.in_(ids), ~PaymentPart.year.in_(years))
 
 
 def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:

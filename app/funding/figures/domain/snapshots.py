@@ -27,11 +27,17 @@ def deserialize_document(text: str) -> exhibits.WholeDocument:
     fields["cover"] = exhibits.Picture(**fields["cover"]) if fields.get("cover") else None
     fields["members"] = tuple(fields.get("members", ()))
     for name in ("chapters", "annexes"):
-        fields[name] = tuple(
-            exhibits.Chapter(**chapter | {"parts": tuple(map(_deserialize_part, chapter["parts"]))})
-            for chapter in fields[name]
-        )
+        fields[name] = tuple(map(_deserialize_chapter, fields[name]))
     return exhibits.WholeDocument(**fields)
+
+
+def deserialize_tables(text: str) -> tuple[exhibits.Table, ...]:
+    """Rebuild the tables of a document's chapters, and skip its annexes."""
+    return tuple(exhibits.iter_tables([*map(_deserialize_chapter, json.loads(text)["chapters"])]))
+
+
+def _deserialize_chapter(stored: dict[str, Any]) -> exhibits.Chapter:
+    return exhibits.Chapter(**stored | {"parts": tuple(map(_deserialize_part, stored["parts"]))})
 
 
 def _deserialize_part(stored: str | dict[str, Any]) -> exhibits.Part:

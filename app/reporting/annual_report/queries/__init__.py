@@ -268,7 +268,7 @@ def list_signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...
     document = find_document(session, PaperKind.ANNUAL, year)
     if document is None or document.signed_on is None:
         return ()
-    return tuple(exhibits.iter_tables(load_frozen_paper(document).chapters))
+    return snapshots.deserialize_tables(document.chapters)
 
 
 def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
@@ -276,7 +276,7 @@ def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen |
     document = find_document(session, kind, year)
     if document is None or not domain.must_match_books(kind, document.state):
         return None
-    tables = tuple(exhibits.iter_tables(load_frozen_paper(document).chapters))
+    tables = snapshots.deserialize_tables(document.chapters)
     return Frozen(document.title, document.path, tables, document.until)
 
 
