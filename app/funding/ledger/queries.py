@@ -312,10 +312,10 @@ def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 def _concerns_years(claim_id: Any, years: Any) -> ColumnElement[bool]:
     """Build the condition that a claim asks for money of these years, or has been repaid for one of them."""
-    asked, payment, part = aliased(ClaimYear), aliased(Payment), aliased(PaymentPart)
+    claim_year, payment, part = aliased(ClaimYear), aliased(Payment), aliased(PaymentPart)
     is_for_years = select(part.id).where(part.payment_id == payment.id, part.year.in_(years)).exists()
     repaid = select(payment.claim_id).where(payment.claim_id.is_not(None), is_for_years)
-    return or_(claim_id.in_(select(asked.claim_id).where(asked.year.in_(years))), claim_id.in_(repaid))
+    return or_(claim_id.in_(select(claim_year.claim_id).where(claim_year.year.in_(years))), claim_id.in_(repaid))
 
 
 def _select_repayments_for_other_years(_scope: _Scope, years: Any) -> Select[*tuple[Any, ...]]:

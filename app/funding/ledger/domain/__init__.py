@@ -184,10 +184,10 @@ class Ledger:
         entries = [entry for entry in self.list_at(Stage.CLAIMED, activity) if entry.year != UNKNOWN_YEAR]
         claims = []
         for claim_id, claim in {entry.claim_id: entry for entry in entries}.items():
-            asked = {entry.year: entry.ore for entry in entries if entry.claim_id == claim_id}
+            ore_by_year = {entry.year: entry.ore for entry in entries if entry.claim_id == claim_id}
             repaid = sum_by_key((e.year, -e.ore) for e in self.list_at(Stage.PAID, activity) if e.claim_id == claim_id)
-            claimed = follow_repayments(asked, repaid)
-            claims += [claim._replace(year=year, ore=claimed[year]) for year in {*asked, *repaid}]
+            claimed = follow_repayments(ore_by_year, repaid)
+            claims += [claim._replace(year=year, ore=claimed[year]) for year in {*ore_by_year, *repaid}]
         return claims
 
     def receivable(self, year: int, activity: Activity, repaid_by: date = date.max) -> int:

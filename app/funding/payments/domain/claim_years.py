@@ -7,11 +7,11 @@ from app.funding.payments.domain.account import Account, allocate_claim, revise_
 from app.funding.payments.domain.debt import OpenClaim
 
 
-def follow_repayments(asked: Mapping[int, int], repaid: Mapping[int, int]) -> Counter[int]:
+def follow_repayments(claim: Mapping[int, int], repaid: Mapping[int, int]) -> Counter[int]:
     """Move a claim's unpaid parts to the years that more is repaid for than it asked. Its total stays."""
-    unpaid, beyond = Counter(asked) - Counter(repaid), Counter(repaid) - Counter(asked)
+    unpaid, beyond = Counter(claim) - Counter(repaid), Counter(repaid) - Counter(claim)
     moved = min(unpaid.total(), beyond.total())
-    return Counter(asked) - _take_oldest(moved, unpaid) + _take_oldest(moved, beyond)
+    return Counter(claim) - _take_oldest(moved, unpaid) + _take_oldest(moved, beyond)
 
 
 def _take_oldest(ore: int, available: Mapping[int, int]) -> Counter[int]:

@@ -121,9 +121,9 @@ def _compute_vat(
     old, new = sum_claimed_by_year(claims, queries.get_account(session, initiative)), Counter(years)
     paid = {year: sum_paid(payment for payment in payments if year in payment.by_year) for year in old | new}
     with_vat = Counter({year: ore for year, ore in old.items() if paid[year].vat_ore}) or old
-    kept = carry_over_vat(sum(claim.vat_ore for claim in claims), with_vat.total(), (with_vat & new).total())
-    added = sum(compute_vat_share(ore, paid[year]) for year, ore in (new - old).items())
-    return kept, max(min(added, sum_paid(payments).vat_ore - kept), 0)
+    old_vat = carry_over_vat(sum(claim.vat_ore for claim in claims), with_vat.total(), (with_vat & new).total())
+    new_vat = sum(compute_vat_share(ore, paid[year]) for year, ore in (new - old).items())
+    return old_vat, max(min(new_vat, sum_paid(payments).vat_ore - old_vat), 0)
 
 
 def _update_claim(
