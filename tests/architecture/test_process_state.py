@@ -34,7 +34,7 @@ SHARED = {
         kernel/text/lemmas:_dictionary records/archive/documents:_get_jinja_environment
         records/archive/services/__init__:_load_schema imports/existing_data/queries:_map_models_by_table
         records/personal_data/queries:find_naming_table records/personal_data/queries:find_join_path
-        documents/pdf/libreoffice:_read_template_fonts
+        documents/pdf/libreoffice:_read_template_fonts kernel/ops/schema:_read_check_values
     """,
     "a pure function: the result follows from the arguments": """
         association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in

@@ -30,6 +30,7 @@ from flask import Flask, current_app
 # What network shares (CIFS) and USB sticks (FAT) return for operations they do not support.
 _UNSUPPORTED_ERRNOS = {errno.EINVAL, errno.ENOTSUP, errno.EPERM, errno.EACCES, errno.ENOSYS}
 _GROUP_WRITABLE = 0o020
+_FOLDER_NAME_LENGTH = 2  # a file lies in the folder that is named by the start of its hash
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 _MIN_FREE_SPACE = 1 << 20  # bytes: with less, SQLite cannot even create its journal
 
@@ -299,9 +300,8 @@ class DiskStorage(Storage):
 
         To ``glob``, an unreadable folder would just look empty.
         """
-        folders = (path for path in _list_directory(self._root) if path.match("??"))
-        paths = (path for folder in folders for path in _list_directory(folder))
-        return sorted(path.name for path in paths if is_sha256(path.name))
+        folders = (self._root / name for name in _list_directory(self._root) if len(name) == _FOLDER_NAME_LENGTH)
+        return sorted(name for folder in folders for name in _list_directory(folder) if is_sha256(name))
 
     def open_unverified(self, sha256: str) -> BinaryIO:
         return path_for(self._root, sha256).open("rb")
@@ -342,10 +342,10 @@ class DiskStorage(Storage):
         return sorted(path.name for path in self._root.glob(f"{prefix}*"))
 
 
-def _list_directory(folder: Path) -> list[Path]:
-    """List a folder's entries; any error except PermissionError gives an empty list."""
+def _list_directory(folder: Path) -> list[str]:
+    """List the names in a folder; any error except PermissionError gives an empty list."""
     try:
-        return list(folder.iterdir())
+        return os.listdir(folder)  # noqa: PTH208 -- a Path for each stored file is slow
     except PermissionError:
         raise
     except OSError:  # its files count as missing
@@ -357,7 +357,7 @@ def is_sha256(name: str) -> bool:
 
 
 def path_for(root: Path, sha256: str) -> Path:
-    return root / sha256[:2] / sha256
+    return root / sha256[:_FOLDER_NAME_LENGTH] / sha256
 
 
 def hash_file(file: BinaryIO) -> str:

@@ -8,15 +8,15 @@ from __future__ import annotations
 import logging
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
 from types import ModuleType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
-from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, inspect, text
+from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, Table, inspect, text
 from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
@@ -157,15 +157,15 @@ def current_revision(connection: Connection) -> str:
 
 def compare_with_models(connection: Connection) -> SchemaProblem | None:
     """Compare the database's revision, columns, CHECK values and triggers with the models."""
-    tables = {str(name) for name, *_ in _query(connection, _COLUMNS_SQL)}
-    if not tables - {"alembic_version"}:
+    columns = _read_columns(connection)
+    if not columns.keys() - {"alembic_version"}:
         return SchemaProblem("Databasen är tom.", outages.UPGRADE_ADVICE)
     revision = current_revision(connection)
     if revision and revision != head_revision():
         sentence = f"Databasen har schema {revision}, men programmet behöver {head_revision()}."
         migration_files = list((ROOT / "migrations" / "versions").glob(f"{revision}_*.py"))
         return SchemaProblem(sentence, outages.UPGRADE_ADVICE if migration_files else _NEWER_SCHEMA_ADVICE)
-    differences = list(_iter_differences(connection))
+    differences = list(_iter_differences(connection, columns))
     if not differences:
         return None
     remaining = len(differences) - _MAX_DIFFERENCES_SHOWN
@@ -174,11 +174,22 @@ def compare_with_models(connection: Connection) -> SchemaProblem | None:
     return SchemaProblem(f"Databasen {claim}, men skiljer sig: {', '.join(listed)}.", _FOREIGN_SCHEMA_ADVICE)
 
 
-def _iter_differences(connection: Connection) -> Iterator[str]:
-    """Describe in Swedish how tables, columns, CHECKs and triggers differ from the models."""
+def _read_columns(connection: Connection) -> dict[str, dict[str, bool]]:
+    """Map each table to its columns, and each column to whether it is NOT NULL."""
     columns: dict[str, dict[str, bool]] = defaultdict(dict)
     for table, column, not_null in _query(connection, _COLUMNS_SQL):
-        columns[str(table)][str(column)] = bool(not_null)
+        columns[table][column] = bool(not_null)
+    return columns
+
+
+@cache
+def _read_check_values(model: Table) -> frozenset[str]:
+    checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
+    return frozenset(_SQL_STRING.findall(" ".join(checks)))
+
+
+def _iter_differences(connection: Connection, columns: dict[str, dict[str, bool]]) -> Iterator[str]:
+    """Describe in Swedish how tables, columns, CHECKs and triggers differ from the models."""
     check_values: dict[str, set[str]] = defaultdict(set)
     for table, definition in _query(connection, _CHECKS_SQL):
         check_values[str(table)].update(_SQL_STRING.findall(_SQL_DEFAULT.sub("", str(definition))))
@@ -193,16 +204,15 @@ def _iter_differences(connection: Connection) -> Iterator[str]:
         for column in expected.keys() & actual.keys():
             if expected[column] != actual[column]:
                 yield f"{name}.{column} {'får' if expected[column] else 'får inte'} vara tom"
-        checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
-        if set(_SQL_STRING.findall(" ".join(checks))) != check_values[name]:
+        if _read_check_values(model) != check_values[name]:
             yield f"tabellen {name} tillåter andra värden"
     triggers = {str(name) for name, _ in _query(connection, append_only.LIST_TRIGGERS_SQL)}
     for trigger in sorted(append_only.TRIGGER_NAMES[connection.dialect.name] - triggers):
         yield f"spärren {trigger} saknas"
 
 
-def _query(connection: Connection, sql_by_dialect: dict[str, str]) -> Iterator[tuple[object, ...]]:
-    yield from (tuple(row) for row in connection.execute(text(sql_by_dialect[connection.dialect.name])))
+def _query(connection: Connection, sql_by_dialect: dict[str, str]) -> Sequence[Sequence[Any]]:
+    return connection.execute(text(sql_by_dialect[connection.dialect.name])).all()
 
 
 _MODEL_MODULES = (audit_chain, counters, audit_log, outbox, heartbeat)  # imported to register their tables
