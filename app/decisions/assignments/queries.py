@@ -67,7 +67,9 @@ def list_commissions(session: Session, *conditions: ColumnElement[bool]) -> list
 
 
 def _fetch_commissions(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
-    rows = db.fetch_rows(session, statement).mappings()
+    rows = db.fetch_rows(session, statement).mappings().all()
+    if not rows:
+        return []
     charter = organisation.get_charter(session)
     return [_build_row(charter, **row) for row in rows]
 
@@ -139,9 +141,14 @@ def _select_unreported() -> db.Statement:
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
     """List the attested, unreported commissions due within 21 days and not yet queued."""
-    is_due = Commission.due_on <= today + QUEUE_LEAD_TIME
+    return _fetch_commissions(session, _select_unqueued(due_by=today + QUEUE_LEAD_TIME))
+
+
+@db.prepared
+def _select_unqueued(*, due_by: date) -> db.Statement:
     is_queued = exists().where(WaitingMatter.commission_id == Commission.id)
-    return _fetch_commissions(session, _select_unreported().where(is_due, ~is_queued))
+    is_due = Commission.due_on <= due_by
+    return _select_commissions().where(Commission.reported_on.is_(None), _IS_ATTESTED, is_due, ~is_queued)
 
 
 def lock_commission(session: Session, commission_id: int) -> Commission:

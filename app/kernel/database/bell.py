@@ -35,7 +35,7 @@ class Listener:
     """Hears one association's bell."""
 
     def __init__(self, settings: Settings) -> None:
-        self._folder = settings.storage_dir.parent
+        self._folder = os.fsencode(settings.storage_dir.parent)
         self._rung_at = self._read_time()
 
     def has_rung(self) -> bool:
@@ -45,6 +45,6 @@ class Listener:
 
     def _read_time(self) -> int | None:
         try:
-            return self._folder.stat().st_mtime_ns
+            return os.stat(self._folder).st_mtime_ns  # noqa: PTH116 -- a fleet pays for a Path every second
         except OSError:
             return None

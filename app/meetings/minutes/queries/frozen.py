@@ -104,9 +104,14 @@ def meeting_end_date() -> ColumnElement[date]:
 
 def get_attestation_dates(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
-    statement = select(meeting_end_date()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
-    day = session.scalars(statement.where(Meeting.id == meeting_id)).one()
+    day = db.execute(session, _select_end_date(meeting_id=meeting_id)).scalar_one()
     return attestation_dates(day, organisation.get_charter(session))
+
+
+@prepared
+def _select_end_date(*, meeting_id: int) -> Statement:
+    statement = select(meeting_end_date()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
+    return statement.where(Meeting.id == meeting_id)
 
 
 def _attestation_matches_signer() -> ColumnElement[bool]:

@@ -23,7 +23,10 @@ if TYPE_CHECKING:
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
     """List each signature that frozen minutes wait for."""
-    return [_build_awaited(session, signer, today) for signer in queries.list_waiting_signers(session)]
+    signers = queries.list_waiting_signers(session)
+    version_ids = {signer.version_id for signer in signers}
+    versions = {version_id: minutes.get_version(session, version_id) for version_id in version_ids}
+    return [_build_awaited(session, versions[signer.version_id], signer, today) for signer in signers]
 
 
 def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, person_id: int) -> str:
@@ -40,13 +43,13 @@ def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, pe
         raise DomainError("review.not_awaited")
     if signer.email and not may_email(session, signer.email):
         raise DomainError("reminder.recipient_gone")
-    if not send_reminder(session, actor, _build_awaited(session, signer, clock.today())):
+    awaited = _build_awaited(session, minutes.get_version(session, version.id), signer, clock.today())
+    if not send_reminder(session, actor, awaited):
         raise DomainError("review.no_address", name=signer.name)
     return signer.email
 
 
-def _build_awaited(session: Session, signer: WaitingSigner, today: date) -> Awaited:
-    version = minutes.get_version(session, signer.version_id)
+def _build_awaited(session: Session, version: MinutesVersion, signer: WaitingSigner, today: date) -> Awaited:
     dates = minutes.get_attestation_dates(session, version.meeting_id)
     return Awaited(
         subject=version.meeting,

@@ -1,9 +1,9 @@
 """Find the uploads that were taken off a draft, or went with it, without ever being sent."""
 
 from collections.abc import Collection
-from datetime import timedelta
+from datetime import datetime, timedelta
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import EMAIL_KIND, ERASED_SHA256
@@ -11,6 +11,7 @@ from app.documents.files.models import Document, FileVersion
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
 from app.kernel.core import clock
+from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.agenda import ITEM_REMOVED
@@ -27,6 +28,22 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
     Without ``among``, the annexes of removed agenda items that can still be restored are left out, and so is
     e-mail that was dropped less than a day ago.
     """
+    if among is None:
+        files = db.execute(session, _select_swept(dropped_since=clock.now() - _DROPPED_FOR)).scalars().all()
+        restorable = _list_restorable_annexes(session) if files else []
+        files = [file for file in files if file.id not in restorable]
+    else:
+        files = session.scalars(_select_unreferenced().where(FileVersion.id.in_(among))).all()
+    return [file for file in files if not _was_submitted(session, file)]
+
+
+@db.prepared
+def _select_swept(*, dropped_since: datetime) -> db.Statement:
+    is_waiting = (Document.kind == EMAIL_KIND) & (FileVersion.created_at > dropped_since)
+    return _select_unreferenced().where(~is_waiting)
+
+
+def _select_unreferenced() -> Select[FileVersion]:
     is_abandoned = (Application.state == ApplicationState.WITHDRAWN) & Application.case_id.is_(None)
     attached = (
         select(ApplicationFile.file_version_id)
@@ -38,19 +55,13 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
         for column in list_referring_columns(FileVersion)
         if column.table is not ApplicationFile.__table__
     ]
-    statement = (
+    return (
         select(FileVersion)
         .join(Document)
         .where(Document.kind.in_(_DRAFT_UPLOAD_KINDS), FileVersion.sha256 != ERASED_SHA256)
         .where(FileVersion.id.not_in(attached), *unreferenced)
         .order_by(FileVersion.id)
     )
-    if among is None:
-        is_waiting = (Document.kind == EMAIL_KIND) & (FileVersion.created_at > clock.now() - _DROPPED_FOR)
-        statement = statement.where(FileVersion.id.not_in(_list_restorable_annexes(session)), ~is_waiting)
-    else:
-        statement = statement.where(FileVersion.id.in_(among))
-    return [file for file in session.scalars(statement).all() if not _was_submitted(session, file)]
 
 
 def _list_restorable_annexes(session: Session) -> list[int]:
