@@ -6,13 +6,13 @@ import os
 import shutil
 import sqlite3
 import weakref
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 from typing import Any
 
-from sqlalchemy import Engine, Pool, QueuePool, create_engine, event, text
+from sqlalchemy import Dialect, Engine, Pool, QueuePool, create_engine, event, text
 from sqlalchemy.engine import make_url
 
 from app import PACKAGES
@@ -160,11 +160,12 @@ def refuse_locks_on_outer_joins() -> None:
 def close_connections_with_their_pools() -> None:
     """Let a test drop an engine. From Python 3.13, a SQLite connection that is collected while open gives a warning."""
 
-    def close(connection: sqlite3.Connection) -> None:
-        with suppress(sqlite3.ProgrammingError):  # a database in memory belongs to the thread that opened it
-            connection.close()
+    @event.listens_for(Engine, "do_connect", named=True)
+    def let_any_thread_close(dialect: Dialect, cparams: dict[str, Any], **_: Any) -> None:
+        if dialect.name == "sqlite":  # any thread may collect garbage; SQLAlchemy allows this only for a file
+            cparams["check_same_thread"] = False
 
     @event.listens_for(Pool, "connect")
     def close_later(connection: object, pool_entry: object) -> None:
         if isinstance(connection, sqlite3.Connection):
-            weakref.finalize(pool_entry, close, connection).atexit = False
+            weakref.finalize(pool_entry, connection.close).atexit = False
