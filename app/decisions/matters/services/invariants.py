@@ -18,6 +18,7 @@ from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle, quorum
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
+from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import agenda as agenda_domain
@@ -145,9 +146,17 @@ def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator
     awaiting = matter.find_awaiting()
     handled_ids = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
     for paragraph in settling[-1:]:
-        if paragraph.record_id not in handled_ids and not matter.find_ruling_in_effect(paragraph.record_id):
+        is_handled = paragraph.record_id in handled_ids or matter.find_ruling_in_effect(paragraph.record_id)
+        if not is_handled and not _rejects_withdrawn_version(matter, db.require(paragraph.ruling)):
             sentence = "Paragrafens beslut är justerat men har inte fått verkan."
             yield Violation("I3", sentence, matter.case_id, paragraph.paragraph_id)
+
+
+def _rejects_withdrawn_version(matter: Matter, ruling: MatterRuling) -> bool:
+    """Whether the office took the rejected paper back before the last signature, which left the § nothing to do."""
+    if ruling.verdict is not Verdict.REJECT or not ruling.version or matter.list_effects():
+        return False
+    return matter.stage is MatterStage.PREPARING or ruling.version != matter.version
 
 
 def _check_treatments(matter: Matter) -> Iterator[Violation]:

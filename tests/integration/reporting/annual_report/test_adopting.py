@@ -10,6 +10,7 @@ from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import lifecycle, stating
+from app.decisions.matters.services.invariants import list_violations
 from app.finance.books.domain.lines import STATE
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
@@ -272,13 +273,30 @@ def lock_at_meeting(session, world, office, document, verdict):
 
 def test_the_file_stays_while_its_adoption_is_locked(office, db_session, world, director, proposal):
     meeting = lock_at_meeting(db_session, world, office, proposal, "adopt")
+    unlock = "//main//a[normalize-space()='Lås upp']"
 
     with pytest.raises(DomainError, match=r"matter\.adoption_locked"):
         adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    assert office.get(proposal.path).tree.xpath(unlock) == []
 
     freezing.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Not 2 ändrades vid sammanträdet.")
+    assert len(office.get(proposal.path).tree.xpath(unlock)) == 1
     adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
     assert proposal.state is DocumentState.DRAFTING
+
+
+def test_a_rejection_is_no_finding_if_the_office_took_the_file_back_before_the_signatures(
+    office, db_session, world, director, proposal, clock
+):
+    meeting = lock_at_meeting(db_session, world, office, proposal, "reject")
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    assert (proposal.state, list_violations(db_session)) == (DocumentState.DRAFTING, [])
+    clock.move(days=1)
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+    assert (proposal.state, list_violations(db_session)) == (DocumentState.PROPOSED, [])
 
 
 @pytest.mark.parametrize("verdict", ["reject", "table"])
