@@ -28,6 +28,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, db, editing
 from app.kernel.text.swedish import join_words
+from app.meetings.minutes.queries import list_open_treatments
 
 _record_audit = audit_log.Recorder("budget")
 
@@ -253,11 +254,15 @@ def remove_ended_projects(session: Session, *, actor: Actor | None, budget: Budg
 
 
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
-    """Delete a draft; raises DomainError if it has been sent to the members."""
+    """Delete a draft; raises DomainError if it has been sent to the members, or an unsigned § rules on it."""
     budget_year = lock_budget_year(session, budget.year, version)
     require_editable(session, budget)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")
+    treatments = list_open_treatments(session, budget_year.case_id) if budget_year.case_id else []
+    rulings = (treatment.ruling for treatment in treatments if treatment.paragraph and treatment.ruling)
+    if any(ruling.version.startswith(f"{budget.number}:") for ruling in rulings):
+        raise DomainError("budget.in_minutes")
     session.delete(budget)
     record_change(session, actor, budget_year, "discarded", f"tog bort utkastet till version {budget.number}")

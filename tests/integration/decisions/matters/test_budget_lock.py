@@ -155,3 +155,18 @@ def test_another_locked_decision_is_shown_and_lets_the_work_go_on(sitting, verdi
 
     assert sitting.paragraph.ruling.clauses[0] in page.words
     assert page.tree.xpath("//main//input[@name='do']/@value") == ["las-upp"]
+
+
+@pytest.mark.parametrize(("verdict", "left"), [("adopt", 1), ("reject", 0)])
+def test_a_draft_that_the_board_has_ruled_on_is_not_deleted_before_the_signatures(db_session, sitting, verdict, left):
+    def delete():
+        form = {"do": "ta-bort", "version": budgets.find_budget_year(db_session, 2018).version_id}
+        sitting.office.post("/budget/2018/1", data=form)
+        return len(budgets.list_versions(db_session, 2018))
+
+    sitting.change_budget("1 000 000", "3 000 000")
+    sitting.save(ruling_verdict=verdict)
+
+    assert delete() == 1
+    sitting.attest()
+    assert delete() == left
