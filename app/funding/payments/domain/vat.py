@@ -1,10 +1,13 @@
 """Moms passes the bank on top of an amount. It is no cost, and changes neither a grant nor a debt. Pure, in öre."""
 
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
+from fractions import Fraction
 from typing import NamedTuple, Protocol
 
 from app.funding.payments.domain import HIGHEST_VAT_PERCENT, validate_vat
+from app.funding.payments.domain.debt import OpenClaim
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
@@ -18,6 +21,8 @@ class Transfer(Protocol):
     def vat_ore(self) -> int: ...
     @property
     def gross_ore(self) -> int: ...
+    @property
+    def by_year(self) -> Mapping[int, int]: ...
     @property
     def paid_on(self) -> date | None: ...
     @property
@@ -48,21 +53,49 @@ def format_with_vat(net_ore: int, vat_ore: int) -> str:
     return format_kronor(net_ore + vat_ore) + vat
 
 
-def validate_returned_vat(vat_ore: int, net_ore: int, payments: Iterable[Transfer]) -> None:
-    """Refuse more moms on a claim or a repayment than its amount can carry, or than the owner still holds."""
+def validate_returned_vat(vat_ore: int, net_ore: int, payments: Iterable[Transfer], *, claimed_ore: int = 0) -> None:
+    """Refuse more moms on a claim or a repayment than its amount can carry, or than the owner still holds.
+
+    Moms that is claimed may be repaid with any amount, since an earlier repayment can have lacked it.
+    """
     if not vat_ore:
         return
-    validate_vat(vat_ore, net_ore)
+    if not 0 < vat_ore <= claimed_ore:
+        validate_vat(vat_ore, net_ore)
     paid_vat = sum_paid(payments).vat_ore
     if vat_ore > paid_vat:
         raise DomainError("payment.vat_not_paid", field="vat", paid=format_kronor(paid_vat))
 
 
-def compute_vat_share(ore: int, paid: PaidSums) -> int:
-    """Return the moms on a part of what is paid, in proportion and at most at the highest rate."""
-    return min(paid.vat_ore * ore // paid.ore, ore * HIGHEST_VAT_PERCENT // 100) if min(ore, paid.ore) > 0 else 0
+def compute_vat_rates(payments: Iterable[Transfer]) -> dict[int, Fraction]:
+    """Map each year that was paid with moms to its share. A payment for several years has the same share in each.
+
+    Repayments and set-offs do not count: nothing says which year their moms is for.
+    """
+    paid, vat = Counter[int](), dict[int, Fraction]()
+    for payment in payments:
+        if payment.paid_on and not payment.struck_on and payment.ore > 0:
+            years = +Counter(payment.by_year)
+            paid += years
+            for year, ore in years.items():
+                vat[year] = vat.get(year, 0) + Fraction(payment.vat_ore * ore, years.total())
+    return {year: min(ore / paid[year], Fraction(HIGHEST_VAT_PERCENT, 100)) for year, ore in vat.items() if ore}
 
 
-def carry_over_vat(vat_ore: int, claimed_ore: int, new_ore: int) -> int:
-    """Return the moms of a claim that replaces another: in proportion if it is lower, and never more."""
-    return vat_ore if new_ore >= claimed_ore else vat_ore * new_ore // claimed_ore
+def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
+    """Return the moms that a claim for these years keeps of those it replaces. Each year's follows its amount down."""
+    old = sum((Counter(claim.years) for claim in claims), Counter[int]())
+    kept_shares = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in old.items()}
+    kept = Fraction()
+    for claim in claims:
+        paid_with_vat = claim.years.keys() & rates.keys()
+        weights = {year: ore * rates.get(year, 0 if paid_with_vat else 1) for year, ore in claim.years.items() if ore}
+        if total := sum(weights.values()):
+            kept += claim.vat_ore * sum(weight * kept_shares[year] for year, weight in weights.items()) / total
+        else:  # it is for a year whose amount is repaid
+            kept += claim.vat_ore
+    return int(kept)
+
+
+def compute_added_vat(added: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
+    return int(sum(ore * rates.get(year, 0) for year, ore in added.items()))

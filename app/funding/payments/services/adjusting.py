@@ -226,9 +226,10 @@ def record_repayment(
     paid = sum(payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day)
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
-    validate_returned_vat(vat_ore, sum(amounts.values()), queries.list_payments(session, initiative))
-    repayments = []
     claims = debts.list_open_claims(session, initiative)
+    payments = queries.list_payments(session, initiative)
+    validate_returned_vat(vat_ore, sum(amounts.values()), payments, claimed_ore=sum(claim.vat_ore for claim in claims))
+    repayments = []
     validate_repaid_lines(Debt(account, claims), amounts)
     shares = split_repayment(amounts, claims)
     for (claim_id, share), vat in zip(shares.items(), split_repaid_vat(vat_ore, list(shares), claims), strict=True):

@@ -15,7 +15,7 @@ from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.claim_years import revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
-from app.funding.payments.domain.vat import carry_over_vat, compute_vat_share, sum_paid
+from app.funding.payments.domain.vat import carry_over_vat, compute_added_vat, compute_vat_rates, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.payments.services import adjusting, waivers
@@ -118,11 +118,12 @@ def _compute_vat(
 ) -> tuple[int, int]:
     """Return the moms that a new claim keeps of those it replaces, and the moms on what each year grows by."""
     payments = queries.list_payments(session, initiative)
-    old, new = sum_claimed_by_year(claims, queries.get_account(session, initiative)), Counter(years)
-    paid = {year: sum_paid(payment for payment in payments if year in payment.by_year) for year in old | new}
-    with_vat = Counter({year: ore for year, ore in old.items() if paid[year].vat_ore}) or old
-    old_vat = carry_over_vat(sum(claim.vat_ore for claim in claims), with_vat.total(), (with_vat & new).total())
-    new_vat = sum(compute_vat_share(ore, paid[year]) for year, ore in (new - old).items())
+    rates = compute_vat_rates(payments)
+    old = sum_claimed_by_year(claims, queries.get_account(session, initiative))
+    if not all(claim.years for claim in claims):  # from before claims had years
+        claims = [OpenClaim(claims[0].claim_id, old.total(), old, sum(claim.vat_ore for claim in claims))]
+    old_vat = carry_over_vat(claims, years, rates)
+    new_vat = compute_added_vat(Counter(years) - old, rates)
     return old_vat, max(min(new_vat, sum_paid(payments).vat_ore - old_vat), 0)
 
 

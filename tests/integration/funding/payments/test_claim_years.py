@@ -43,8 +43,9 @@ class PaidGrant(Office):
     def claim_for(self, year, amount):
         self._adjust(adjusting.claim_repayment, claim=self._build_claim(amount * 1000, year))
 
-    def pay_back(self, *amounts):
-        self._adjust(adjusting.record_repayment, amounts=for_staff(*amounts), day=self.today, to_frame=False)
+    def pay_back(self, *amounts, vat=0):
+        repaid = {"amounts": for_staff(*amounts), "vat_ore": vat * THOUSAND}
+        self._adjust(adjusting.record_repayment, **repaid, day=self.today, to_frame=False)
         self.session.commit()
         return max(queries.list_payments(self.session, self.initiative), key=lambda payment: payment.id)
 
@@ -159,6 +160,27 @@ def test_a_revised_claim_has_moms_only_for_the_year_that_was_paid_with_it(db_ses
         vat += [claim.outstanding_vat / THOUSAND for claim in queries.list_outstanding_claims(db_session)]
 
     assert vat == [2, 2, 1, 1, 0]
+
+
+def test_one_repayment_for_two_years_leaves_each_its_share_of_moms(db_session, grant):
+    grant.lower_by(8, 12)
+    grant.pay_back(8, 12, vat=2)
+
+    grant.lower_by(12, 32)
+
+    (claim,) = queries.list_outstanding_claims(db_session)
+    assert (claim.outstanding, claim.outstanding_vat) == (24 * THOUSAND, 1 * THOUSAND)
+
+
+def test_moms_that_one_repayment_lacked_can_come_with_the_next(db_session, grant):
+    grant.lower_by(16, 2)
+    grant.pay_back(16, 0)
+
+    with pytest.raises(DomainError, match=r"payment\.vat"):
+        grant.pay_back(0, 2, vat=5)
+    repayment = grant.pay_back(0, 2, vat=4)
+
+    assert (repayment.gross_ore, queries.list_outstanding_claims(db_session)) == (-6 * THOUSAND, [])
 
 
 def test_what_is_repaid_later_on_a_withdrawn_claim_is_a_receivable_at_each_year_end(db_session, grant):
