@@ -57,6 +57,9 @@ SENTENCES = {
         "Bara en ledamot, en ersättare eller en tjänsteman hos förbundet kan besluta på förbundets vägnar. "
         "Välj någon som hade ett sådant uppdrag den dagen."
     ),
+    "authority.earlier_unsigned": (
+        "Ärendet behandlades på sammanträdet den {day}. Registrera det senare beslutet när det protokollet är justerat."
+    ),
     "authority.ruled_since": (
         f"Ärendet behandlades på sammanträdet den {{day}}, och ett äldre beslut kan inte ersätta det. {_NEW_DECISION}"
     ),
@@ -160,6 +163,10 @@ class Situation(Protocol):
     @property
     def last_treated_on(self) -> date | None:
         """The day of the deciding body's latest signed § on the matter."""
+
+    @property
+    def unsigned_since(self) -> date | None:
+        """The day of its earliest § that has a ruling on the matter and is not signed."""
 
     @property
     def needs_meeting(self) -> bool:
@@ -390,6 +397,8 @@ class OutsideDecision(Authority):
         if situation.has_minutes_of_day:
             raise DomainError("authority.minutes_held", field="day", day=format_day(situation.day))
         _require_no_later_paragraph(situation, field="day")
+        if (since := situation.unsigned_since) and since < situation.day:  # its signing would undo this decision
+            raise DomainError("authority.earlier_unsigned", field="day", day=format_day(since))
 
     def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
         """The signatures are on the minutes outside Klubba."""

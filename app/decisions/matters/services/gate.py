@@ -193,6 +193,12 @@ class _Situation:
         return max((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
 
     @property
+    def unsigned_since(self) -> date | None:
+        treatments = minutes.list_open_treatments(self.matter.session, self.matter.case_id)
+        meetings = [treatment.meeting for treatment in treatments if treatment.paragraph and treatment.ruling]
+        return min((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
+
+    @property
     def needs_meeting(self) -> bool:
         return self.matter.needs_meeting
 

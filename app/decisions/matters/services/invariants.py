@@ -147,16 +147,9 @@ def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator
     handled_ids = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
     for paragraph in settling[-1:]:
         is_handled = paragraph.record_id in handled_ids or matter.find_ruling_in_effect(paragraph.record_id)
-        if not is_handled and not _rejects_withdrawn_version(matter, db.require(paragraph.ruling)):
+        if not is_handled and not lifecycle.rejects_withdrawn_version(matter, db.require(paragraph.ruling)):
             sentence = "Paragrafens beslut är justerat men har inte fått verkan."
             yield Violation("I3", sentence, matter.case_id, paragraph.paragraph_id)
-
-
-def _rejects_withdrawn_version(matter: Matter, ruling: MatterRuling) -> bool:
-    """Whether the office took the rejected paper back before the last signature, which left the § nothing to do."""
-    if ruling.verdict is not Verdict.REJECT or not ruling.version or matter.list_effects():
-        return False
-    return matter.stage is MatterStage.PREPARING or ruling.version != matter.version
 
 
 def _check_treatments(matter: Matter) -> Iterator[Violation]:

@@ -38,6 +38,11 @@ def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
         raise DomainError("matter.adoption_locked")
 
 
+def rejects_withdrawn_version(matter: Matter, ruling: MatterRuling) -> bool:
+    """Whether the office took a rejected paper back before the last signature."""
+    return ruling.verdict is Verdict.REJECT and bool(ruling.version) and matter.has_taken_back(ruling.version)
+
+
 def list_deciding(matter: Matter) -> list[minutes.Treatment]:
     """List the open items and §§ of the deciding body that are about the matter as it is now."""
     return [

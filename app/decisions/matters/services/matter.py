@@ -116,6 +116,10 @@ class Matter(ABC):
         if ruling.version != self.version:
             raise DomainError("matter.outdated")
 
+    def has_taken_back(self, version: str) -> bool:
+        """Whether a version that the board was given is changed or withdrawn, and is not in effect."""
+        return (self.stage is MatterStage.PREPARING or version != self.version) and not self.list_effects()
+
     def summarize(self, ruling: MatterRuling) -> str:  # noqa: ARG002
         return ""
 

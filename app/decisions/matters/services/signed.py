@@ -14,6 +14,7 @@ from app.decisions.matters.services.lifecycle import (
     has_later_ruling,
     list_deciding,
     record_audit,
+    rejects_withdrawn_version,
 )
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -59,7 +60,7 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
     if ruling is None:
         return signed.text_only and matter.stage in PENDING and not _is_open_elsewhere(matter, signed)
     if not ruling.verdict.postpones:
-        return True
+        return not rejects_withdrawn_version(matter, ruling)
     is_current = ruling.version in {"", matter.version}
     return matter.stage in PENDING and is_current and not _is_open_elsewhere(matter, signed)
 

@@ -299,6 +299,19 @@ def test_a_rejection_is_no_finding_if_the_office_took_the_file_back_before_the_s
     assert (proposal.state, list_violations(db_session)) == (DocumentState.PROPOSED, [])
 
 
+def test_a_new_file_stays_proposed_when_the_rejection_of_the_old_one_is_signed(
+    office, db_session, world, director, proposal
+):
+    meeting = lock_at_meeting(db_session, world, office, proposal, "reject")
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    make.write_section(db_session, world, proposal, "events", "En faktura saknades.")
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    assert (proposal.state, proposal.record_id, list_violations(db_session)) == (DocumentState.PROPOSED, None, [])
+
+
 @pytest.mark.parametrize("verdict", ["reject", "table"])
 def test_two_people_cannot_turn_another_verdict_into_the_adoption_of_a_new_file(
     office, db_session, world, director, proposal, verdict
