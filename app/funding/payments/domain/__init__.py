@@ -173,9 +173,9 @@ class RequestContent:
     vat_ore: int = 0  # on top of ``amounts``
 
 
-def validate_vat(vat_ore: int, net_ore: int) -> None:
-    """Refuse more moms than the highest rate gives, rounded up to whole kronor."""
-    max_vat = -(-net_ore * HIGHEST_VAT_PERCENT // 100_00) * 100
+def validate_vat(vat_ore: int, net_ore: int, *, extra_ore: int = 0) -> None:
+    """Refuse more moms than the highest rate gives, rounded up to whole kronor, and ``extra_ore``."""
+    max_vat = -(-net_ore * HIGHEST_VAT_PERCENT // 100_00) * 100 + extra_ore
     if not 0 <= vat_ore <= max_vat:
         raise DomainError("payment.vat", field="vat", most=format_kronor(max_vat))
 

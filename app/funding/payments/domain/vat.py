@@ -53,15 +53,17 @@ def format_with_vat(net_ore: int, vat_ore: int) -> str:
     return format_kronor(net_ore + vat_ore) + vat
 
 
-def validate_returned_vat(vat_ore: int, net_ore: int, payments: Iterable[Transfer], *, claimed_ore: int = 0) -> None:
+def validate_returned_vat(
+    vat_ore: int, net_ore: int, payments: Iterable[Transfer], claims: Iterable[OpenClaim] = ()
+) -> None:
     """Refuse more moms on a claim or a repayment than its amount can carry, or than the owner still holds.
 
-    Moms that is claimed may be repaid with any amount, since an earlier repayment can have lacked it.
+    A repayment may also bring the moms that earlier ones on the ``claims`` lacked.
     """
     if not vat_ore:
         return
-    if not 0 < vat_ore <= claimed_ore:
-        validate_vat(vat_ore, net_ore)
+    lacked = sum(max(claim.vat_ore - claim.ore * HIGHEST_VAT_PERCENT // 100, 0) for claim in claims)
+    validate_vat(vat_ore, net_ore, extra_ore=lacked)
     paid_vat = sum_paid(payments).vat_ore
     if vat_ore > paid_vat:
         raise DomainError("payment.vat_not_paid", field="vat", paid=format_kronor(paid_vat))

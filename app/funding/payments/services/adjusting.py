@@ -227,8 +227,7 @@ def record_repayment(
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
     claims = debts.list_open_claims(session, initiative)
-    payments = queries.list_payments(session, initiative)
-    validate_returned_vat(vat_ore, sum(amounts.values()), payments, claimed_ore=sum(claim.vat_ore for claim in claims))
+    validate_returned_vat(vat_ore, sum(amounts.values()), queries.list_payments(session, initiative), claims)
     repayments = []
     validate_repaid_lines(Debt(account, claims), amounts)
     shares = split_repayment(amounts, claims)

@@ -174,6 +174,8 @@ def test_one_repayment_for_two_years_leaves_each_its_share_of_moms(db_session, g
 
 def test_moms_that_one_repayment_lacked_can_come_with_the_next(db_session, grant):
     grant.lower_by(16, 2)
+    with pytest.raises(DomainError, match=r"payment\.vat"):
+        grant.pay_back(0, 2, vat=4)
     grant.pay_back(16, 0)
 
     with pytest.raises(DomainError, match=r"payment\.vat"):
