@@ -18,7 +18,6 @@ from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle, quorum
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
-from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import agenda as agenda_domain
@@ -147,7 +146,7 @@ def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator
     handled_ids = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
     for paragraph in settling[-1:]:
         is_handled = paragraph.record_id in handled_ids or matter.find_ruling_in_effect(paragraph.record_id)
-        if not is_handled and not lifecycle.rejects_withdrawn_version(matter, db.require(paragraph.ruling)):
+        if not is_handled and not lifecycle.is_overtaken_rejection(matter, paragraph.ruling, paragraph.meeting_on):
             sentence = "Paragrafens beslut är justerat men har inte fått verkan."
             yield Violation("I3", sentence, matter.case_id, paragraph.paragraph_id)
 

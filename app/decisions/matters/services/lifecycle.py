@@ -1,6 +1,7 @@
 """A matter's life cycle: waiting, on an agenda, decided. The last step is taken in ``gate`` (rule DEC)."""
 
 from dataclasses import replace
+from datetime import date
 
 from sqlalchemy.orm import Session
 
@@ -38,9 +39,11 @@ def require_no_locked_adoption(session: Session, case_id: int | None) -> None:
         raise DomainError("matter.adoption_locked")
 
 
-def rejects_withdrawn_version(matter: Matter, ruling: MatterRuling) -> bool:
-    """Whether the office took a rejected paper back before the last signature."""
-    return ruling.verdict is Verdict.REJECT and bool(ruling.version) and matter.has_taken_back(ruling.version)
+def is_overtaken_rejection(matter: Matter, ruling: MatterRuling | None, day: date) -> bool:
+    """Whether a ruling of that day rejects a version of a paper, and has nothing left to stop or revoke."""
+    if ruling is None or ruling.verdict is not Verdict.REJECT or not ruling.version:
+        return False
+    return matter.has_moved_on(ruling.version, day)
 
 
 def list_deciding(matter: Matter) -> list[minutes.Treatment]:
@@ -116,6 +119,8 @@ def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
     treatments = minutes.list_signed_treatments(matter.session, matter.case_id)
     ids = [treatment.paragraph.id for treatment in treatments if treatment.paragraph]
     later = treatments[ids.index(signed.paragraph_id) + 1 :] if signed.paragraph_id in ids else []
+    if later and matter.find_ruling_in_effect(signed.record_id):  # a rejected revision leaves it standing
+        later = [each for each in later if not is_overtaken_rejection(matter, each.ruling, each.meeting.held_on)]
     return any(
         matter.is_decided_by(treatment.meeting.body_id)
         and (

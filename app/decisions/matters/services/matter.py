@@ -116,8 +116,8 @@ class Matter(ABC):
         if ruling.version != self.version:
             raise DomainError("matter.outdated")
 
-    def has_taken_back(self, version: str) -> bool:
-        """Whether a version that the board was given is changed or withdrawn, and is not in effect."""
+    def has_moved_on(self, version: str, day: date) -> bool:  # noqa: ARG002
+        """Whether a version that the board was given on that day has since been changed, withdrawn or adopted."""
         return (self.stage is MatterStage.PREPARING or version != self.version) and not self.list_effects()
 
     def summarize(self, ruling: MatterRuling) -> str:  # noqa: ARG002

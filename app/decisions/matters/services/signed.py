@@ -12,9 +12,9 @@ from app.decisions.matters.services.lifecycle import (
     PENDING,
     format_citation,
     has_later_ruling,
+    is_overtaken_rejection,
     list_deciding,
     record_audit,
-    rejects_withdrawn_version,
 )
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -60,7 +60,7 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
     if ruling is None:
         return signed.text_only and matter.stage in PENDING and not _is_open_elsewhere(matter, signed)
     if not ruling.verdict.postpones:
-        return not rejects_withdrawn_version(matter, ruling)
+        return not is_overtaken_rejection(matter, ruling, signed.meeting_on)
     is_current = ruling.version in {"", matter.version}
     return matter.stage in PENDING and is_current and not _is_open_elsewhere(matter, signed)
 

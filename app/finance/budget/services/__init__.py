@@ -28,7 +28,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, db, editing
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.queries import list_open_treatments
+from app.meetings.minutes.queries import list_locked_rulings, list_open_treatments
 
 _record_audit = audit_log.Recorder("budget")
 
@@ -109,6 +109,8 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     if queries.find_open_version(session, year):
         raise DomainError("budget.open", year=year)
     matters.require_no_locked_adoption(session, budget_year.case_id)
+    if any(not ruling.verdict.postpones for ruling in list_locked_rulings(session, [budget_year.case_id])):
+        raise DomainError("budget.ruling_locked")  # it could no longer revoke the adopted version
     latest_adopted = queries.find_latest_adopted_until(session, year)
     if latest_adopted and latest_adopted.year == year:
         number, amounts = (latest_adopted.number + 1, queries.load_plan(session, latest_adopted).amounts)

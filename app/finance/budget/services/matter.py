@@ -124,11 +124,12 @@ class BudgetMatter(Matter):
         if not self._load_ruled(ruling).by_line():
             raise DomainError("budget.empty", year=self.year.year)
 
-    def has_taken_back(self, version: str) -> bool:
-        """A draft can be ruled on, and an earlier version may be in effect beside it."""
-        versions = queries.list_versions(self.session, self.year.year)
-        adopted = (budget for budget in versions if budget.state is BudgetState.ADOPTED)
-        return version != self.version and not any(version.startswith(f"{budget.number}:") for budget in adopted)
+    def has_moved_on(self, version: str, day: date) -> bool:
+        """A draft can be ruled on, and a verksamhetsplan adopts it by a § in another case."""
+        for budget in queries.list_versions(self.session, self.year.year):
+            if budget.decided_on and version.startswith(f"{budget.number}:"):
+                return budget.decided_on > day
+        return version != self.version
 
     def summarize(self, ruling: MatterRuling) -> str:
         """Return the frame and the result after an adoption's changes."""

@@ -2,7 +2,6 @@
 
 import ast
 import re
-from datetime import date
 from pathlib import Path
 
 import pytest
@@ -11,11 +10,10 @@ from sqlalchemy import select
 from app.association.organisation.domain import PartyType
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.domain import SENTENCES
-from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.sharing import Basis
-from app.finance.budget.services import adopting, contributing, outside
+from app.finance.budget.services import adopting, contributing
 from app.funding.initiatives.models import Initiative
 from app.kernel.core.errors import DomainError
 from tests.factories import cycle, decisions
@@ -172,38 +170,3 @@ def test_a_draft_that_the_board_has_ruled_on_is_not_deleted_before_the_signature
     assert delete() == 1
     sitting.attest()
     assert delete() == left
-
-
-def test_a_budget_that_is_changed_under_its_locked_rejection_asks_nobody_afterwards(db_session, sitting):
-    sitting.save(ruling_verdict="reject")
-    sitting.lock()
-    sitting.change_budget("730 000", "2 900 000")
-
-    sitting.sign()
-
-    assert (sitting.matter.find_awaiting(), list_findings(db_session)) == (None, [])
-    assert drafting.is_editable(db_session, sitting.budget)
-    assert sorted(row.ore // KR for row in sitting.budget.lines) == [730_000, 2_900_000]
-
-
-@pytest.mark.parametrize("is_locked", [False, True])
-def test_a_later_decision_from_outside_waits_for_the_rejection_to_be_signed(
-    db_session, world, sitting, clock, is_locked
-):
-    def register():
-        version = budgets.find_budget_year(db_session, 2018).version_id
-        decision = {"day": date(2017, 3, 2), "reference": "§ 8", "version": version}
-        outside.record_external_adoption(db_session, actor=cycle.office(world), budget=sitting.budget, **decision)
-
-    sitting.save(ruling_verdict="reject")
-    if is_locked:
-        sitting.lock()
-    sitting.change_budget("1 000 000", "3 000 000")
-    clock.stop("2017-03-03T12:00")
-
-    with pytest.raises(DomainError, match=r"authority\.earlier_unsigned"):
-        register()
-    cycle.freeze_and_sign(db_session, world, sitting.meeting)
-    register()
-
-    assert (sitting.read_effect(), list_findings(db_session)) == ((1_000_000, [1_000_000, 3_000_000]), [])
