@@ -90,10 +90,10 @@ def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates:
     kept_shares = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in old.items()}
     kept = Fraction()
     for claim in claims:
-        paid_with_vat = claim.years.keys() & rates.keys()
-        weights = {year: ore * rates.get(year, 0 if paid_with_vat else 1) for year, ore in claim.years.items() if ore}
-        if total := sum(weights.values()):
-            kept += claim.vat_ore * sum(weight * kept_shares[year] for year, weight in weights.items()) / total
+        other_rate = Fraction(0 if claim.years.keys() & rates.keys() else 1)
+        weights = {year: ore * rates.get(year, other_rate) for year, ore in claim.years.items() if ore}
+        if total := sum(weights.values(), Fraction()):
+            kept += sum(claim.vat_ore * kept_shares[year] * weight / total for year, weight in weights.items())
         else:  # it is for a year whose amount is repaid
             kept += claim.vat_ore
     return int(kept)
