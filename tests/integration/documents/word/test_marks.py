@@ -84,6 +84,7 @@ def test_every_kind_is_a_draft_by_default(db_session: Any, clock: Any, kind: Doc
     assert SIGNING.findall(" ".join(read_parts(content))) == []
 
 
+@pytest.mark.usefixtures("clock")  # a file says when it was made
 def test_a_stored_file_has_its_version_and_a_code_that_follows_the_text(db_session: Any) -> None:
     def store(context: dict[str, Any], after: Any = None) -> Any:
         return files.render_and_store(db_session, PROTOKOLL, context, actor=None, filename="a.docx", after=after)
