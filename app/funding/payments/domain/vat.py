@@ -87,16 +87,16 @@ def compute_vat_rates(payments: Iterable[Transfer]) -> dict[int, Fraction]:
 def carry_over_vat(claims: Sequence[OpenClaim], years: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
     """Return the moms that a claim for these years keeps of those it replaces. Each year's follows its amount down."""
     old = sum((Counter(claim.years) for claim in claims), Counter[int]())
-    kept_shares = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in old.items()}
-    kept = Fraction()
+    still_claimed = {year: min(Fraction(years.get(year, 0), ore), Fraction(1)) for year, ore in old.items()}
+    vat_ore = Fraction()
     for claim in claims:
         other_rate = Fraction(0 if claim.years.keys() & rates.keys() else 1)
         weights = {year: ore * rates.get(year, other_rate) for year, ore in claim.years.items() if ore}
         if total := sum(weights.values(), Fraction()):
-            kept += sum(claim.vat_ore * kept_shares[year] * weight / total for year, weight in weights.items())
+            vat_ore += sum(claim.vat_ore * still_claimed[year] * weight / total for year, weight in weights.items())
         else:  # it is for a year whose amount is repaid
-            kept += claim.vat_ore
-    return int(kept)
+            vat_ore += claim.vat_ore
+    return int(vat_ore)
 
 
 def compute_added_vat(added: Mapping[int, int], rates: Mapping[int, Fraction]) -> int:
