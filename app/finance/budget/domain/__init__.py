@@ -32,7 +32,9 @@ SENTENCES = {
     "budget.stands": ("Bara den senaste versionen kan ångras, och bara när kansliet har registrerat beslutet."),
     "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället.",
     "budget.in_minutes": "Versionen kan inte tas bort, eftersom den behandlas i ett protokoll som inte är justerat.",
-    "budget.ruling_locked": "Ett beslut om budgeten väntar på justering. Skapa en ny version när det är justerat.",
+    "budget.rejection_unsigned": (
+        "Ett beslut att inte fastställa budgeten väntar på justering. Försök igen när paragrafen är justerad."
+    ),
     "budget.paste_nothing": ("Inga belopp hittades. Kopiera raderna i Excel med namnet först och beloppen efter."),
     "budget.paste_years": "Rubrikraden nämner inte {year}. Kontrollera vilket år tabellen gäller.",
     "budget.paste_columns": ("Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."),

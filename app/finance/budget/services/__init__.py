@@ -9,6 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.decisions.matters import services as matters
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import queries as books
@@ -28,7 +29,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, db, editing
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.queries import list_locked_rulings, list_open_treatments
+from app.meetings.minutes.queries import list_open_treatments
 
 _record_audit = audit_log.Recorder("budget")
 
@@ -103,14 +104,13 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     An own project gets nothing for the years after its last day.
 
     Raises:
-        DomainError: ``budget.open``, ``matter.adoption_locked``.
+        DomainError: ``budget.open``, ``matter.adoption_locked``, ``budget.rejection_unsigned``.
     """
     budget_year = lock_budget_year(session, year)
     if queries.find_open_version(session, year):
         raise DomainError("budget.open", year=year)
     matters.require_no_locked_adoption(session, budget_year.case_id)
-    if any(not ruling.verdict.postpones for ruling in list_locked_rulings(session, [budget_year.case_id])):
-        raise DomainError("budget.ruling_locked")  # it could no longer revoke the adopted version
+    require_no_unsigned_rejection(session, budget_year)
     latest_adopted = queries.find_latest_adopted_until(session, year)
     if latest_adopted and latest_adopted.year == year:
         number, amounts = (latest_adopted.number + 1, queries.load_plan(session, latest_adopted).amounts)
@@ -185,6 +185,17 @@ def is_editable(session: Session, budget: Budget) -> bool:
 def require_editable(session: Session, budget: Budget) -> None:
     if not is_editable(session, budget):
         raise DomainError("matter.adoption_locked" if budget.state is BudgetState.DRAFT else "budget.locked")
+
+
+def _list_unsigned_rulings(session: Session, budget_year: BudgetYear) -> list[MatterRuling]:
+    treatments = list_open_treatments(session, budget_year.case_id) if budget_year.case_id else []
+    return [treatment.ruling for treatment in treatments if treatment.paragraph and treatment.ruling]
+
+
+def require_no_unsigned_rejection(session: Session, budget_year: BudgetYear) -> None:
+    """Refuse to build on the adopted version while a § that may revoke it awaits its signatures."""
+    if any(ruling.verdict is Verdict.REJECT for ruling in _list_unsigned_rulings(session, budget_year)):
+        raise DomainError("budget.rejection_unsigned")
 
 
 def save_draft(
@@ -262,9 +273,7 @@ def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, vers
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")
-    treatments = list_open_treatments(session, budget_year.case_id) if budget_year.case_id else []
-    rulings = (treatment.ruling for treatment in treatments if treatment.paragraph and treatment.ruling)
-    if any(ruling.version.startswith(f"{budget.number}:") for ruling in rulings):
+    if any(ruling.version.startswith(f"{budget.number}:") for ruling in _list_unsigned_rulings(session, budget_year)):
         raise DomainError("budget.in_minutes")
     session.delete(budget)
     record_change(session, actor, budget_year, "discarded", f"tog bort utkastet till version {budget.number}")

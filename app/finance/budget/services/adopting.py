@@ -10,7 +10,13 @@ from app.finance.budget import documents, queries
 from app.finance.budget.domain import consulting
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget
-from app.finance.budget.services import get_or_open_case_id, lock_budget_year, record_change, update_draft_names
+from app.finance.budget.services import (
+    get_or_open_case_id,
+    lock_budget_year,
+    record_change,
+    require_no_unsigned_rejection,
+    update_draft_names,
+)
 from app.funding.figures.services import store_as_word
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -97,6 +103,7 @@ def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> in
     if any(ruling.terms for ruling in matters.list_locked_adoptions(session, budget_year.case_id)):
         raise DomainError("budget.amended")
     if budget is None:
+        require_no_unsigned_rejection(session, budget_year)
         return None
     load_decidable_plan(session, budget)
     budget.state, budget.held = BudgetState.PROPOSED, True

@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import Terms
+from app.association.register.domain.rulings import Terms, Verdict
 from app.finance.budget import queries
 from app.finance.budget.domain import amending
 from app.finance.budget.domain.plan import BudgetState
@@ -19,6 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
+from app.meetings.minutes.queries import list_signed_treatments
 
 
 def _write_cells(session: Session, budget: Budget, changes: Mapping[str, int]) -> dict[str, int]:
@@ -122,5 +123,24 @@ def _update_frame(session: Session, actor: Actor | None, year: int, changed_year
 
 
 def adopt_with_plan(session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded) -> None:
-    """Adopt a version by the attested § that adopts its verksamhetsplan."""
-    adopt_by_paragraph(session, actor, session.get_one(Budget, budget_id), decision)
+    """Adopt a version by the attested § that adopts its verksamhetsplan, unless the board has rejected it since."""
+    budget = session.get_one(Budget, budget_id)
+    session.flush()  # the lock expires what is loaded
+    budget_year = lock_budget_year(session, budget.year)
+    if budget.state is not BudgetState.ADOPTED and _is_rejected_after(session, budget_year, budget, decision):
+        budget.state, budget.clause, budget.held = BudgetState.DRAFT, "", False
+        message = f"låste upp version {budget.number}, som styrelsen senare beslutade att inte fastställa"
+        record_change(session, actor, budget_year, "released", message)
+    else:
+        adopt_by_paragraph(session, actor, budget, decision)
+
+
+def _is_rejected_after(session: Session, budget_year: BudgetYear, budget: Budget, decision: DecisionRecorded) -> bool:
+    treatments = list_signed_treatments(session, budget_year.case_id) if budget_year.case_id else []
+    return any(
+        treatment.ruling.verdict is Verdict.REJECT and treatment.ruling.version.startswith(f"{budget.number}:")
+        for treatment in treatments
+        if treatment.ruling
+        and treatment.meeting.body_id == decision.body_id
+        and treatment.meeting.held_on > decision.meeting_on
+    )

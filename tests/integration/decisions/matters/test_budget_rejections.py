@@ -39,11 +39,11 @@ def next_meeting(db_session, world, sitting):
 def sit_again(db_session, world, as_user, clock, next_meeting):
     """Hold the next meeting, and return its § about a case."""
 
-    def sit(case_id):
-        clock.stop("2017-03-24T08:00")
-        hold(db_session, world, next_meeting)
-        clock.stop("2017-03-24T16:00")
-        return Sitting(db_session, world, as_user(world.director), next_meeting, case_id)
+    def sit(case_id, meeting=next_meeting):
+        clock.stop(f"{meeting.held_on}T08:00")
+        hold(db_session, world, meeting)
+        clock.stop(f"{meeting.held_on}T16:00")
+        return Sitting(db_session, world, as_user(world.director), meeting, case_id)
 
     return sit
 
@@ -51,6 +51,18 @@ def sit_again(db_session, world, as_user, clock, next_meeting):
 def as_office(sitting):
     version = budgets.find_budget_year(sitting.session, 2018).version_id
     return {"session": sitting.session, "actor": cycle.office(sitting.world), "version": version}
+
+
+def take_up_again(sitting, meeting):
+    item = AgendaMatter(sitting.case_id, "Budgeten igen", clauses=("ta upp budgeten",))
+    put_case_on_agenda(sitting.session, cycle.office(sitting.world), meeting.id, item)
+
+
+def propose_plan(session, world, meeting):
+    plan = year_documents.create_written_document(session, world, PaperKind.PLAN, 2018)
+    plans.freeze_document(session, actor=cycle.office(world), document_id=plan.id)
+    plans.place_on_agenda(session, actor=cycle.office(world), document_id=plan.id, meeting_id=meeting.id)
+    return plan
 
 
 def lock_rejection(sitting):
@@ -88,9 +100,7 @@ def test_a_later_decision_from_outside_waits_for_the_signatures(db_session, sitt
 
 def test_a_late_signature_leaves_what_a_later_plan_has_adopted(db_session, world, sitting, next_meeting, sit_again):
     lock_rejection(sitting)
-    plan = year_documents.create_written_document(db_session, world, PaperKind.PLAN, 2018)
-    plans.freeze_document(db_session, actor=cycle.office(world), document_id=plan.id)
-    plans.place_on_agenda(db_session, actor=cycle.office(world), document_id=plan.id, meeting_id=next_meeting.id)
+    plan = propose_plan(db_session, world, next_meeting)
     sit_again(plan.case_id).attest()
 
     sitting.sign()
@@ -100,15 +110,14 @@ def test_a_late_signature_leaves_what_a_later_plan_has_adopted(db_session, world
 
 def test_no_new_version_is_begun_until_the_adopted_one_is_revoked(db_session, world, sitting, next_meeting, sit_again):
     sitting.attest()
-    item = AgendaMatter(sitting.case_id, "Budgeten igen", clauses=("ta upp budgeten",))
-    put_case_on_agenda(db_session, cycle.office(world), next_meeting.id, item)
+    take_up_again(sitting, next_meeting)
     again = sit_again(sitting.case_id)
     begin = "//main//form[@action='/budget/2018']"
     assert len(again.office.get("/budget/2018").tree.xpath(begin)) == 1
     lock_rejection(again)
 
     assert again.office.get("/budget/2018").tree.xpath(begin) == []
-    with pytest.raises(DomainError, match=r"budget\.ruling_locked"):
+    with pytest.raises(DomainError, match=r"budget\.rejection_unsigned"):
         drafting.create_draft(db_session, actor=cycle.office(world), year=2018)
     again.sign()
 
@@ -126,3 +135,44 @@ def test_the_adopted_version_stands_when_a_rejected_one_is_deleted(db_session, w
     drafting.discard_draft(**as_office(sitting), budget=revision)
 
     assert (sitting.read_effect(), list_findings(db_session)) == (ADOPTED, [])
+
+
+@pytest.mark.parametrize("order", [1, -1], ids=["by date", "the plan last"])
+def test_a_later_rejection_outweighs_a_plan(db_session, world, sitting, next_meeting, sit_again, order):
+    sitting.save(ruling_verdict="table")
+    sitting.attest()
+    plan = propose_plan(db_session, world, next_meeting)
+    adoption = sit_again(plan.case_id)
+    adoption.lock()
+    last_meeting = create_meeting(db_session, world, held_on=date(2017, 4, 7))
+    take_up_again(sitting, last_meeting)
+    rejection = sit_again(sitting.case_id, last_meeting)
+    lock_rejection(rejection)
+
+    for minutes in [adoption, rejection][::order]:
+        minutes.sign()
+
+    assert (plan.adopted_on, find_frame(db_session, 2018), list_findings(db_session)) == (date(2017, 3, 24), None, [])
+    assert (drafting.is_editable(db_session, sitting.budget), sitting.budget.held) == (True, False)
+
+
+@pytest.mark.parametrize("is_locked", [False, True])
+def test_nothing_builds_on_a_budget_that_is_being_revoked(
+    db_session, world, sitting, next_meeting, sit_again, is_locked
+):
+    sitting.attest()
+    take_up_again(sitting, next_meeting)
+    again = sit_again(sitting.case_id)
+    again.save("", ruling_verdict="reject")
+    if is_locked:
+        again.lock()
+    plan = year_documents.create_written_document(db_session, world, PaperKind.PLAN, 2018)
+
+    with pytest.raises(DomainError, match=r"budget\.rejection_unsigned"):
+        drafting.create_draft(db_session, actor=cycle.office(world), year=2018)
+    with pytest.raises(DomainError, match=r"budget\.rejection_unsigned"):
+        plans.freeze_document(db_session, actor=cycle.office(world), document_id=plan.id)
+    cycle.freeze_and_sign(db_session, world, next_meeting)
+    plans.freeze_document(db_session, actor=cycle.office(world), document_id=plan.id)
+
+    assert plan.budget_id == sitting.budget.id
