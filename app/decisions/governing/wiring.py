@@ -9,6 +9,7 @@ from app.decisions.governing.services import keeping, matter, wording
 from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors
 from app.kernel.http import menu
+from app.meetings.agenda.services.agenda import case_returned
 from app.meetings.agenda.services.annexes import annex_leaving
 
 
@@ -24,3 +25,4 @@ def init_app(app: Flask) -> None:
     menu.add_item(
         app, "Möten", "Styrdokument", "governing.index", order=29, permission=domain.SEE_IN_MENU, covers=("governing.",)
     )
+    case_returned.subscribe(keeping.follow_replaced_proposal)

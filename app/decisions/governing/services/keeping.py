@@ -206,6 +206,17 @@ def propose_version(
         _take_off_agenda(session, actor, document)
 
 
+def follow_replaced_proposal(session: Session, actor: Actor | None, case_id: int) -> None:
+    """Give a reinstated meeting's item the file that was proposed while the meeting was cancelled."""
+    document = queries.find_by_case(session, case_id)
+    if actor is None or document is None or document.proposed_file is None:
+        return
+    matter = GoverningMatter(session, document)
+    for treatment in list_open_treatments(session, case_id):
+        if treatment.ruling and treatment.ruling.version != matter.version and not treatment.paragraph:
+            matter.place(actor, treatment.meeting.id)
+
+
 def withdraw_proposal(session: Session, *, actor: Actor, document: GoverningDocument) -> None:
     if _lock_for_proposal(session, document).is_undecided:
         _take_off_agenda(session, actor, document)

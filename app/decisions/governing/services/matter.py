@@ -140,7 +140,11 @@ class GoverningMatter(Matter):
 
     def place(self, actor: Actor, meeting_id: int) -> None:
         item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
-        proposal = replace(self.build_proposal(), background=item.background if item else "")
+        proposal = self.build_proposal()
+        if item:  # it may be a review of the document, with words of its own
+            proposal = replace(
+                proposal, background=item.background, clauses=() if item.ruling else tuple(item.free_texts)
+            )
         place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002

@@ -456,3 +456,34 @@ def test_a_finding_on_a_review_leads_to_the_document_but_adopts_nothing(
     ruling = find_matter(db_session, get_document(db_session).case_id).build_proposal().ruling
     with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
         stating.state_ruling(db_session, actor=director, case_id=case_id, record_id=signed.record_id, ruling=ruling)
+
+
+@pytest.mark.parametrize("is_replaced", [False, True])
+def test_a_reinstated_meeting_decides_on_the_present_proposal(db_session, world, office, as_user, clock, is_replaced):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    propose(office, path, meeting, day="2017-04-01")
+    send(office, "/sammantraden/2017-03-23/stall-in", reason="Sjukdom")
+    if is_replaced:
+        propose(office, path, content=THIRD, day="2017-06-01")
+
+    office.post("/sammantraden/2017-03-23/hall-anda")
+    decide(db_session, world, clock, meeting, NAME)
+
+    in_force = read_on(as_user(world.board_users[2]), "2017-04-01", "2017-06-01")
+    assert in_force == ([OLD, THIRD] if is_replaced else [NEW, NEW])
+
+
+def test_a_proposal_keeps_the_clauses_of_a_review_at_the_same_meeting(db_session, world, office):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    case_id = get_document(db_session).case_id
+    review = {"heading": "Översyn", "due_on": "2017-04-01", "is_for_board": "y", "proposal": "att godkänna översynen"}
+    send(office, f"/uppgifter/ny/{case_id}", **review)
+    take_up_first(office, meeting)
+
+    propose(office, path, meeting)
+    propose(office, path, meeting, content=THIRD)
+
+    item = db_session.scalars(select(AgendaItem).filter_by(case_id=case_id)).one()
+    assert (item.ruling["verdict"], list(item.free_texts)) == ("adopt", ["godkänna översynen"])
