@@ -27,7 +27,7 @@ class FileForm(forms.Form):
 
 
 class ProposalForm(FileForm):
-    applies_from = forms.DateField("Ska gälla från och med", "Ange när versionen ska börja gälla.")
+    applies_from = forms.DateField("Ska gälla från och med", "Ange när versionen ska börja gälla.", looks_ahead=True)
     meeting_id = SelectField("Sammanträde", coerce=forms.coerce_id, default=0)
 
 
@@ -51,11 +51,11 @@ class NewDocumentForm(_DocumentFields, DecidedForm):
     file = FileField("Fil", **_FILE_OPTIONS)
     reference = forms.LongTextField("Beslutat av", plain="list", limit=2000)
     decided_on = forms.DateField("Beslutsdatum")
-    review_on = forms.DateField("Ses över senast")
+    review_on = forms.DateField("Ses över senast", looks_ahead=True)
 
 
 class EditDocumentForm(_DocumentFields, forms.InlineConflictForm):
-    repealed_on = forms.DateField("Upphävt från och med")
+    repealed_on = forms.DateField("Upphävt från och med", looks_ahead=True)
     repeal_reference = forms.TextField("Beslut om upphävande", description="Till exempel Styrelsen 2027-05-26, § 31.")
 
 

@@ -17,7 +17,7 @@ from app.kernel.http.forms import (
 class OwnDutyForm(InlineConflictForm):
     text_owner = "own_duty"
     heading = TextField("Rubrik", "Skriv vad som ska göras.", limit=200)
-    due_on = DateField("Sista dag", "Ange sista dag.")
+    due_on = DateField("Sista dag", "Ange sista dag.", looks_ahead=True)
     recurrence = EnumRadioField("Återkommer uppgiften?", RECURRENCE_LABELS, default=Recurrence.NEVER)
     responsible_id = SelectField("Ansvarig", coerce=coerce_id, default=0)
     note = LongTextField("Anteckning", plain="message", limit=2000, description="Läses av kansliet och revisorerna.")

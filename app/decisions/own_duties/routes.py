@@ -55,7 +55,11 @@ def suggestions() -> ViewResponse:
     """Offer common duties. Giving one a last day chooses it."""
     offered = {f"day_{index}": suggestion for index, suggestion in enumerate(domain.SUGGESTIONS)}
     fields = {
-        name: DateField(heading, description=domain.RECURRENCE_LABELS[every] + (", till styrelsen." if board else "."))
+        name: DateField(
+            heading,
+            description=domain.RECURRENCE_LABELS[every] + (", till styrelsen." if board else "."),
+            looks_ahead=True,
+        )
         for name, (heading, every, board) in offered.items()
     }
     form = Form.with_fields({**fields, "prevent_double_submit": True})

@@ -87,7 +87,8 @@ def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts
         missed = duty.map_open_days(clock.today())
         if due_on < clock.today() and facts.due_on >= missed.get(number + 1, date.max):
             raise DomainError("own_duty.missed", field="due_on", day=due_on)
-        duty.anchor_number = number
+        is_renewed = not missed and facts.due_on > due_on  # all was done, so a later day is a new occurrence
+        duty.anchor_number = max(done.number for done in duty.completions) + 1 if is_renewed else number
         duty.due_on = facts.due_on
         duty.recurrence = facts.recurrence
     renamed = f" ”{duty.heading}” till ”{facts.heading}”" if facts.heading != duty.heading else ""

@@ -242,8 +242,12 @@ class _SimpleParsedField(_ParsedField):
 class DateField(_SimpleParsedField):
     """A date. One that is typed without its year is shown again with it."""
 
+    def __init__(self, label: str, required: str | None = None, *, looks_ahead: bool = False, **kwargs: Any) -> None:
+        super().__init__(label, required, **kwargs)
+        self.looks_ahead = looks_ahead
+
     def parse(self, text: str) -> dt.date:
-        return parsing.parse_near_date(text)
+        return parsing.parse_coming_date(text) if self.looks_ahead else parsing.parse_near_date(text)
 
     def _value(self) -> str:
         typed = super()._value()

@@ -77,6 +77,23 @@ def parse_near_date(text: str) -> date:
         raise
 
 
+def parse_coming_date(text: str) -> date:
+    """Like ``parse_near_date``, for a day that usually lies ahead: a past one needs its year."""
+    try:
+        return parse_date(text)
+    except ParseError as error:
+        days = []
+        for year in (today().year, today().year + 1):
+            with suppress(ParseError):
+                days.append(parse_date(text, year=year))
+        next_day = next((day for day in days if day >= today()), None)
+        if next_day is None:
+            raise
+        if (next_day - today()).days > _NEAR_DAYS:
+            raise ParseError(f"Skriv året också, till exempel {next_day}.") from error
+        return next_day
+
+
 _DATE_PATTERNS = (_COMPACT_DATE, _DAY_FIRST, _YEAR_FIRST, _DAY_AND_HYPHENS, _DAY_MONTH_NAME, _YEAR_MONTH_NAME)
 
 

@@ -264,3 +264,29 @@ def test_a_duty_that_is_tabled_in_a_paragraph_signed_at_once_waits_once(db_sessi
 
     assert list_states(db_session, 2017) == [("2017-03-31", "Aktuellt nu")]
     assert [row.heading for row in db_session.scalars(select(WaitingMatter)) if row.waits] == [HEADING]
+
+
+@pytest.mark.parametrize(
+    ("typed", "stored"),
+    [
+        ("15 februari", [date(2017, 2, 15)]),
+        ("31 mars", [date(2017, 3, 31)]),
+        ("30 november 2016", [date(2016, 11, 30)]),
+        ("30 november", []),
+        ("31 januari", []),
+        ("snart", []),
+    ],
+)
+def test_a_last_day_without_its_year_is_never_taken_to_have_passed(db_session, office, typed, stored):
+    send(office, "/uppgifter/ny", heading=HEADING, due_on=typed, recurrence="yearly")
+
+    assert db_session.scalars(select(OwnDuty.due_on)).all() == stored
+
+
+def test_a_later_day_renews_a_watch_that_is_done(db_session, office):
+    path = add(office, recurrence="never")
+    send(office, f"{path}/gjord/1", done_on="2017-02-15", note="Avtalet är förlängt")
+
+    send(office, f"{path}/andra", due_on="2018-11-30")
+
+    assert list_states(db_session, 2017, 2018) == [("2017-03-31", "Gjort"), ("2018-11-30", "Kommer")]
