@@ -83,14 +83,15 @@ def parse_coming_date(text: str) -> date:
         return parse_date(text)
     except ParseError as error:
         days = []
-        for year in (today().year, today().year + 1):
+        for year in range(today().year - 1, today().year + 2):
             with suppress(ParseError):
                 days.append(parse_date(text, year=year))
         next_day = next((day for day in days if day >= today()), None)
         if next_day is None:
             raise
         if (next_day - today()).days > _NEAR_DAYS:
-            raise ParseError(f"Skriv året också, till exempel {next_day}.") from error
+            examples = [day for day in days if -_NEAR_DAYS <= (day - today()).days < 0] + [next_day]
+            raise ParseError(f"Skriv året också, till exempel {' eller '.join(map(str, examples))}.") from error
         return next_day
 
 

@@ -187,6 +187,15 @@ def test_a_typed_day_needs_no_year_when_it_is_near(monkeypatch, text, day):
             parsing.parse_near_date(text)
 
 
+@pytest.mark.parametrize(
+    ("text", "examples"),
+    [("4 januari", "2027-01-04 eller 2028-01-04"), ("31/12", "2026-12-31 eller 2027-12-31"), ("1 juli", "2027-07-01")],
+)
+def test_both_years_are_suggested_for_a_day_that_has_just_passed(monkeypatch, text, examples):
+    monkeypatch.setattr(parsing, "today", lambda: date(2027, 1, 5))
+    assert get_parse_error(parsing.parse_coming_date, text) == f"Skriv året också, till exempel {examples}."
+
+
 @given(st.dates(date(1900, 1, 1), date(2100, 12, 31)))
 def test_a_day_in_iso_is_that_day(day):
     assert parsing.parse_date(day.isoformat()) == day
