@@ -39,9 +39,12 @@ class OwnDuty(Base):
     completions: Mapped[list[OwnDutyDone]] = relationship(cascade="all, delete-orphan")
     matters: Mapped[list[WaitingMatter]] = relationship(viewonly=True)
 
+    @property
+    def schedule(self) -> Schedule:
+        return Schedule(self.anchor_number, self.due_on, self.recurrence)
+
     def map_open_days(self, through: date) -> dict[int, date]:
-        schedule = Schedule(self.anchor_number, self.due_on, self.recurrence)
-        return schedule.map_open_days({done.number for done in self.completions}, through)
+        return self.schedule.map_open_days({done.number for done in self.completions}, through)
 
     @property
     def next_occurrence(self) -> tuple[int, date]:

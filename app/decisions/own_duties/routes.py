@@ -22,6 +22,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import DateField, Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text.swedish import format_day
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -137,8 +138,16 @@ def mark_done(duty_id: int, number: int) -> ViewResponse:
 @requires(KEEP_DUTIES)
 def undo(duty_id: int, number: int) -> ViewResponse:
     with db.transaction() as session:
-        services.undo_done(session, actor=require_actor(), duty=queries.get_duty(session, duty_id), number=number)
-    return flash_and_redirect("Markeringen är ångrad.", ".show", duty_id=duty_id)
+        duty = queries.get_duty(session, duty_id)
+        former_day = services.undo_done(session, actor=require_actor(), duty=duty, number=number)
+        day = duty.schedule.compute_day(number)
+    message = "Markeringen är ångrad."
+    if day != former_day:
+        message += (
+            f" Sista dag var den {format_day(former_day)}, men är nu den {format_day(day)}"
+            " eftersom uppgiften har ändrats. Kontrollera datumet."
+        )
+    return flash_and_redirect(message, ".show", duty_id=duty_id)
 
 
 @pages.post("/<int:duty_id>/avsluta")

@@ -141,7 +141,8 @@ def mark_done(
     _sync_queue(session, duty)
 
 
-def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> None:
+def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> date:
+    """Open an occurrence again, and return the last day that it had. It now follows the present schedule."""
     _lock(session, duty)
     done = db.or_404(next((done for done in duty.completions if done.number == number), None))
     if done.paragraph_id:  # its words did not do the duty, which has to come up again
@@ -150,6 +151,7 @@ def undo_done(session: Session, *, actor: Actor, duty: OwnDuty, number: int) -> 
     duty.completions.remove(done)
     _record_audit(session, actor, duty, "undone", f"ångrade att uppgiften med sista dag {done.due_on} är gjord")
     _sync_queue(session, duty)
+    return done.due_on
 
 
 def requeue(session: Session, *, actor: Actor, duty: OwnDuty, number: int | None = None) -> None:

@@ -1,5 +1,6 @@
 """A duty is entered once, reaches the right agenda, and is done by its § or by the office."""
 
+import re
 from datetime import date
 from io import BytesIO
 from zipfile import ZipFile
@@ -290,3 +291,16 @@ def test_a_later_day_renews_a_watch_that_is_done(db_session, office):
     send(office, f"{path}/andra", due_on="2018-11-30")
 
     assert list_states(db_session, 2017, 2018) == [("2017-03-31", "Gjort"), ("2018-11-30", "Kommer")]
+
+
+@pytest.mark.parametrize(("next_day", "told"), [("03-31", []), ("05-31", ["31 mars 2017", "31 maj 2017"])])
+def test_undoing_a_mark_tells_when_the_last_day_has_moved(db_session, office, next_day, told):
+    path = add(office)
+    send(office, f"{path}/gjord/1", done_on="2017-02-15", note="Klart")
+    send(office, f"{path}/andra", due_on=f"2018-{next_day}")
+
+    page = office.post(f"{path}/gjord/1/angra", follow_redirects=True)
+
+    (message,) = page.tree.xpath("//body//text()[contains(., 'Markeringen är ångrad')]")
+    assert re.findall(r"\d+ \w+ \d{4}", " ".join(message.split())) == told
+    assert list_states(db_session, 2017) == [(f"2017-{next_day}", "Kommer")]
