@@ -207,13 +207,14 @@ def propose_version(
 
 
 def follow_replaced_proposal(session: Session, actor: Actor | None, case_id: int) -> None:
-    """Give a reinstated meeting's item the file that was proposed while the meeting was cancelled."""
+    """Give a reinstated meeting's item the file and the day that were proposed while the meeting was cancelled."""
     document = queries.find_by_case(session, case_id)
     if actor is None or document is None or document.proposed_file is None:
         return
     matter = GoverningMatter(session, document)
+    proposed = matter.build_proposal().ruling
     for treatment in list_open_treatments(session, case_id):
-        if treatment.ruling and treatment.ruling.version != matter.version and not treatment.paragraph:
+        if treatment.ruling and treatment.ruling != proposed and not treatment.paragraph:
             matter.place(actor, treatment.meeting.id)
 
 

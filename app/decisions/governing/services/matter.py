@@ -20,6 +20,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.queries import earlier, find_item_about_case, get_meeting
+from app.meetings.agenda.queries.agenda import list_item_annexes
+from app.meetings.agenda.services.annexes import remove_annex
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -141,11 +143,17 @@ class GoverningMatter(Matter):
     def place(self, actor: Actor, meeting_id: int) -> None:
         item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
         proposal = self.build_proposal()
+        former_version = item.ruling["version"] if item and item.ruling else ""
         if item:  # it may be a review of the document, with words of its own
             proposal = replace(
                 proposal, background=item.background, clauses=() if item.ruling else tuple(item.free_texts)
             )
         place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)
+        # A new file in the same proposal has taken the old one's place. A withdrawn proposal's file is still there.
+        if item and former_version != self.version:
+            for annex in list_item_annexes(self.session, item):
+                if _name_version(annex.file_version) == former_version:
+                    remove_annex(self.session, actor=actor, meeting=item.meeting, number=annex.number)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
         self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)

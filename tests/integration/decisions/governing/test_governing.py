@@ -487,3 +487,23 @@ def test_a_proposal_keeps_the_clauses_of_a_review_at_the_same_meeting(db_session
 
     item = db_session.scalars(select(AgendaItem).filter_by(case_id=case_id)).one()
     assert (item.ruling["verdict"], list(item.free_texts)) == ("adopt", ["godkänna översynen"])
+
+
+@pytest.mark.parametrize("is_withdrawn", [False, True])
+def test_a_reinstated_item_has_only_the_present_file_and_day(db_session, world, office, is_withdrawn):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    propose(office, path, meeting, day="2017-04-01")
+    send(office, "/sammantraden/2017-03-23/stall-in", reason="Sjukdom")
+    if is_withdrawn:
+        office.post(f"{path}/forslag/aterta")
+    propose(office, path, content=THIRD if is_withdrawn else None, day="2017-06-01")
+
+    office.post("/sammantraden/2017-03-23/hall-anda")
+
+    document = get_document(db_session)
+    item = db_session.scalars(select(AgendaItem).filter_by(case_id=document.case_id)).one()
+    assert item.ruling["terms"] == {"applies_from": "2017-06-01"}
+    assert [(annex.number, annex.file_version) for annex in list_annexes(db_session, meeting)] == [
+        (1, document.proposed_file)
+    ]
