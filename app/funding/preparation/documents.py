@@ -54,6 +54,7 @@ from app.kernel.text.swedish import format_day, join_words
 _MAX_CELL_CHARS = 280  # In the brief; the whole text is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
 _MAX_HEADER_NUMBERS = 3  # Each application also has its number under its heading.
+_OTHER_HEADINGS = frozenset({"övrigt", "övriga frågor", "övriga punkter", "övriga ärenden"})
 
 
 def build_group_report_context(
@@ -127,11 +128,17 @@ def _build_points(
     if not points:
         return parse_prose(meeting.other_points, pasted=True)
     parts = [(f"{number}. {heading}", note) for number, (heading, note) in enumerate(points, start=1)]
-    if meeting.other_points:
-        parts.append((f"{len(parts) + 1}. Övrigt" if come_last else "Övrigt", meeting.other_points))
+    other_index = next(
+        (index for index, (heading, _) in enumerate(points) if heading.casefold().rstrip(".:") in _OTHER_HEADINGS),
+        len(points),
+    )
+    if meeting.other_points and other_index == len(points):
+        parts.append((f"{len(parts) + 1}. Övrigt" if come_last else "Övrigt", ""))
     blocks: list[Any] = []
-    for heading, note in parts:
+    for index, (heading, note) in enumerate(parts):
         blocks += [{"mellanrubrik": heading}, *parse_prose(note, pasted=True)]
+        if index == other_index:
+            blocks += parse_prose(meeting.other_points, pasted=True)
     return blocks
 
 

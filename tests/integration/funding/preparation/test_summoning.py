@@ -492,3 +492,16 @@ def test_the_organiser_gets_the_calendar_entry_without_being_invited(planned, of
 
     invitations = [(message.calendar_method, "attendee" in read_event(message)) for message in outbox()]
     assert invitations == [*[("REQUEST", True)] * 5, ("PUBLISH", False)]
+
+
+@pytest.mark.parametrize("heading", ["Övrigt", "Övriga frågor"])
+def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, db_session, heading):
+    press(office, NEW, body_id=world.group.id, **OCCASION)
+    press(office, SUMMONS, new_points=f"Läget\n{heading}\nNästa möte")
+    press(office, SUMMONS, "send")
+    press(office, PAGE, "notes", note2="Lokalen byts.", note3="I maj.", other_points="Enkäten är klar.")
+    office.post(NOTES, data=office.get(NOTES).form())
+
+    text = read_docx_text(queries.find_sending(db_session, 1, SendingKind.NOTES).file_version)
+    assert f"1. Läget\n2. {heading}\nLokalen byts.\nEnkäten är klar.\n3. Nästa möte\nI maj." in text
+    assert text.count("Övrig") == 1
