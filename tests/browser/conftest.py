@@ -114,7 +114,8 @@ def open_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
             return page
 
         yield make
-    assert not list(chain.from_iterable(troubles))
+    errors = list(chain.from_iterable(troubles))
+    assert not errors, "; ".join(errors)  # the summary of retries shows only this line, and pytest would shorten it
 
 
 @pytest.fixture
