@@ -77,7 +77,7 @@ def check_pages(office, director, owner):
 def play(office, new_client, sign_in, script):
     director, owner = new_client(), new_client()
     weights = [weight * office.random.choice((0.4, 1, 1, 3)) for weight in WEIGHTS.values()]
-    for _ in range(STEPS * 20):
+    for _ in range(STEPS * 500):  # after the settlement, as few as one draw in seventy finds something to do
         (name,) = office.random.choices(list(WEIGHTS), weights)
         script.append(name)
         outcome = getattr(office, name)()
