@@ -28,13 +28,26 @@ def sum_claimed_by_year(claims: Sequence[OpenClaim], account: Account) -> Counte
     return Counter(allocate_claim(account, sum(claim.ore for claim in claims)))
 
 
+def _sum_owed_above_grant(account: Account) -> Counter[int]:
+    sums = Counter[int]()
+    for line in account.lines:
+        sums[line.key.year] += max(line.paid - line.in_force - line.waived, 0)
+    return sums
+
+
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
-    """Return the claim that replaces the open ones when a decision changes the debt; None if they stand."""
+    """Return the claim that replaces the open ones when a decision changes the debt; None if they stand.
+
+    What a cut leaves paid above the grant is claimed even if it was owed already, as unused or not accepted (I2).
+    """
+    above_grant = _sum_owed_above_grant(after)
+    least = Counter({year: above_grant[year] for year in above_grant - _sum_owed_above_grant(before)})
     if not all(claim.years for claim in claims):  # from before claims had years
         total = sum(claim.ore for claim in claims)
-        ore = revise_claim(total, before.owed, after.owed)
+        ore = max(revise_claim(total, before.owed, after.owed), least.total())
         return None if ore == total else allocate_claim(after, ore)
     owed_before, owed = Counter(before.owed_by_year), Counter(after.owed_by_year)
     claimed = follow_repayments(sum_claimed_by_year(claims, after), owed_before)
     revised = Counter({year: revise_claim(claimed[year], owed_before[year], owed[year]) for year in claimed | owed})
+    revised |= least
     return None if revised == claimed else dict(sorted((revised & Counter(after.paid_by_year)).items()))

@@ -194,3 +194,14 @@ def test_what_is_repaid_later_on_a_withdrawn_claim_is_a_receivable_at_each_year_
 
     closings = [accrual for year in YEARS for accrual in list_accruals(db_session, year)]
     assert [(each.claimed, each.claimed_earlier) for each in closings] == [(5 * THOUSAND, 0), (0, 5 * THOUSAND)]
+
+
+@pytest.mark.parametrize(("claimed", "expected"), [(0, 10), (4, 10), (15, 15)])
+def test_a_cut_of_money_that_is_owed_already_is_claimed(grant, claimed, expected):
+    grant.report_unused(30, 20)
+    if claimed:
+        grant.claim_for(2017, claimed)
+
+    grant.lower_by(10, 0)
+
+    assert grant.list_receivables() == [expected, 0]

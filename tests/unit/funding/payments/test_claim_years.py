@@ -37,3 +37,16 @@ def test_a_revocation_claims_no_more_than_is_paid():
     claims = [OpenClaim(1, 80, {2017: 80}), OpenClaim(2, 70, {2017: 70})]
 
     assert revise_claims(claims, owing(0, 0), owing(100, 100)) == {2017: 100, 2018: 100}
+
+
+@given(cut=st.integers(1, 100), used=st.integers(0, 100), waived=st.integers(0, 30), has_years=st.booleans())
+def test_what_a_cut_leaves_above_the_grant_is_claimed_or_waived(cut, used, waived, has_years):
+    before, after = (
+        Account([LineAccount(Key("Lokal", 2017), agreed=agreed, paid=100, used=used, waived=waived)], {})
+        for agreed in (100, 100 - cut)
+    )
+
+    revised = revise_claims([OpenClaim(1, 1, {2017: 1} if has_years else {})], before, after)
+
+    claimed = 1 if revised is None else revised[2017]
+    assert cut - waived <= claimed <= max(cut - waived, 100 - used - waived, 1)
