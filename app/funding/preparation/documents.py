@@ -54,7 +54,7 @@ from app.kernel.text.swedish import format_day, join_words
 _MAX_CELL_CHARS = 280  # In the brief; the whole text is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
 _MAX_HEADER_NUMBERS = 3  # Each application also has its number under its heading.
-_OTHER_HEADINGS = frozenset({"övrigt", "övriga frågor", "övriga punkter", "övriga ärenden"})
+_OTHER_HEADING = re.compile(r"(ev\S* )?(övrigt|övriga (frågor|punkter|ärenden))( \(.*\))?[.:]?", re.IGNORECASE)
 
 
 def build_group_report_context(
@@ -128,9 +128,8 @@ def _build_points(
     if not points:
         return parse_prose(meeting.other_points, pasted=True)
     parts = [(f"{number}. {heading}", note) for number, (heading, note) in enumerate(points, start=1)]
-    other_index = next(
-        (index for index, (heading, _) in enumerate(points) if heading.casefold().rstrip(".:") in _OTHER_HEADINGS),
-        len(points),
+    other_index = max(
+        (index for index, (heading, _) in enumerate(points) if _OTHER_HEADING.fullmatch(heading)), default=len(points)
     )
     if meeting.other_points and other_index == len(points):
         parts.append((f"{len(parts) + 1}. Övrigt" if come_last else "Övrigt", ""))

@@ -494,7 +494,7 @@ def test_the_organiser_gets_the_calendar_entry_without_being_invited(planned, of
     assert invitations == [*[("REQUEST", True)] * 5, ("PUBLISH", False)]
 
 
-@pytest.mark.parametrize("heading", ["Övrigt", "Övriga frågor"])
+@pytest.mark.parametrize("heading", ["Övrigt", "Ev. övriga frågor (5 min)"])
 def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, db_session, heading):
     press(office, NEW, body_id=world.group.id, **OCCASION)
     press(office, SUMMONS, new_points=f"Läget\n{heading}\nNästa möte")
@@ -504,4 +504,4 @@ def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, d
 
     text = read_docx_text(queries.find_sending(db_session, 1, SendingKind.NOTES).file_version)
     assert f"1. Läget\n2. {heading}\nLokalen byts.\nEnkäten är klar.\n3. Nästa möte\nI maj." in text
-    assert text.count("Övrig") == 1
+    assert text.lower().count("övrig") == 1
