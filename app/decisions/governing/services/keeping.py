@@ -212,10 +212,9 @@ def follow_replaced_proposal(session: Session, actor: Actor | None, case_id: int
     if actor is None or document is None or document.proposed_file is None:
         return
     matter = GoverningMatter(session, document)
-    proposed = matter.build_proposal().ruling
     for treatment in list_open_treatments(session, case_id):
-        if treatment.ruling and treatment.ruling != proposed and not treatment.paragraph:
-            matter.place(actor, treatment.meeting.id)
+        if treatment.ruling and not treatment.paragraph:
+            matter.catch_up(actor, treatment.meeting.id, treatment.ruling)
 
 
 def withdraw_proposal(session: Session, *, actor: Actor, document: GoverningDocument) -> None:

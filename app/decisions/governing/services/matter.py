@@ -21,7 +21,8 @@ from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.queries import earlier, find_item_about_case, get_meeting
 from app.meetings.agenda.queries.agenda import list_item_annexes
-from app.meetings.agenda.services.annexes import remove_annex
+from app.meetings.agenda.services import replace_ruling
+from app.meetings.agenda.services.annexes import renew_annex
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -143,17 +144,23 @@ class GoverningMatter(Matter):
     def place(self, actor: Actor, meeting_id: int) -> None:
         item = find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id)
         proposal = self.build_proposal()
-        former_version = item.ruling["version"] if item and item.ruling else ""
         if item:  # it may be a review of the document, with words of its own
             proposal = replace(
                 proposal, background=item.background, clauses=() if item.ruling else tuple(item.free_texts)
             )
         place_on_agenda(self, actor=actor, meeting_id=meeting_id, proposal=proposal)
-        # A new file in the same proposal has taken the old one's place. A withdrawn proposal's file is still there.
-        if item and former_version != self.version:
-            for annex in list_item_annexes(self.session, item):
-                if _name_version(annex.file_version) == former_version:
-                    remove_annex(self.session, actor=actor, meeting=item.meeting, number=annex.number)
+
+    def catch_up(self, actor: Actor, meeting_id: int, former: MatterRuling) -> None:
+        """Give the item with the ``former`` ruling today's file and first day. The office's own words stay."""
+        ruling = self._build_adoption(self.document.proposed_from, self.version)
+        if (former.version, former.terms) == (ruling.version, ruling.terms):
+            return
+        item = db.require(find_item_about_case(self.session, meeting_id=meeting_id, case_id=self.case_id))
+        file_id = db.require(self.document.proposed_file).id
+        for annex in list_item_annexes(self.session, item):
+            if _name_version(annex.file_version) == former.version:
+                renew_annex(self.session, actor=actor, meeting=item.meeting, annex=annex, file_version_id=file_id)
+        replace_ruling(self.session, actor, item, ruling)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
         self.document.meeting_on = date(held_on.year, held_on.month, held_on.day)

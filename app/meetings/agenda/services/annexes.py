@@ -93,10 +93,17 @@ def attach_stored_files(
         if existing_annex is None:
             annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
             _insert_annex(session, actor, meeting, item_id, annex)
-        elif existing_annex.file_version_id != version_id:
-            keep_annex_mark(session, existing_annex)
-            existing_annex.file_version_id = version_id
-            _audit_annex(session, actor, meeting, existing_annex, "annex_renewed", "bytte ut")
+        else:
+            renew_annex(session, actor=actor, meeting=meeting, annex=existing_annex, file_version_id=version_id)
+
+
+def renew_annex(session: Session, *, actor: Actor | None, meeting: Meeting, annex: Annex, file_version_id: int) -> None:
+    """Give an annex another stored file. It keeps its number, its mark and the references to it."""
+    if annex.file_version_id != file_version_id:
+        ensure_agenda_open(session, actor, meeting)
+        keep_annex_mark(session, annex)
+        annex.file_version_id = file_version_id
+        _audit_annex(session, actor, meeting, annex, "annex_renewed", "bytte ut")
 
 
 def set_ruling_annex(

@@ -494,6 +494,10 @@ def test_a_reinstated_item_has_only_the_present_file_and_day(db_session, world, 
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
     path = add(office).location
     propose(office, path, meeting, day="2017-04-01")
+    item = db_session.scalars(select(AgendaItem).filter_by(case_id=get_document(db_session).case_id)).one()
+    item.heading = "Reviderad ordning"
+    annexes.add_annex(db_session, actor=None, meeting=meeting, item_id=item.id, filename="PM.pdf", content=pdf("Skäl"))
+    memo = max(list_annexes(db_session, meeting), key=lambda annex: annex.number).file_version
     send(office, "/sammantraden/2017-03-23/stall-in", reason="Sjukdom")
     if is_withdrawn:
         office.post(f"{path}/forslag/aterta")
@@ -501,9 +505,6 @@ def test_a_reinstated_item_has_only_the_present_file_and_day(db_session, world, 
 
     office.post("/sammantraden/2017-03-23/hall-anda")
 
-    document = get_document(db_session)
-    item = db_session.scalars(select(AgendaItem).filter_by(case_id=document.case_id)).one()
-    assert item.ruling["terms"] == {"applies_from": "2017-06-01"}
-    assert [(annex.number, annex.file_version) for annex in list_annexes(db_session, meeting)] == [
-        (1, document.proposed_file)
-    ]
+    files = {annex.number: annex.file_version for annex in list_annexes(db_session, meeting)}
+    assert files == {1: get_document(db_session).proposed_file, 2: memo}
+    assert (item.heading, item.ruling["terms"]) == ("Reviderad ordning", {"applies_from": "2017-06-01"})
