@@ -31,14 +31,14 @@ def sum_claimed_by_year(claims: Sequence[OpenClaim], account: Account) -> Counte
 def _sum_owed_above_grant(account: Account) -> Counter[int]:
     sums = Counter[int]()
     for line in account.lines:
-        sums[line.key.year] += max(line.paid - line.in_force - line.waived, 0)
-    return sums
+        sums[line.key.year] += line.paid - line.in_force - line.waived
+    return +sums
 
 
 def revise_claims(claims: Sequence[OpenClaim], before: Account, after: Account) -> dict[int, int] | None:
     """Return the claim that replaces the open ones when a decision changes the debt; None if they stand.
 
-    What a cut leaves paid above the grant is claimed even if it was owed already, as unused or not accepted (I2).
+    What a cut leaves paid above a year's grant is claimed even if it was owed already, as unused or not accepted (I2).
     """
     above_grant = _sum_owed_above_grant(after)
     least = Counter({year: above_grant[year] for year in above_grant - _sum_owed_above_grant(before)})

@@ -50,3 +50,12 @@ def test_what_a_cut_leaves_above_the_grant_is_claimed_or_waived(cut, used, waive
 
     claimed = 1 if revised is None else revised[2017]
     assert cut - waived <= claimed <= max(cut - waived, 100 - used - waived, 1)
+
+
+def test_a_cut_leaves_a_debt_to_be_set_off_while_the_year_is_within_its_grant():
+    rent = LineAccount(Key("Lokal", 2017), agreed=20, paid=5, used=20)
+    before, after = (
+        Account([LineAccount(Key("Personal", 2017), agreed=agreed, paid=80, used=68), rent], {}) for agreed in (80, 72)
+    )
+
+    assert revise_claims([], before, after) is None
