@@ -508,3 +508,17 @@ def test_a_reinstated_item_has_only_the_present_file_and_day(db_session, world, 
     files = {annex.number: annex.file_version for annex in list_annexes(db_session, meeting)}
     assert files == {1: get_document(db_session).proposed_file, 2: memo}
     assert (item.heading, item.ruling["terms"]) == ("Reviderad ordning", {"applies_from": "2017-06-01"})
+
+
+def test_a_reinstated_review_does_not_take_up_a_waiting_proposal(db_session, world, office):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    path = add(office).location
+    case_id = get_document(db_session).case_id
+    item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Översyn", case_id=case_id)
+    send(office, "/sammantraden/2017-03-23/stall-in", reason="Sjukdom")
+    propose(office, path)
+
+    office.post("/sammantraden/2017-03-23/hall-anda")
+
+    assert get_document(db_session).meeting_on is None
+    assert (item.heading, item.ruling, list_annexes(db_session, meeting)) == ("Översyn", None, [])
