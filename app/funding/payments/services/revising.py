@@ -15,7 +15,7 @@ from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.claim_years import revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
-from app.funding.payments.domain.vat import carry_over_vat, compute_added_vat, compute_vat_rates, sum_paid
+from app.funding.payments.domain.vat import Transfer, carry_over_vat, compute_added_vat, compute_vat_rates, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.payments.services import adjusting, waivers
@@ -114,12 +114,11 @@ def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative
 
 
 def _compute_vat(
-    session: Session, initiative: Initiative, claims: Sequence[OpenClaim], years: Mapping[int, int]
+    payments: Sequence[Transfer], before: rules.Account, claims: Sequence[OpenClaim], years: Mapping[int, int]
 ) -> tuple[int, int]:
     """Return the moms that a new claim keeps of those it replaces, and the moms on what each year grows by."""
-    payments = queries.list_payments(session, initiative)
     rates = compute_vat_rates(payments)
-    old = sum_claimed_by_year(claims, queries.get_account(session, initiative))
+    old = sum_claimed_by_year(claims, before)
     if not all(claim.years for claim in claims):  # from before claims had years
         claims = [OpenClaim(claims[0].claim_id, old.total(), old, sum(claim.vat_ore for claim in claims))]
     old_vat = carry_over_vat(claims, years, rates)
@@ -138,7 +137,7 @@ def _update_claim(
         return
     ore = sum(years.values())
     today = clock.today()
-    vat_ore, added_vat = _compute_vat(session, initiative, remainders, years)
+    vat_ore, added_vat = _compute_vat(queries.list_payments(session, initiative), before, remainders, years)
     for claim in open_claims:
         amount = claim.amount_words
         claim.struck_on = today

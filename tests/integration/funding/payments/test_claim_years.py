@@ -9,6 +9,7 @@ from app.funding.agreements.queries import find_agreement
 from app.funding.applications.domain import DecisionKind
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
+from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjusting
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.queries import list_applied_lines
@@ -205,3 +206,18 @@ def test_a_cut_of_money_that_is_owed_already_is_claimed(grant, claimed, expected
     grant.lower_by(10, 0)
 
     assert grant.list_receivables() == [expected, 0]
+
+
+def test_a_claim_from_before_claims_had_years_keeps_its_share_of_moms(db_session, grant):
+    grant.lower_by(20, 0)
+    (with_years,) = queries.list_outstanding_claims(db_session)
+    with_years.struck_on = grant.today
+    columns = ("initiative_id", "ore", "vat_ore", "giro", "note", "made_on", "due_on")
+    db_session.add(RepaymentClaim(**{name: getattr(with_years, name) for name in columns}))
+    db_session.commit()
+    db_session.expire_all()
+
+    grant.lower_by(12, 0)
+
+    (claim,) = queries.list_outstanding_claims(db_session)
+    assert (claim.outstanding_by_year, claim.vat_ore) == ({2017: 12 * THOUSAND}, 3 * THOUSAND)
