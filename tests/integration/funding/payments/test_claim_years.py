@@ -221,3 +221,14 @@ def test_a_claim_from_before_claims_had_years_keeps_its_share_of_moms(db_session
 
     (claim,) = queries.list_outstanding_claims(db_session)
     assert (claim.outstanding_by_year, claim.vat_ore) == ({2017: 12 * THOUSAND}, 3 * THOUSAND)
+
+
+def test_a_cut_replaces_a_smaller_release_and_claims_nothing(db_session, clock):
+    grant = PaidGrant(db_session, clock, None)
+    grant._adjust(adjusting.release_to_frame, amounts=for_staff(6, 0))
+
+    grant.lower_by(10, 0)
+
+    line = queries.get_account(db_session, grant.initiative).get_line(Key("Personal", 2017))
+    assert (line.released, line.in_force) == (0, 70 * THOUSAND)
+    assert grant.list_receivables() == [0, 0]
