@@ -42,6 +42,7 @@ from tests.support import (
     postgres,
     programs,
     s3,
+    shuffle,
     snapshots,
     statements,
     tiers,
@@ -108,8 +109,8 @@ def _get_skip_reason(report: Any) -> str:
 
 
 def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
-    """Let a run choose its tier and its databases."""
-    for plugin in (programs, tiers, costs, full_run):
+    """Let a run choose its tier, its order and its databases."""
+    for plugin in (programs, tiers, shuffle, costs, full_run):
         pluginmanager.register(plugin)
     parser.addoption(
         "--databases",

@@ -76,7 +76,7 @@ def run_suite(folder: Path, *options: str, suite: str = SUITE) -> dict[str, str]
             "PATH": f"{machine}:{os.defpath}",
             "PYTHONPATH": str(ROOT),
             "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-            "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.full_run",
+            "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.shuffle,tests.support.full_run",
             postgres.RUN_DIRECTORY: str(machine),
         }
         command = [sys.executable, "-m", "pytest", f"--slow-list={machine}/slow.txt", "--junitxml=report.xml", *options]
@@ -98,6 +98,33 @@ def run_suite(folder: Path, *options: str, suite: str = SUITE) -> dict[str, str]
 )
 def test_a_run_takes_its_tier_and_fails_an_unmarked_test_that_skips_or_uses_a_program(tmp_path, options, outcomes):
     assert run_suite(tmp_path, *options.split()) == outcomes
+
+
+TWO_CLASSES = """
+import pytest
+
+@pytest.mark.parametrize("case", range(5))
+class TestFirst:
+    def test_first(self, case):
+        pass
+
+@pytest.mark.parametrize("case", range(5))
+class TestSecond:
+    def test_second(self, case):
+        pass
+"""
+
+
+@pytest.mark.slow
+def test_a_seed_gives_one_shuffled_order_that_keeps_each_class_together(tmp_path):
+    order = list(run_suite(tmp_path, "--shuffle=1", suite=TWO_CLASSES))
+    narrowed = list(run_suite(tmp_path, "--shuffle=1", "test_suite.py::TestFirst", suite=TWO_CLASSES))
+    other_order = list(run_suite(tmp_path, "--shuffle=2", suite=TWO_CLASSES))
+
+    assert len(order) == 10
+    assert narrowed in (order[:5], order[5:])
+    assert other_order != order
+    assert sorted(other_order) == sorted(order)
 
 
 COLLECT = """
