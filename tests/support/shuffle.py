@@ -23,8 +23,5 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _build_sort_key(item: pytest.Item, seed: int) -> list[bytes]:
-    key = []
-    for node in item.listchain():
-        if isinstance(node, pytest.Module | pytest.Class | pytest.Item):
-            key.append(sha256(f"{seed} {node.nodeid}".encode()).digest())
-    return key
+    levels = [node for node in item.listchain() if isinstance(node, pytest.Module | pytest.Class | pytest.Item)]
+    return [sha256(f"{seed} {node.nodeid}".encode()).digest() for node in levels]
