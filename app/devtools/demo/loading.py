@@ -16,6 +16,7 @@ from app.devtools.demo import (
     bookkeeping,
     budgeting,
     earlier_years,
+    first_steps,
     following_goals,
     frozen_on,
     governing,
@@ -51,10 +52,11 @@ def load(session: Session, progress: Progress = ignore_progress) -> None:
     today = player.today
     parts: list[Part] = [
         partial(add_presidium, player.cast),
-        *list_meeting_parts(player, fit_to_year(MEETINGS, today)),
+        *list_meeting_parts(player, fit_to_year(MEETINGS, clock.local_now())),
         *list_office_parts(player, consulted_on=min(today - timedelta(days=16), date(today.year, 10, 1))),
         partial(group_meetings.play_group_meetings, player.cast, today),
         partial(keeping_up.keep_up, player.cast, today),
+        partial(first_steps.prepare_first_steps, player),
     ]
     play_parts(player, parts, progress)
 

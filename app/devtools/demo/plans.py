@@ -1,7 +1,7 @@
 """The demonstration's meetings and applications around today."""
 
 from dataclasses import dataclass, field, replace
-from datetime import date
+from datetime import date, time
 from typing import Any
 
 from app.devtools.seed_applications import SeedInitiative
@@ -33,6 +33,7 @@ class DemoMeeting:
     days: int
     upto: MeetingState
     items: tuple[DemoItem, ...]
+    starts_at: time = time(9)
     place: str = OFFICE_ROOM
     digital_link: str = ""
     distance_basis: str = ""  # of a meeting where everybody is remote

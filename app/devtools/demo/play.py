@@ -37,7 +37,7 @@ from app.meetings.signing import services as signing
 
 _S = MeetingState
 _ORDER = list(MeetingState)
-STARTS, ENDS, CLOSED = time(9), time(15), time(14, 30)
+ENDS, CLOSED = time(15), time(14, 30)
 _PRESIDIUM_STARTS = time(13)
 _ORDINARY = DemoMeeting(0, _S.PLANNED, ())
 PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
@@ -100,7 +100,7 @@ class Player:
             **self.cast.office,
             body_id=self.cast.groups["presidium" if demo.is_presidium else "board"].id,
             held_on=day,
-            starts_at=_PRESIDIUM_STARTS if demo.is_presidium else STARTS,
+            starts_at=_PRESIDIUM_STARTS if demo.is_presidium else demo.starts_at,
             ends_at=ENDS,
             place=demo.place,
             digital_link=demo.digital_link,
@@ -192,23 +192,26 @@ class Player:
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 
     def close(self, meeting: Meeting, sent: Mapping[str, str] | None = None) -> None:
-        """Let the board decide as proposed, and close the meeting.
+        """Let the board decide as proposed, and close the meeting."""
+        self.decide_as_proposed(meeting, sent)
+        session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
-        ``sent`` are the recipients of extracts by heading, a line each.
-        """
+    def decide_as_proposed(
+        self, meeting: Meeting, sent: Mapping[str, str] | None = None, backgrounds: Mapping[str, str] | None = None
+    ) -> None:
+        """Confirm every §. ``sent`` (recipients of extracts, a line each) and ``backgrounds`` go by heading."""
         for row in minutes_queries.list_paragraphs(self.session, meeting.id):
             writing.save_paragraph(
                 **self.cast.on(meeting),
                 paragraph_id=row.id,
                 version=row.version_id,
                 heading=row.heading,
-                background=row.background,
+                background=(backgrounds or {}).get(row.heading, row.background),
                 clauses=list_typed_clauses(self.session, row) if row.clauses else _decision_without_proposal(row),
                 dispatch_to=(sent or {}).get(row.heading, ""),
                 confirmed=True,
             )
             confirm_text(**self.cast.on(meeting), paragraph_id=row.id)
-        session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""

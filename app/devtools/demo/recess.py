@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date, datetime, time, timedelta
 
 from app.devtools.demo.plans import DemoMeeting
 
@@ -16,11 +16,13 @@ def _is_recess(day: date) -> bool:
     return (7, 1) <= month_day <= (8, 10) or not (1, 10) < month_day < (12, 21)
 
 
-def fit_to_year(meetings: Iterable[DemoMeeting], today: date) -> Iterator[DemoMeeting]:
+def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[DemoMeeting]:
     """Move the board's meetings to the nearest day outside a recess, and leave out the presidium's around it."""
     for meeting in meetings:
-        day = today + timedelta(days=meeting.days)
-        if abs(meeting.days) <= _NEAR_DAYS:
+        day = now.date() + timedelta(days=meeting.days)
+        if meeting.days == 0:  # it must have begun, or it could not be closed
+            yield replace(meeting, starts_at=min(meeting.starts_at, time(max(now.hour - 1, 0))))
+        elif abs(meeting.days) <= _NEAR_DAYS:
             yield meeting
         elif not meeting.is_presidium:
             shift = next(days for days in _SHIFTS if not _is_recess(day + timedelta(days=days)))

@@ -11,6 +11,7 @@ import pytest
 from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
 from app.devtools.demo.recess import fit_to_year
+from app.kernel.core.clock import local_now
 from app.kernel.core.days import is_day_off
 
 
@@ -31,7 +32,8 @@ def test_on_any_day_the_board_meets_weeks_apart_and_only_near_meetings_fall_in_j
         clock.stop(f"{today}T12:00")
         player = Player(MagicMock())
 
-        days = {meeting: player.next_day(meeting.days + meeting.moved_by) for meeting in fit_to_year(MEETINGS, today)}
+        meetings = fit_to_year(MEETINGS, local_now())
+        days = {meeting: player.next_day(meeting.days + meeting.moved_by) for meeting in meetings}
 
         board_days = [day for meeting, day in days.items() if not meeting.is_presidium]
         assert min(later - earlier for earlier, later in pairwise(board_days)) >= timedelta(days=21), today

@@ -1,0 +1,32 @@
+"""Prepares a visitor's first steps: locking today's minutes and sending the next summons."""
+
+from sqlalchemy import select
+
+from app.devtools.demo.play import Player
+from app.documents.confirmations.domain import ASSOCIATION
+from app.documents.confirmations.services import confirm
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.assumed import STANDING_WORDINGS
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.domain.assumed import summarize_roster
+from app.meetings.minutes.queries import load_minutes
+from app.meetings.minutes.services.attendance import set_distance
+
+_DISTANCE_BASIS = "styrelsens beslut om deltagande på distans i arbetsordningen"
+_BACKGROUNDS = {
+    "Informationsärenden": "Förbundschefen informerar om kön till samverkansteamen. Väntetiden är nu sex veckor.",
+    "Övriga frågor": "Inga övriga frågor har anmälts.",
+}
+
+
+def prepare_first_steps(player: Player) -> None:
+    """Write today's minutes to the last §, and answer the notes in the margins of the minutes and the summons."""
+    cast = player.cast
+    meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
+    set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)
+    player.decide_as_proposed(meeting, backgrounds=_BACKGROUNDS)
+    roster = summarize_roster(load_minutes(cast.session, meeting.id))
+    confirm(**cast.office, subject=f"minutes:{meeting.id}", key="attendance", value=roster)
+    convener = f"{cast.people['ingrid'].name}, ordförande"
+    confirm(**cast.office, subject=ASSOCIATION, key=f"convener:{cast.board.id}", value=convener)
+    confirm(**cast.office, subject=ASSOCIATION, key="standing_proposals", value=STANDING_WORDINGS)
