@@ -9,6 +9,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 from app.kernel.core.statutes import STATUTES
+from tests.architecture import syntax
 
 FOLDERS = ("app", "templates", "static/js", "docs_templates", "docs/handbok", "demonstration")
 TABLE = "app/kernel/core/statutes.py"
@@ -87,7 +88,7 @@ def list_citations(root: Path) -> set[tuple[str, str, str]]:
 def _read_texts(path: Path) -> list[str]:
     if path.suffix == ".py":
         source = path.read_text("utf-8")
-        return list(_list_strings(ast.parse(source))) if _MAY_CITE.search(source) else []
+        return list(_list_strings(syntax.parse(source))) if _MAY_CITE.search(source) else []
     if path.suffix == ".docx":
         with ZipFile(path) as package:
             xml = "".join(package.read(name).decode() for name in package.namelist() if name.endswith(".xml"))

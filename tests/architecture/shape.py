@@ -6,8 +6,11 @@ import ast
 import re
 import sys
 from collections.abc import Callable, Iterator
+from functools import cache
 from itertools import accumulate
 from pathlib import Path
+
+from tests.architecture import syntax
 
 ROOT = Path(__file__).resolve().parents[2]
 DB_MODULE = "app/kernel/database/db.py"
@@ -110,8 +113,8 @@ def foreign_templates(root: Path = ROOT) -> list[str]:
 def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
     """Yield (line, text) for each string ending in .html; f-string fields become "{}"."""
     tree = _tree(path, ".html")
-    inside = {id(part) for node in ast.walk(tree) if isinstance(node, ast.JoinedStr) for part in node.values}
-    for node in ast.walk(tree):
+    inside = {id(part) for node in syntax.walk(tree) if isinstance(node, ast.JoinedStr) for part in node.values}
+    for node in syntax.walk(tree):
         if isinstance(node, ast.JoinedStr):
             parts = [part.value if isinstance(part, ast.Constant) else "{}" for part in node.values]
             text = "".join(str(part) for part in parts)
@@ -152,7 +155,7 @@ def other_committers(root: Path = ROOT) -> list[str]:
         f"{path.relative_to(root)}:{node.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
         if path != root / DB_MODULE
-        for node in ast.walk(_tree(path, ".commit", ".rollback"))
+        for node in syntax.walk(_tree(path, ".commit", ".rollback"))
         if isinstance(node, ast.Call)
         and isinstance(node.func, ast.Attribute)
         and node.func.attr in {"commit", "rollback"}
@@ -289,13 +292,13 @@ def read_by_place(root: Path = ROOT) -> list[str]:
 def _rows_in(function: ast.AST) -> Iterator[ast.expr]:
     """Yield the assignment and loop targets that receive one row of a query result."""
     results = set()
-    for node in ast.walk(function):
+    for node in syntax.walk(function):
         if isinstance(node, ast.Assign) and _ASKING.match(expression := ast.unparse(node.value)):
             if expression.endswith((".first()", ".one()", ".one_or_none()")):
                 yield node.targets[0]
             else:
                 results.add(ast.unparse(node.targets[0]))
-    for node in ast.walk(function):
+    for node in syntax.walk(function):
         if isinstance(node, (ast.For, ast.comprehension)):
             source = ast.unparse(node.iter)
             if source in results or _ASKING.match(source):
@@ -307,7 +310,7 @@ def _places(function: ast.AST, row: ast.expr) -> Iterator[ast.expr]:
         yield row
     name = re.escape(ast.unparse(row))
     by_place = re.compile(rf"\*{name}|{name}\[-?\d+\]")
-    for node in ast.walk(function):
+    for node in syntax.walk(function):
         if isinstance(node, (ast.Starred, ast.Subscript)) and by_place.fullmatch(ast.unparse(node)):
             yield node
 
@@ -371,12 +374,12 @@ def _lines_with(pattern: re.Pattern[str], root: Path, *folders: str) -> list[str
 def _tree(path: Path, *keywords: str) -> ast.Module:
     """Parse a file; for speed, treat it as empty if it contains none of the keywords."""
     text = path.read_text()
-    return ast.parse(text if not keywords or any(word in text for word in keywords) else "")
+    return syntax.parse(text if not keywords or any(word in text for word in keywords) else "")
 
 
 def _calls(path: Path, *names: str) -> Iterator[ast.Call]:
-    for node in ast.walk(_tree(path, *names)):
-        if isinstance(node, ast.Call) and ast.unparse(node.func).rpartition(".")[2] in names:
+    for node in syntax.walk(_tree(path, *names)):
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", getattr(node.func, "id", "")) in names:
             yield node
 
 
@@ -386,14 +389,21 @@ def _literals(node: ast.expr | None) -> list[str]:
     return [node.value] if isinstance(node, ast.Constant) and isinstance(node.value, str) else []
 
 
-def _imports(path: Path, *keywords: str) -> Iterator[tuple[int, str]]:
-    """Yield what a file imports when it runs, with line numbers."""
-    for node in _running(_tree(path, *keywords)):
+def _imports(path: Path, *keywords: str) -> list[tuple[int, str]]:
+    """List what a file imports when it runs, with line numbers."""
+    return list_imports(_tree(path, *keywords))
+
+
+@cache
+def list_imports(tree: ast.Module) -> list[tuple[int, str]]:
+    imports = []
+    for node in _running(tree):
         if isinstance(node, ast.Import):
-            yield from ((node.lineno, alias.name) for alias in node.names)
+            imports += [(node.lineno, alias.name) for alias in node.names]
         elif isinstance(node, ast.ImportFrom) and node.module:
-            yield node.lineno, node.module
-            yield from ((node.lineno, f"{node.module}.{alias.name}") for alias in node.names)
+            imports.append((node.lineno, node.module))
+            imports += [(node.lineno, f"{node.module}.{alias.name}") for alias in node.names]
+    return imports
 
 
 def _running(node: ast.AST) -> Iterator[ast.AST]:

@@ -16,7 +16,7 @@ from flask import Flask
 from app.kernel.core.errors import known_codes
 from app.kernel.core.state_machine import StateMachine, Transition
 from scripts import docs
-from tests.architecture import shape
+from tests.architecture import shape, syntax
 
 
 def endpoints_without_permission(app: Flask) -> list[str]:
@@ -30,6 +30,8 @@ def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
     unguarded = []
     for name, module in list(sys.modules.items()):
         source = inspect.getsource(module) if name.startswith("app.") else ""
+        if "obj=" not in source:
+            continue
         prefilled_forms = re.findall(r"([\w.]+Form)\(\s*obj=", source)
         unguarded += [
             form_name for form_name in prefilled_forms if not hasattr(attrgetter(form_name)(module), "version")
@@ -47,7 +49,7 @@ def reason_codes(machine: StateMachine) -> set[str]:
     return {
         node.value
         for guard in guards
-        for node in ast.walk(ast.parse(textwrap.dedent(inspect.getsource(guard))))
+        for node in syntax.walk(syntax.parse(textwrap.dedent(inspect.getsource(guard))))
         if isinstance(node, ast.Constant) and isinstance(node.value, str)
         if "." in node.value and " " not in node.value
     }

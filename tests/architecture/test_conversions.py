@@ -3,6 +3,7 @@
 import ast
 import re
 
+from tests.architecture import syntax
 from tests.architecture.shape import ROOT
 
 CONVERTER = ROOT / "app/documents/pdf/libreoffice.py"
@@ -19,10 +20,10 @@ def test_only_one_module_starts_libreoffice():
 
 def test_every_way_to_libreoffice_leads_through_the_check():
     functions = [
-        node for node in ast.walk(ast.parse(CONVERTER.read_text("utf-8"))) if isinstance(node, ast.FunctionDef)
+        node for node in syntax.walk(syntax.parse(CONVERTER.read_text("utf-8"))) if isinstance(node, ast.FunctionDef)
     ]
     uses = {
-        function.name: {getattr(node, "id", getattr(node, "attr", "")) for node in ast.walk(function)}
+        function.name: {getattr(node, "id", getattr(node, "attr", "")) for node in syntax.walk(function)}
         for function in functions
     }
     unchecked = {"Popen"}

@@ -4,6 +4,7 @@ import ast
 import re
 
 from app.config import ROOT
+from tests.architecture import syntax
 
 GATE = {"require_no_doubt", "list_doubt_errors"}
 # How the source does each thing that the gate holds back.
@@ -23,7 +24,7 @@ def list_functions():
     for path in sorted((ROOT / "app").rglob("*.py")):
         source = path.read_text()
         if "app.funding" in source and "domain" not in path.parts:
-            nodes = ast.walk(ast.parse(source)) if is_relevant(path, source) else ()
+            nodes = syntax.walk(syntax.parse(source)) if is_relevant(path, source) else ()
             yield from ((path, node) for node in nodes if isinstance(node, ast.FunctionDef))
 
 
@@ -32,7 +33,7 @@ def is_relevant(path, source):
 
 
 def list_called(function):
-    calls = (node for node in ast.walk(function) if isinstance(node, ast.Call))
+    calls = (node for node in syntax.walk(function) if isinstance(node, ast.Call))
     return {ast.unparse(call.func).rpartition(".")[2] for call in calls}
 
 
@@ -43,10 +44,10 @@ def test_nothing_goes_around_the_gate():
     for _ in range(3):  # through at most so many helpers
         asking |= {function.name for function, called in called_by_function.items() if called & asking}
 
-    acts_by_function = {
-        (path, function): [act for act, pattern in ACTS.items() if re.search(pattern, ast.unparse(function))]
-        for path, function in functions
-    }
+    acts_by_function = {}
+    for path, function in functions:
+        source = ast.unparse(function)
+        acts_by_function[path, function] = [act for act, pattern in ACTS.items() if re.search(pattern, source)]
     around = {
         f"{path.relative_to(ROOT)}: {function.name}": acts
         for (path, function), acts in acts_by_function.items()

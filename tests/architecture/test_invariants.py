@@ -6,6 +6,7 @@ import pytest
 
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
+from tests.architecture import syntax
 from tests.architecture.shape import ROOT
 
 
@@ -15,7 +16,7 @@ def test_only_a_route_answers_404_for_an_empty_attribute():
         f"{path.relative_to(ROOT)}:{node.lineno}"
         for path in sorted((ROOT / "app").rglob("*.py"))
         if "routes" not in path.with_suffix("").parts and "or_404(" in (source := path.read_text())
-        for node in ast.walk(ast.parse(source))
+        for node in syntax.walk(syntax.parse(source))
         if isinstance(node, ast.Call) and ast.unparse(node.func).rpartition(".")[2] == "or_404"
         if isinstance(node.args[0], ast.Attribute)
     ]

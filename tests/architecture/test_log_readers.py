@@ -7,6 +7,7 @@ straight to a template as ``entries`` or ``events`` needs no line here. Every ot
 import ast
 from collections.abc import Iterator, Mapping
 
+from tests.architecture import syntax
 from tests.architecture.shape import ROOT
 
 MODELS = {"AuditEntry", "AuditText", "StateChange"}
@@ -85,7 +86,7 @@ READERS = {
 
 def _list_functions(sources: Mapping[str, str]) -> Iterator[tuple[str, ast.FunctionDef]]:
     for path, source in sources.items():
-        yield from ((path, node) for node in ast.walk(ast.parse(source)) if isinstance(node, ast.FunctionDef))
+        yield from ((path, node) for node in syntax.walk(syntax.parse(source)) if isinstance(node, ast.FunctionDef))
 
 
 def _get_name(node: ast.AST) -> str:
@@ -93,7 +94,7 @@ def _get_name(node: ast.AST) -> str:
 
 
 def _names_model(nodes: list[ast.AST | None]) -> bool:
-    return any(_get_name(inner) in MODELS for node in nodes if node for inner in ast.walk(node))
+    return any(_get_name(inner) in MODELS for node in nodes if node for inner in syntax.walk(node))
 
 
 def _is_getter(called: ast.AST, getters: set[str]) -> bool:
@@ -118,7 +119,7 @@ def find_readers(sources: Mapping[str, str]) -> set[str]:
     }
     readers = set()
     for path, function in _list_functions(suspects):
-        nodes = list(ast.walk(function))
+        nodes = syntax.walk(function)
         shown = [node.value for node in nodes if isinstance(node, ast.keyword) and node.arg in {"entries", "events"}]
         shown += [value.body for value in shown if isinstance(value, ast.IfExp)]
         calls = (node for node in nodes if isinstance(node, ast.Call) and node not in shown)

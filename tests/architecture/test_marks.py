@@ -4,6 +4,7 @@ import ast
 from collections.abc import Iterator
 
 from app.config import ROOT
+from tests.architecture import syntax
 
 WRITERS = {"render", "build_docx"}
 EXEMPT = {
@@ -14,8 +15,8 @@ EXEMPT = {
 
 
 def list_faults(source: str) -> Iterator[str]:
-    tree = ast.parse(source)
-    for node in ast.walk(tree):
+    tree = syntax.parse(source)
+    for node in syntax.walk(tree):
         if isinstance(node, ast.ImportFrom) and (node.module or "").startswith("app.documents.word"):
             yield from (f"imports {name.name}" for name in node.names if name.name in {*WRITERS, "renderer"})
         if isinstance(node, ast.Attribute) and ast.unparse(node) in {"word.render", "ooxml.build_docx"}:
@@ -23,7 +24,7 @@ def list_faults(source: str) -> Iterator[str]:
         if isinstance(node, ast.FunctionDef):
             calls = [
                 (ast.unparse(call.func).rpartition(".")[2], call)
-                for call in ast.walk(node)
+                for call in syntax.walk(node)
                 if isinstance(call, ast.Call)
             ]
             drafts = [

@@ -6,6 +6,7 @@ What belongs to one association goes through ``app.kernel.core.app_state``.
 import ast
 
 from app.config import ROOT
+from tests.architecture import syntax
 
 CACHES = {"cache", "lru_cache"}
 CONTAINERS = {"dict", "list", "set", "defaultdict", "OrderedDict", "deque", "Counter"}
@@ -77,6 +78,14 @@ def is_state(value):
     return isinstance(value, ast.Dict | ast.List) and ast.unparse(value) in {"{}", "[]"}
 
 
+def walk_statements(node):
+    """Skip the expressions, which are most of a tree and contain no statement."""
+    yield node
+    for child in ast.iter_child_nodes(node):
+        if not isinstance(child, ast.expr):
+            yield from walk_statements(child)
+
+
 def list_state(body):
     for node in body:
         if isinstance(node, ast.ClassDef):
@@ -84,7 +93,7 @@ def list_state(body):
         elif isinstance(node, ast.FunctionDef):
             if CACHES & set(map(get_name, node.decorator_list)):
                 yield node.name
-            for inner in ast.walk(node):
+            for inner in walk_statements(node):
                 yield from inner.names if isinstance(inner, ast.Global) else ()
         elif isinstance(node, ast.Assign | ast.AnnAssign) and is_state(node.value):
             yield get_name(node.targets[0] if isinstance(node, ast.Assign) else node.target)
@@ -95,7 +104,7 @@ def test_all_state_in_modules_is_listed_with_its_reason():
         f"{path.relative_to(ROOT / 'app').with_suffix('')}:{name}"
         for path in (ROOT / "app").rglob("*.py")
         if "devtools" not in path.parts
-        for name in list_state(ast.parse(path.read_text("utf-8")).body)
+        for name in list_state(syntax.parse(path.read_text("utf-8")).body)
     }
 
     assert state == {name for names in SHARED.values() for name in names.split()}, (
@@ -115,4 +124,4 @@ WORDS = {"a": 1}
 def start():
     global clock
 """
-    assert list(list_state(ast.parse(source).body)) == ["load", "seen", "waiting", "groups", "clock"]
+    assert list(list_state(syntax.parse(source).body)) == ["load", "seen", "waiting", "groups", "clock"]

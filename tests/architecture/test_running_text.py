@@ -10,6 +10,7 @@ from typing import get_args
 
 from app.config import ROOT
 from app.kernel.http.fields import PlainReason
+from tests.architecture import syntax
 
 RAW_TEXTAREAS = {  # the templates that write the element themselves
     "association/accounts/invited.html": "a link to copy",
@@ -27,7 +28,7 @@ NOTATION_HINT = re.compile(
 @cache
 def parse_application() -> dict[str, ast.Module]:
     sources = {str(path.relative_to(ROOT)): path.read_text() for path in (ROOT / "app").rglob("*.py")}
-    return {name: ast.parse(source) for name, source in sources.items() if re.search("Field|TextArea", source)}
+    return {name: syntax.parse(source) for name, source in sources.items() if re.search("Field|TextArea", source)}
 
 
 def get_name(node: ast.expr) -> str:
@@ -35,13 +36,15 @@ def get_name(node: ast.expr) -> str:
 
 
 def list_reasons(node: ast.AST) -> list[str]:
-    given = [keyword.value for keyword in ast.walk(node) if isinstance(keyword, ast.keyword) and keyword.arg == "plain"]
+    given = [
+        keyword.value for keyword in syntax.walk(node) if isinstance(keyword, ast.keyword) and keyword.arg == "plain"
+    ]
     return [value.value for value in given if isinstance(value, ast.Constant) and value.value in get_args(PlainReason)]
 
 
 def find_undeclared(modules: dict[str, ast.Module]) -> Iterator[str]:
     """Yield each use of a text area's class, however it is derived, that is not the editor and gives no reason."""
-    nodes = [(path, node) for path, module in modules.items() for node in ast.walk(module)]
+    nodes = [(path, node) for path, module in modules.items() for node in syntax.walk(module)]
     classes = [node for _, node in nodes if isinstance(node, ast.ClassDef)]
     plain = {"TextAreaField", "TextArea"}  # WTForms' field and widget
     while more := {
@@ -74,7 +77,7 @@ e = forms.ProseField("Text")
 """
     modules = {name: module for name, module in parse_application().items() if name.startswith("app/kernel/http")}
 
-    assert sorted(find_undeclared(modules | {"new.py": ast.parse(planted)})) == ["new.py:3", "new.py:4", "new.py:5"]
+    assert sorted(find_undeclared(modules | {"new.py": syntax.parse(planted)})) == ["new.py:3", "new.py:4", "new.py:5"]
 
 
 def test_only_the_listed_templates_write_a_text_area_themselves():

@@ -14,6 +14,7 @@ from app.config import ROOT
 from app.documents.screening.queries import list_file_findings as gate
 from app.kernel.database.storage import get_storage
 from app.kernel.http import web
+from tests.architecture import syntax
 
 # A way out that does not call the gate itself, and the function that does so before calling it.
 GUARDED_BY = {
@@ -72,8 +73,8 @@ def resolve(node, namespace):
 @cache
 def list_callees(function):
     """Return the functions that a function names, of Klubba or of its own module."""
-    tree = ast.parse(textwrap.dedent(inspect.getsource(function)))
-    named = (resolve(node, function.__globals__) for node in ast.walk(tree))
+    tree = syntax.parse(textwrap.dedent(inspect.getsource(function)))
+    named = (resolve(node, function.__globals__) for node in syntax.walk(tree))
     functions = {inspect.unwrap(value) for value in named if inspect.isfunction(value)}
     return {callee for callee in functions if callee.__module__.startswith(("app.", function.__module__))}
 
@@ -98,7 +99,7 @@ def sends_stored_file(view):
 
 def attaches_file(function):
     """Whether a function's syntax tree builds an attachment, with the helper or by hand."""
-    for node in ast.walk(function):
+    for node in syntax.walk(function):
         if "to_attachment" in {getattr(node, "id", ""), getattr(node, "attr", "")}:
             return True
         if isinstance(node, ast.Dict) and {"sha256", "filename", "media_type"} == {
@@ -119,7 +120,7 @@ def list_attaching_functions():
         if path.startswith("kernel/") or not ("to_attachment" in source or '"media_type"' in source):
             continue
         module = path.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
-        yield from (f"{module}:{node.name}" for node in ast.parse(source).body if is_attaching_definition(node))
+        yield from (f"{module}:{node.name}" for node in syntax.parse(source).body if is_attaching_definition(node))
 
 
 def is_attaching_definition(node):
@@ -156,7 +157,9 @@ def test_nobody_reads_scans_past_the_gate():
         for path, source in read_sources().items()
         if not path.startswith("documents/screening/")
         and "screening" in source
-        and any(INTERNALS & {getattr(node, key, "") for key in ("id", "attr")} for node in ast.walk(ast.parse(source)))
+        and any(
+            INTERNALS & {getattr(node, key, "") for key in ("id", "attr")} for node in syntax.walk(syntax.parse(source))
+        )
     }
 
     assert readers == SCAN_READERS.keys(), (
@@ -176,4 +179,4 @@ def test_planted_ways_around_are_found():
     assert sends_stored_file(careless_view)
     assert gate not in list_reached(careless_view)
     for body in ("outbox.to_attachment(file)", "{'sha256': a, 'filename': b, 'media_type': c}"):
-        assert attaches_file(ast.parse(f"def send(): queue_mail(attachments=[{body}])"))
+        assert attaches_file(syntax.parse(f"def send(): queue_mail(attachments=[{body}])"))

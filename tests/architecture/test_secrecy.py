@@ -11,6 +11,7 @@ from app.config import ROOT
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import queue_mail
 from app.kernel.mail.templating import find_secret_case
+from tests.architecture import syntax
 from tests.architecture.test_screening import get_name, is_public, list_callees, read_sources
 
 MARK = re.compile(r"confidentiality_(provision|marked_on)|behind_closed_doors|\.secrecy\b")
@@ -140,7 +141,7 @@ def test_a_waiting_matter_is_secret_with_whatever_it_comes_from(app):
 
 def list_calls(name):
     for path, source in read_sources().items():
-        for node in ast.walk(ast.parse(source)) if f"{name}(" in source else ():
+        for node in syntax.walk(syntax.parse(source)) if f"{name}(" in source else ():
             if isinstance(node, ast.Call) and ast.unparse(node.func).rpartition(".")[2] == name:
                 yield path, {keyword.arg for keyword in node.keywords}
 

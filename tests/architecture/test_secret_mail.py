@@ -5,6 +5,7 @@ import ast
 from jinja2 import nodes
 
 from app.kernel.database import secrecy
+from tests.architecture import syntax
 from tests.architecture.shape import ROOT
 from tests.architecture.test_email_templates import TEMPLATES, list_with_includes, parse
 
@@ -64,7 +65,7 @@ def list_calls():
     """Yield the package and the called name of everything that queues e-mail."""
     for path in sorted((ROOT / "app").rglob("*.py")):
         source = path.read_text()
-        for node in ast.walk(ast.parse(source)) if any(f"{name}(" in source for name in SENDING) else ():
+        for node in syntax.walk(syntax.parse(source)) if any(f"{name}(" in source for name in SENDING) else ():
             if isinstance(node, ast.Call) and (name := ast.unparse(node.func).rpartition(".")[2]) in SENDING:
                 yield "/".join(path.relative_to(ROOT / "app").parts[:2]), name
 

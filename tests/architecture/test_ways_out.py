@@ -8,6 +8,7 @@ from importlib import import_module
 
 from app.config import ROOT
 from app.kernel.core.state_machine import StateMachine, Transition
+from tests.architecture import syntax
 
 
 def find_machines():
@@ -28,9 +29,9 @@ def list_used_members():
     names = set()
     for path in (ROOT / "app").rglob("*.py"):
         if "Event" in (source := path.read_text()) and "devtools" not in path.parts:
-            nodes = list(ast.walk(ast.parse(source)))
+            nodes = syntax.walk(syntax.parse(source))
             tables = [node for node in nodes if getattr(getattr(node, "func", None), "id", "") == "StateMachine"]
-            inside = {id(node) for table in tables for node in ast.walk(table)}
+            inside = {id(node) for table in tables for node in syntax.walk(table)}
             names |= {node.attr for node in nodes if isinstance(node, ast.Attribute) and id(node) not in inside}
     return names
 

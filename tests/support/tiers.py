@@ -71,8 +71,14 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         is_added = any(map(item.path.is_relative_to, added_paths)) and is_selected(item, "python")
         (selected if is_added or is_selected(item, choice) else deselected).append(item)
-    items[:] = sorted(selected, key=lambda item: not item.nodeid.startswith(LONGEST))
+    items[:] = sorted(selected, key=_rank)
     config.hook.pytest_deselected(items=deselected)
+
+
+def _rank(item: pytest.Item) -> int:
+    if item.nodeid.startswith("tests/architecture/"):  # together, so that one worker parses the source
+        return 0
+    return 1 if item.nodeid.startswith(LONGEST) else 2
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
