@@ -14,6 +14,28 @@ from xml.etree import ElementTree as ET
 
 ROOT = Path(__file__).resolve().parents[1]
 QUICK_SHARE = 0.18
+# A short path from the signed decision, through the letters after the meeting, to the payment.
+MAIN_PATH = (
+    "tests/integration/funding/rulings/test_board.py::test_rule_dec_only_the_last_signature_decides",
+    (
+        "tests/integration/decisions/after_meeting/test_press.py"
+        "::test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing"
+    ),
+    (
+        "tests/integration/funding/payments/test_requests.py"
+        "::test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph"
+    ),
+)
+# The files in tests/architecture that test the developers' tools and not the product.
+_TESTS_OF_TOOLS = {
+    "test_check.py",
+    "test_ci.py",
+    "test_gates.py",
+    "test_script_gates.py",
+    "test_service_mutants.py",
+    "test_tiers.py",
+    "test_tools.py",
+}
 _HEADING = "# Test functions that `make test` leaves to the slow tier. `make slow-list` writes this file.\n"
 
 
@@ -29,11 +51,25 @@ def read_durations(report: Path) -> dict[str, list[float]]:
     return dict(durations)
 
 
+def is_always_quick(function: str) -> bool:
+    """Say whether a test function belongs in `make test` however long it takes."""
+    file = Path(function.partition("::")[0])
+    if file.is_relative_to("tests/architecture"):
+        return file.name not in _TESTS_OF_TOOLS
+    return function in MAIN_PATH
+
+
 def choose_slow(durations: Mapping[str, Sequence[float]], quick_share: float) -> list[str]:
-    """Keep the functions with the quickest cases until they fill the share of the time, and return the others."""
+    """Fill the share of the time with the always quick functions and then the quickest, and return the others."""
     room = quick_share * sum(map(sum, durations.values()))
+    candidates = []
+    for function, seconds in durations.items():
+        if is_always_quick(function):
+            room -= sum(seconds)
+        else:
+            candidates.append(function)
     slow = []
-    for function in sorted(durations, key=lambda function: mean(durations[function])):
+    for function in sorted(candidates, key=lambda function: mean(durations[function])):
         room -= sum(durations[function])
         if room < 0:
             slow.append(function)

@@ -28,3 +28,18 @@ def test_the_slow_list_keeps_the_functions_with_the_quickest_cases():
 
     assert slow_list.choose_slow(durations, quick_share=0.3) == ["large", "middle"]
     assert slow_list.choose_slow(durations, quick_share=0.5) == ["large"]
+
+
+def test_checks_of_the_product_and_the_main_path_are_never_chosen_but_use_up_the_share():
+    check = "tests/architecture/test_shape.py::test_layout"
+    tool = "tests/architecture/test_gates.py::test_ruff"
+    durations = {check: [3.0], slow_list.MAIN_PATH[0]: [4.0], tool: [2.0], "small": [1.0]}
+
+    assert slow_list.choose_slow(durations, quick_share=0.1) == ["small", tool]
+    assert slow_list.choose_slow(durations, quick_share=0.8) == [tool]
+
+
+def test_the_slow_list_has_no_check_of_the_product_and_no_test_of_the_main_path():
+    listed = tiers.read_slow_list(tiers.SLOW_LIST)
+
+    assert sorted(filter(slow_list.is_always_quick, listed)) == [], "remove these lines from tests/slow.txt"

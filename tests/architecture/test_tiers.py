@@ -168,6 +168,12 @@ def test_each_test_is_in_one_tier_and_ci_keeps_those_of_the_promises(tmp_path):
         assert found, f"no test matches {pattern}: correct the pattern for {promise}"
         assert "thorough" not in found, f"{promise} must stay in CI: move other tests to the thorough tier"
 
+    functions = {test.partition("[")[0] for test in tiers_by_test}
+    quick = {test.partition("[")[0] for test, found in tiers_by_test.items() if found == ["quick"]}
+    assert not set(slow_list.MAIN_PATH) - functions, "correct these names in MAIN_PATH in scripts/slow_list.py"
+    late = set(filter(slow_list.is_always_quick, functions)) - quick
+    assert not late, "`make test` must run these: remove the marker or the fixture that makes them slow"
+
 
 def test_ci_and_the_thorough_target_run_each_tier_once():
     makefile = (ROOT / "Makefile").read_text("utf-8")
