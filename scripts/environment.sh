@@ -6,12 +6,13 @@ kind="$1"
 stamp=".venv/.installed-$kind"
 lock="requirements/$kind.txt"
 editor="requirements/editor.txt"
+unfinished=".venv/.unfinished" # an interrupted installation may have left half a package
 
 if [ -x .venv/bin/klubba ] && cat "$lock" "$editor" | cmp -s - "$stamp"; then
     exit 0
 fi
 
-echo "Setting up .venv. That takes a minute or so, and only the first time."
+echo "Setting up .venv. That is only needed the first time."
 python=""
 for name in "${PYTHON:-python3}" python3.14 python3.13 python3.12 python3.11; do
     if command -v "$name" >/dev/null 2>&1 &&
@@ -20,9 +21,9 @@ for name in "${PYTHON:-python3}" python3.14 python3.13 python3.12 python3.11; do
         break
     fi
 done
-# A Python built without optimisations, as pyenv does by default, runs the tests much more slowly.
+# A Python built without optimisations, as pyenv does by default, runs Klubba much more slowly.
 # Unless PYTHON names another, use the system's instead if it is suitable.
-if [ "$kind $python" = "dev python3" ] &&
+if [ "$python" = python3 ] &&
     python3 -c 'import sys, sysconfig; sys.exit("--enable-optimizations" in sysconfig.get_config_var("CONFIG_ARGS"))' &&
     /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
     python=/usr/bin/python3
@@ -33,29 +34,58 @@ if [ -z "$python" ]; then
     exit 1
 fi
 
-if [ ! -x .venv/bin/python ] || ! .venv/bin/python -c '' 2>/dev/null; then
-    rm -rf .venv
-    if ! "$python" -m venv .venv 2>/dev/null; then
-        rm -rf .venv
+if [ -e "$unfinished" ] || ! .venv/bin/python -c '' 2>/dev/null; then
+    if ! "$python" -c 'import ensurepip' 2>/dev/null; then
         if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq python3-venv >/dev/null
-            "$python" -m venv .venv
         else
             echo "Python cannot make virtual environments here. On Debian and Ubuntu:" >&2
             echo "    sudo apt-get install python3-venv" >&2
             exit 1
         fi
     fi
+    rm -rf .venv
+    mkdir .venv
+    touch "$unfinished"
+    "$python" -m venv --without-pip .venv
 fi
 
-# The lock file lists every dependency, so nothing is resolved again.
+# Prints the path of the pip that comes with Python. It can run from there, which saves the seconds of installing it.
+find_pip_wheel() {
+    .venv/bin/python - <<'END'
+import ensurepip, glob, sysconfig
+for folder in (sysconfig.get_config_var("WHEEL_PKG_DIR"), ensurepip.__path__[0] + "/_bundled"):
+    if folder and (wheels := glob.glob(folder + "/pip-*.whl")):
+        print(max(wheels))
+        break
+END
+}
+
+# The lock files list every dependency, so nothing is resolved again.
+locked="--quiet --no-deps --require-hashes"
+
+install_with_uv() {
+    pip_wheel="$(find_pip_wheel)"
+    uv="$(command -v uv || echo .venv/bin/uv)"
+    if [ ! -x "$uv" ]; then
+        .venv/bin/python "$pip_wheel/pip" install $locked --disable-pip-version-check --only-binary :all: \
+            -r requirements/installer.txt || return 1
+    fi
+    "$uv" pip install $locked --python .venv/bin/python -r "$lock" -r "$editor" || return 1
+    [ -x .venv/bin/pip ] || "$uv" pip install --quiet --python .venv/bin/python "$pip_wheel"
+}
+
+install_with_pip() {
+    [ -x .venv/bin/pip ] || .venv/bin/python -m ensurepip --default-pip >/dev/null
+    .venv/bin/python -m pip install $locked --disable-pip-version-check --no-compile -r "$lock" -r "$editor"
+}
+
 echo "Installing what $lock names into .venv"
-if ! { command -v uv >/dev/null 2>&1 &&
-    uv pip install --quiet --python .venv/bin/python --no-deps --require-hashes -r "$lock" -r "$editor" 2>/dev/null; }; then
-    compile=--compile
-    [ "$kind" = dev ] && compile=--no-compile # most of the tools' modules are never imported
-    .venv/bin/python -m pip install --quiet --disable-pip-version-check "$compile" \
-        --no-deps --require-hashes -r "$lock" -r "$editor"
+# Another core compiles Klubba meanwhile. Libraries are compiled at import, since most of their modules are never used.
+.venv/bin/python -m compileall -q app >/dev/null 2>&1 &
+if ! install_with_uv 2>.venv/uv.log; then # uv does not read pip's settings, such as a mirror
+    echo "That failed with uv (see .venv/uv.log). Trying pip, which is slower."
+    install_with_pip
 fi
 # `klubba` runs this checkout, wherever it is called from.
 cat >.venv/bin/klubba <<'END'
@@ -64,6 +94,7 @@ here="$(cd "$(dirname "$0")" && pwd)"
 PYTHONPATH="${here%/.venv/bin}${PYTHONPATH:+:$PYTHONPATH}" exec "$here/python" -P -m app.command "$@"
 END
 chmod +x .venv/bin/klubba
+rm -f "$unfinished"
 cat "$lock" "$editor" >"$stamp"
 # The dev requirements include the base requirements.
 if [ "$kind" = dev ]; then
