@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 import click
 
 from app import environment
-from app.command.running import fork
+from app.command.forking import fork
 from app.command.summaries import SUMMARIES
 from app.config import COMMAND
 

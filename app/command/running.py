@@ -3,14 +3,14 @@
 Loading the application takes seconds, so ``run`` loads it once and forks each part from itself.
 """
 
-import multiprocessing
 import os
+import runpy
 import signal
 import socket
 import sys
 import time
-from collections.abc import Callable
-from contextlib import closing
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
 from functools import partial
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
@@ -22,9 +22,13 @@ from flask import Flask, current_app
 from flask.cli import ScriptInfo, with_appcontext
 
 from app import environment
-from app.command.errors import explain_outages
+from app.command.forking import fork_alongside, fork_detached
+from app.command.progress_page import ProgressPage
 from app.config import COMMAND, ROOT, data_home
+from app.kernel.ops import progress
 
+_GUNICORN_SETTINGS = ROOT / "gunicorn.conf.py"
+_LAST_ANSWER_SECONDS = 2  # for the progress page to finish the requests that it has accepted
 _LAST_PORT = 65535
 _STOP_TIMEOUT = 30  # seconds; more than gunicorn and the worker give their own work to finish
 _PORT_RELEASE_SECONDS = 5.0  # seconds that a server which was just told to stop may keep its port
@@ -42,24 +46,57 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
     if environment.is_whole_fleet(os.environ):
         raise click.ClickException("KLUBBA_FLEET är satt. Starta kommandona web och worker.")
     _require_free_port(port)
-    click.echo("Klubba startar.")
     os.environ["PORT"] = str(port)
     program = str(Path(__file__).parents[2])
     os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (program, os.environ.get("PYTHONPATH"))))
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    with _listen() as listener:
+        with _show_progress_page(listener):
+            click.echo(f"Klubba startar. Öppna http://127.0.0.1:{port} i webbläsaren.")
+            app = _load_and_prepare(context, empty=empty)
+        raise SystemExit(_serve(context, app, listener))
+
+
+def _listen() -> socket.socket:
+    """Open the address that gunicorn's settings name."""
+    address = runpy.run_path(str(_GUNICORN_SETTINGS))["bind"]
+    host, _, port = address.rpartition(":")
+    is_ipv6 = ":" in host
+    family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
+    try:
+        return socket.create_server((host.strip("[]"), int(port)), family=family, dualstack_ipv6=is_ipv6)
+    except (OSError, ValueError) as error:
+        raise click.ClickException(
+            f"Klubba kan inte svara på {address} ({error}). Kontrollera PORT och KLUBBA_BIND."
+        ) from None
+
+
+@contextmanager
+def _show_progress_page(listener: socket.socket) -> Iterator[None]:
+    page = ProgressPage(listener)
+    with fork_alongside(page.serve) as server:
+        token = progress.second_display.set(page.report)
+        yield
+        progress.second_display.reset(token)
+        page.stop()
+        server.join(_LAST_ANSWER_SECONDS)
+
+
+def _load_and_prepare(context: click.Context, *, empty: bool) -> Flask:
+    """Load the application. Then prepare the database on one core, and the web server on another."""
     # As for any command: a server's settings are checked by the web server, once there is data.
     with click.Context(prepare, context, "prepare"):
         app = context.ensure_object(ScriptInfo).load_app()
     from app.kernel.http import warm_up  # noqa: PLC0415 -- the version must be told at once
 
     warm_up.configure_models()
-    preparation = fork(lambda: context.invoke(prepare, empty=empty))
-    try:
+    with fork_alongside(lambda: context.invoke(prepare, empty=empty)) as preparation:
         warm_up.load_shared(app)
-    finally:
+        warm_up.compile_templates_while(app, preparation.is_alive)
         preparation.join()
     if preparation.exitcode:
         raise SystemExit(1)
-    raise SystemExit(_serve(context, app, port))
+    return app
 
 
 @click.command("prepare", hidden=True)
@@ -123,25 +160,25 @@ def web() -> None:
     _run_gunicorn(load_app)
 
 
-def _run_gunicorn(load_app: Callable[[], object]) -> None:
+def _run_gunicorn(load_app: Callable[[], object], *options: str) -> None:
     try:
         os.chdir(Path.cwd())  # gunicorn does so, with the folder that it was imported in
     except OSError:  # runuser keeps root's folder, which the program's user may not enter
         os.chdir("/")
     from gunicorn.app.wsgiapp import WSGIApplication  # noqa: PLC0415 -- no other command needs it
 
-    sys.argv = ["gunicorn", "-c", str(ROOT / "gunicorn.conf.py"), "app:create_app()"]
+    sys.argv = ["gunicorn", "-c", str(_GUNICORN_SETTINGS), *options, "app:create_app()"]
     server = WSGIApplication()
     server.load = load_app
     server.run()
 
 
-def _run_web(app: Flask) -> None:
+def _run_web(app: Flask, listener: socket.socket) -> None:
     """Validate the settings, then serve the application with gunicorn."""
     from app.kernel.ops import startup  # noqa: PLC0415 -- the version must be told at once
 
     startup.validate_settings(app)
-    _run_gunicorn(lambda: app)
+    _run_gunicorn(lambda: app, "--bind", f"fd://{listener.detach()}")
 
 
 def _require_free_port(port: int, *, wait_seconds: float = 0.0) -> None:
@@ -158,16 +195,17 @@ def _is_port_in_use(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def _serve(context: click.Context, app: Flask, port: int) -> int:
+def _serve(context: click.Context, app: Flask, listener: socket.socket) -> int:
     """Run web and worker until Ctrl-C or either ends; stop both and return the status."""
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    port = listener.getsockname()[1]
     processes: list[BaseProcess] = []
     try:
-        _fork_detached(processes, lambda: _run_web(app))
+        fork_detached(processes, lambda: _run_web(app, listener))
+        listener.close()  # or the worker would inherit it
         if _wait_until_healthy(port, processes[0]):
             click.echo(f"\nKlubba svarar på http://127.0.0.1:{port}")
             click.echo(f"Mappen för data är {data_home()}\nAvsluta med Ctrl+C.")
-        _fork_detached(processes, lambda: _run_command(context, ["worker"]))
+        fork_detached(processes, lambda: _run_command(context, ["worker"]))
         while all(process.is_alive() for process in processes):
             time.sleep(0.3)
     except KeyboardInterrupt:
@@ -182,42 +220,6 @@ def _serve(context: click.Context, app: Flask, port: int) -> int:
             process.join(_STOP_TIMEOUT)
             if process.is_alive() and process.pid:
                 os.killpg(process.pid, signal.SIGKILL)  # its own session, with its children
-
-
-def _fork_detached(processes: list[BaseProcess], work: Callable[[], object]) -> None:
-    """Fork a child that Ctrl-C does not reach, and append it to ``processes``."""
-    stop_signals = {signal.SIGINT, signal.SIGTERM}
-
-    def work_detached() -> None:
-        os.setsid()
-        signal.signal(signal.SIGTERM, signal.SIG_DFL)
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, stop_signals)
-        work()
-
-    # Python ignores a KeyboardInterrupt that is raised during a fork, so the signal has to wait.
-    signal.pthread_sigmask(signal.SIG_BLOCK, stop_signals)
-    try:
-        processes.append(fork(work_detached))
-    finally:
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, stop_signals)
-
-
-def fork(work: Callable[[], object]) -> BaseProcess:
-    """Run ``work`` in a copy of this process, which reports errors as a command does."""
-
-    def report_errors() -> None:
-        try:
-            with explain_outages():
-                work()
-        except click.ClickException as error:
-            error.show()
-            raise SystemExit(error.exit_code) from None
-        except (click.Abort, KeyboardInterrupt):
-            raise SystemExit(1) from None
-
-    process = multiprocessing.get_context("fork").Process(target=report_errors)
-    process.start()
-    return process
 
 
 def _wait_until_healthy(port: int, web: BaseProcess) -> bool:

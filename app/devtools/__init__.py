@@ -1,5 +1,6 @@
 """Developer tools: demo data, benchmarks and the style guide. Nothing imports it."""
 
+import gc
 import secrets
 
 import click
@@ -30,10 +31,11 @@ def run_demo(*, if_empty: bool, in_production: bool) -> None:
                 "Demonstrationen är påhittad och går inte att ta bort, så den läses inte in i skarp drift. "
                 "Är det ett prov? Lägg till --in-production."
             )
-        click.echo("Läser in demonstrationsförbundet. Det kan ta ett par minuter.")
+        click.echo("Läser in demonstrationsförbundet. Det kan ta upp till en minut.")
         from app.devtools.demo import loading  # noqa: PLC0415 -- reads files that no worker needs
 
         password = secrets.token_urlsafe(15) if settings().production else seed_people.PASSWORD
+        gc.set_threshold(100_000)  # at the default, collecting takes seconds and frees little
         with db.committing(session):
             loading.load_at_command_line(session)
             if settings().production:

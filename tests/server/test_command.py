@@ -7,13 +7,17 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import urllib.request
+from contextlib import closing
+from http.client import HTTPConnection
 
 import pytest
 from click.testing import CliRunner
 
 import app
 from app.command import running
+from app.command.progress_page import ProgressPage
 from app.command.summaries import SUMMARIES
 from app.config import ROOT
 from tests.support import processes
@@ -153,3 +157,41 @@ def test_the_program_ends_when_the_server_cannot_start(environment):
     broken = {**environment, "WEB_WORKERS": "två", "PORT": str(free_port())}
 
     assert run_klubba(broken, "run", "--empty").returncode == 1
+
+
+def test_the_progress_page_needs_nothing_of_the_application(environment):
+    script = "import sys, app.command; print('app.command.progress_page' in sys.modules, 'sqlalchemy' in sys.modules)"
+
+    assert subprocess.check_output([sys.executable, "-c", script], env=environment).split() == [b"True", b"False"]
+
+
+def test_the_progress_page_answers_503_and_leaves_later_requests_in_the_queue():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        page = ProgressPage(listener)
+        page.report("Läser <in>", 1, 4)
+        server = threading.Thread(target=page.serve, daemon=True)
+        server.start()
+        answers = {}
+        for method in ("GET", "HEAD", "POST"):
+            with closing(HTTPConnection(*listener.getsockname(), timeout=30)) as connection:
+                connection.request(method, "/halsa")
+                response = connection.getresponse()
+                has_step = 'Läser &lt;in&gt; <progress max="100" value="25">' in response.read().decode()
+                answers[method] = (response.status, response.getheader("Refresh"), has_step)
+        page.stop()
+        server.join()
+
+        listener.settimeout(30)
+        with socket.create_connection(listener.getsockname()) as late, listener.accept()[0] as accepted:
+            assert accepted.getpeername() == late.getsockname()
+    assert answers == {"GET": (503, "1", True), "HEAD": (503, "1", False), "POST": (503, None, False)}
+
+
+@pytest.mark.parametrize(("bind", "host"), [("", "127.0.0.1"), ("127.0.0.2", "127.0.0.2")])
+def test_the_progress_page_listens_where_the_server_will(monkeypatch, bind, host):
+    port = free_port()
+    monkeypatch.setenv("KLUBBA_BIND", bind)
+    monkeypatch.setenv("PORT", str(port))
+
+    with running._listen() as listener:
+        assert listener.getsockname() == (host, port)

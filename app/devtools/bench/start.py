@@ -89,7 +89,7 @@ def start_server(env: dict[str, str]) -> Iterator[tuple[int, int]]:
     command = [*KLUBBA, "run", "--port", str(port)]
     with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, text=True) as process:
         try:
-            if not any(f":{port}" in line for line in process.stdout or ()):
+            if not any("svarar på" in line for line in process.stdout or ()):
                 raise RuntimeError("klubba run did not start")
             yield process.pid, port
         finally:

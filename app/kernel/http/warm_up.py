@@ -5,14 +5,14 @@ import gzip
 import hashlib
 import pickle
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from importlib.metadata import version
 from pathlib import Path
 from types import CodeType
 
 from flask import Flask
-from jinja2 import Environment, FileSystemBytecodeCache
+from jinja2 import Environment, FileSystemBytecodeCache, TemplateError
 from jinja2.bccache import Bucket
 from sqlalchemy.orm import configure_mappers
 
@@ -50,6 +50,18 @@ def load_shared(app: Flask) -> None:
     configure_mappers()
     load_templates(app, _get_cache_dir() / "templates")
     load_dictionary(_get_cache_dir())
+
+
+@freeze_loaded_objects()
+def compile_templates_while(app: Flask, is_waiting: Callable[[], bool]) -> None:
+    """Use a wait to compile templates, beginning with those that every page needs."""
+    names = app.jinja_env.list_templates(extensions=["html"])
+    names.sort(key=lambda name: not name.startswith(("components/", "layouts/", "site/dashboard/", "meetings/")))
+    for name in names:
+        if not is_waiting():
+            return
+        with suppress(TemplateError):  # the archive's templates have filters of their own
+            app.jinja_env.get_template(name)
 
 
 def _get_cache_dir() -> Path:

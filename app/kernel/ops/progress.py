@@ -4,6 +4,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Protocol, TextIO
 
 _LOG_PARTS = 4  # a log gets a line for each quarter of a count
@@ -23,12 +24,21 @@ def ignore_progress(step: str, done: int = 0, total: int = 0) -> None:
     """Stand in for a caller that shows nothing."""
 
 
+second_display: ContextVar[Progress] = ContextVar("second_display", default=ignore_progress)
+"""Gets everything that ``show_progress`` shows. ``klubba run`` sets it to its progress page."""
+
+
 @contextmanager
 def show_progress() -> Iterator[Progress]:
     """Show progress on stderr, which leaves stdout to the command's result."""
     display = _Terminal(sys.stderr) if sys.stderr.isatty() else _Log(sys.stderr)
+
+    def show(step: str, done: int = 0, total: int = 0) -> None:
+        display(step, done, total)
+        second_display.get()(step, done, total)
+
     try:
-        yield display
+        yield show
     finally:
         if isinstance(display, _Terminal):
             display.end_line()
