@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import secrets
+import sqlite3
 import stat
 import tempfile
 from collections.abc import Mapping
@@ -28,6 +29,7 @@ COMMAND = "klubba" if INSTALLED else ".venv/bin/klubba"
 """How the command is written, in what people are told to run."""
 
 MIN_SECRET = environment.MIN_SECRET_LENGTH
+_OLDEST_SQLITE = (3, 35)  # the first with RETURNING
 _SMTP_SECURITY = {  # as other programs spell them too
     **dict.fromkeys(("", "starttls"), "starttls"),
     **dict.fromkeys(("tls", "ssl", "ssl/tls", "tls/ssl", "smtps", "implicit"), "tls"),
@@ -233,6 +235,11 @@ def _read_database_url(env: Mapping[str, str]) -> str:
         raise SettingsError(
             "DATABASE_URL är ingen databas som Klubba kan använda. Skriv en adress som börjar med "
             "postgresql://, eller sqlite:/// och hela sökvägen till en fil."
+        )
+    if url.startswith("sqlite") and sqlite3.sqlite_version_info < _OLDEST_SQLITE:
+        raise SettingsError(
+            f"Klubba behöver SQLite 3.35 eller senare, men Python har {sqlite3.sqlite_version} här. Använd en Python "
+            "med nyare SQLite, eller PostgreSQL: skriv DATABASE_URL=postgresql:// och databasens adress."
         )
     return url
 

@@ -28,6 +28,7 @@ from app.kernel.database import storage
 from app.kernel.health import conditions
 from app.kernel.health.conditions import CheckResult, HealthState
 
+_MACOS_EXECUTABLE = "Applications/LibreOffice.app/Contents/MacOS/soffice"
 # An untrusted file may try to fetch links or run macros; the profile forbids both.
 _PROFILE_SETTINGS = (
     ("/org.openoffice.Office.Common/Security/Scripting", "MacroSecurityLevel", "3"),
@@ -182,8 +183,11 @@ def _is_working(program: str) -> bool:
 
 
 def find_executable() -> str | None:
-    """Return the path of the LibreOffice executable, or None."""
-    return shutil.which("soffice") or shutil.which("libreoffice")
+    """Return the path of the LibreOffice executable, or None. On macOS it is not on the path."""
+    for name in ("soffice", "libreoffice", f"/{_MACOS_EXECUTABLE}", f"~/{_MACOS_EXECUTABLE}"):
+        if program := shutil.which(os.path.expanduser(name)):  # noqa: PTH111 -- Path raises for a user without a home
+            return program
+    return None
 
 
 def list_missing_components(program: str) -> list[str]:
