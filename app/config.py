@@ -145,6 +145,11 @@ class Settings:
     fleet_overlap: str = ""  # in Swedish, the folders that also hold other associations' data
     imap: ImapSettings | None = None
 
+    @property
+    def is_trial(self) -> bool:
+        """Whether the environment was read, and describes no server. A misspelt KLUBBA_ENV may mean production."""
+        return self.given is not None and not (self.production or self.unknown_kind or self.fleet_name)
+
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
         """Read settings from environment variables; raises SettingsError naming what is wrong."""

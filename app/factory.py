@@ -91,6 +91,7 @@ from app.site.handbook import wiring as handbook
 from app.site.messages import wiring as messages
 from app.site.public import wiring as public
 from app.site.search import wiring as search
+from app.site.trial import wiring as trial
 
 # The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
 PACKAGES = (
@@ -169,6 +170,7 @@ PACKAGES = (
     erasure,
     exposure,
     handbook,
+    trial,
 )
 
 

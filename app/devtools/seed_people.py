@@ -3,16 +3,14 @@
 from dataclasses import dataclass
 
 from app.association.accounts.domain import compute_totp_counter
-from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
+from app.association.accounts.domain.demonstration import PUBLISHED_APP_SECRET, PUBLISHED_PASSWORD
 from app.association.accounts.services import strong
 from app.association.organisation.domain import PartyType
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 
 PASSWORD = PUBLISHED_PASSWORD
-
-# The demonstration's authenticator app, the same for all: "flask demo-code" shows its code.
-APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105
+APP_SECRET = PUBLISHED_APP_SECRET
 
 
 def current_totp_code() -> str:

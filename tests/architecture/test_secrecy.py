@@ -74,7 +74,7 @@ ASK_NOTHING = {
         meetings.reader.routes.offline:way_in meetings.reader.routes.offline:worker
         records.personal_data.routes:notice
         site.accessibility.routes:show site.handbook.routes:chapter site.handbook.routes:index
-        site.handbook.routes:picture
+        site.handbook.routes:picture site.trial.routes.guide:show
     """,
     "the time and place of meetings, and no item": """
         meetings.agenda.routes.replying:reply meetings.calendar.routes:own_feed meetings.calendar.routes:public_feed

@@ -74,7 +74,7 @@ class Counter:
 
 
 class Installation:
-    """``klubba run --empty`` in a folder of its own. Its e-mail is kept as files."""
+    """``klubba run`` in a folder of its own. Its e-mail is kept as files."""
 
     def __init__(self, home: Path) -> None:
         self._home = home
@@ -87,23 +87,30 @@ class Installation:
         return self._moment + timedelta(seconds=time.monotonic() - self._started)
 
     @contextmanager
-    def running(self, moment: str) -> Iterator[None]:
+    def starting(self, moment: str, *options: str) -> Iterator[subprocess.Popen[str]]:
+        """Yield the command's process as soon as it has printed its address."""
         settings = {"KLUBBA_HOME": self._home, "KLUBBA_CLOCK": moment, "PORT": self._port}
         settings |= {"KLUBBA_URL": self.address, "PYTHONPATH": ROOT}
         with subprocess.Popen(
-            [sys.executable, "-P", "-m", "app.command", "run", "--empty"],
+            [sys.executable, "-P", "-m", "app.command", "run", *options],
             env=os.environ | {name: str(value) for name, value in settings.items()},
             stdout=subprocess.PIPE,
             text=True,
         ) as process:
             try:
-                assert process.stdout is not None
-                assert any("Avsluta med" in line for line in process.stdout)
-                self._moment, self._started = datetime.fromisoformat(moment), time.monotonic()
-                yield
+                assert any(self.address in line for line in process.stdout)
+                yield process
             finally:
                 process.send_signal(signal.SIGTERM)
                 process.communicate()
+
+    @contextmanager
+    def running(self, moment: str) -> Iterator[None]:
+        """Serve an empty association."""
+        with self.starting(moment, "--empty") as process:
+            assert any("Avsluta med" in line for line in process.stdout)
+            self._moment, self._started = datetime.fromisoformat(moment), time.monotonic()
+            yield
 
     def find_link(self, recipient: str, path: str) -> str:
         """Wait for an e-mail to the recipient and return its link that starts with ``path``."""

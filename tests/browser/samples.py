@@ -404,6 +404,10 @@ BY_ENDPOINT: dict[str, Maker] = {
     **dict.fromkeys(
         ("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original", "inbox.attachment"), lambda _session: []
     ),
+    # These exist only in a trial; test_guide looks at them.
+    **dict.fromkeys(
+        ("sent_mail.index", "sent_mail.show", "sent_mail.attachment", "sent_mail.calendar"), lambda _session: []
+    ),
     "review.open_field": lambda _session: [],  # only leads to another page
 }
 # Query strings that give other variants of the same page.

@@ -214,6 +214,11 @@ class Totp(Base):
     confirmed_at: Mapped[datetime | None]  # when a first code showed that the app has the secret
     last_counter: Mapped[int] = mapped_column(default=0)  # a code is never accepted twice
 
+    @property
+    def is_published(self) -> bool:
+        """Whether it came with the demonstration, so that everybody knows its secret."""
+        return self.created_at == LOGINS_CREATED_AT
+
 
 class Passkey(Base):
     """A passkey or security key: what it signs is checked with its public key."""

@@ -5,7 +5,7 @@ from flask_login import LoginManager
 
 from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES, outside
-from app.association.accounts.routes import account, answers, bindings, entry_links, people, visits
+from app.association.accounts.routes import account, answers, bindings, demonstration, entry_links, people, visits
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
@@ -31,6 +31,7 @@ def init_app(app: Flask) -> None:
     conditions.health_checks.subscribe(published_password.check_demonstration)
     secret_check.checks.subscribe(strong.check_authenticator_apps)
     _init_outside_logins(app)
+    _init_demonstration(app)
     menu.add_item(
         app, menu.USER_MENU, "Mitt konto", "accounts.account", order=71, permission=OWN_ACCOUNT, covers=("accounts.",)
     )
@@ -41,6 +42,16 @@ def load_providers(app: Flask) -> None:
     clients = providers.load_clients(app.extensions["settings"])
     app.extensions["login_clients"] = clients
     app.extensions["login_providers"] = tuple(client.provider for client in clients.values())
+
+
+def _init_demonstration(app: Flask) -> None:
+    app.register_blueprint(demonstration.pages)
+    app.jinja_env.globals.update(
+        demonstration_roles=demonstration.list_roles,
+        demonstration_login=demonstration.get_own_email,
+        demonstration_password=demonstration.get_shown_password,
+        demonstration_code=demonstration.get_shown_code,
+    )
 
 
 def _init_outside_logins(app: Flask) -> None:

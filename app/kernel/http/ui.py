@@ -223,6 +223,7 @@ _STYLESHEETS = (
     "application",
     "charts",
     "public",
+    "demonstration",
     "search",
     "document",
     "paper",

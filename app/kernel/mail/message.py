@@ -95,7 +95,7 @@ def encode_domain(address: str) -> str:
 
 # An event is sent both as a calendar part and as a file: some mail clients act on the part without
 # showing it, and others show only attachments.
-_CALENDAR_FILENAME = "kalender.ics"
+CALENDAR_FILENAME = "kalender.ics"
 _PLAIN_ADDRESS = re.compile(r"[\w.!#$%&'*+/=?^`{|}~-]+@[\w-]+(\.[\w-]+)*", re.ASCII)
 
 
@@ -135,8 +135,10 @@ def _set_author(message: EmailMessage, author: Author) -> None:
         message["Reply-To"] = address
 
 
-def _add_postscript(body: str, postscript: str) -> str:
+def add_postscript(body: str, postscript: str) -> str:
     """Put it above the footer, which mail programs may hide."""
+    if not postscript:
+        return body
     text, rule, footer = body.rpartition("\n--\n") if "\n--\n" in body else (body, "", "")
     return f"{text.rstrip()}\n\n{postscript}\n{rule}{footer}"
 
@@ -159,7 +161,7 @@ def build_message(
     if row.thread is None:  # a person's answer must not be sorted away as automatic
         message["Auto-Submitted"] = "auto-generated"  # asks for no out-of-office replies (RFC 3834)
     message["X-Auto-Response-Suppress"] = "OOF, AutoReply"  # Exchange's way to ask the same
-    message.set_content(_add_postscript(row.body, postscript) if postscript else row.body)
+    message.set_content(add_postscript(row.body, postscript))
     if row.calendar:
         message.add_alternative(fold_calendar_lines(row.calendar), subtype="calendar")
         calendar_part = list(message.iter_parts())[-1]
@@ -171,7 +173,7 @@ def build_message(
         message.add_attachment(storage.get(part.sha256), maintype=maintype, subtype=subtype, filename=part.filename)
     if row.calendar:
         ics_bytes = fold_calendar_lines(row.calendar).encode()
-        message.add_attachment(ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME)
+        message.add_attachment(ics_bytes, maintype="application", subtype="ics", filename=CALENDAR_FILENAME)
     return message
 
 

@@ -12,6 +12,7 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
+from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.services.features import dismiss_first_steps
@@ -115,7 +116,7 @@ def _describe_economy(session: Session, actor: Actor, year: int) -> str:
 def _find_mail_fault() -> effects.MailFault | None:
     """Say what keeps e-mail from working. This is the one warning of it; a page that sends only states the effect."""
     if not settings().smtp_host:
-        return effects.NO_MAIL_SERVER
+        return None if demonstration.is_open(db.session()) else effects.NO_MAIL_SERVER
     return None if has_public_address() else effects.NO_PUBLIC_ADDRESS
 
 

@@ -119,6 +119,8 @@ SENTENCES = {
         "Koden stämmer inte. Skriv de sex siffrorna som autentiseringsappen visar just nu, och "
         "kontrollera att telefonens klocka går rätt."
     ),
+    "accounts.wrong_demonstration_code": "Koden stämmer inte eller har gått ut. Skriv demonstrationens aktuella kod.",
+    "accounts.demonstration_login_changed": "Kontot {email} har stängts eller fått andra inloggningsuppgifter.",
     "accounts.code_used": ("Koden har redan använts. Vänta tills autentiseringsappen visar nästa kod och skriv den."),
     "accounts.recovery_only_login": (
         "En reservkod kan bara användas för att logga in. Skriv de sex siffrorna från "

@@ -1,8 +1,10 @@
-"""What makes a database the demonstration, whichever release loaded it and whatever it is called now."""
+"""The demonstration's published logins, and the mark that identifies its database whichever release loaded it."""
 
+from dataclasses import dataclass
 from datetime import UTC, datetime
 
 PUBLISHED_PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- it is in the README
+PUBLISHED_APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105 -- of the authenticator app, the same for all
 
 LOGINS_CREATED_AT = datetime(2015, 4, 1, 8, 0, tzinfo=UTC)
 """The mark: every release dates the demonstration's logins to this moment, years before Klubba existed.
@@ -10,3 +12,22 @@ LOGINS_CREATED_AT = datetime(2015, 4, 1, 8, 0, tzinfo=UTC)
 The first login cannot be removed and its date never changes, so the mark follows the data through renaming, upgrades
 and backups. Never change it.
 """
+
+
+@dataclass(frozen=True, slots=True)
+class DemoRole:
+    """A login that the demonstration offers with one click."""
+
+    key: str
+    label: str
+    email: str
+    description: str
+
+
+DIRECTOR = DemoRole("forbundschef", "Förbundschef", "helena@klubba.example", "Helena kallar och skriver protokoll.")
+GROUP_MEMBER = DemoRole("utvecklingsgrupp", "Utvecklingsgrupp", "david@klubba.example", "David bereder ansökningar.")
+CHAIR = DemoRole("ordforande", "Ordförande", "ingrid@klubba.example", "Ingrid leder styrelsen.")
+ATTESTER = DemoRole("justerare", "Justerare", "karin@klubba.example", "Karin är ledamot och justerar.")
+APPLICANT = DemoRole("sokande", "Sökande", "fatima@klubba.example", "Fatima ansöker om medel.")
+
+ROLES = {role.key: role for role in (DIRECTOR, GROUP_MEMBER, CHAIR, ATTESTER, APPLICANT)}

@@ -24,10 +24,10 @@ def is_session_refused(session: Session, login: queries.OpenSession) -> bool:
     """Say whether a session rests on the published password. It may date from before production or an upgrade."""
     if not (settings().production and login.is_demonstration_login and login.opened_with is None):
         return False
-    return _has_published_password(queries.get_user(session, login.user_id))
+    return has_published_password(queries.get_user(session, login.user_id))
 
 
-def _has_published_password(user: User) -> bool:
+def has_published_password(user: User) -> bool:
     """Each hash is tried once: that is slow on purpose, and the demonstration's logins share one."""
     verdicts: dict[str | None, bool] = get_state(__name__, dict)
     if user.password_hash not in verdicts:
@@ -44,7 +44,7 @@ def check_demonstration() -> Iterator[CheckResult]:
         if not queries.is_demonstration(session):
             return
         users = queries.list_open_users_with_password(session)
-        with_password = [user.email for user in users if _has_published_password(user)]
+        with_password = [user.email for user in users if has_published_password(user)]
         with_app = queries.list_logins_with_published_app(session)
     if with_password:
         sentence = (

@@ -175,6 +175,8 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
     steps = range(current_step - domain.CODE_DRIFT, current_step + domain.CODE_DRIFT + 1)
     matching_steps = [step for step in steps if compare_digest(compute_totp_code(secret, step), code)]
     if not matching_steps:
+        if totp.is_published and settings().is_trial:
+            raise DomainError("accounts.wrong_demonstration_code", field="code")
         raise DomainError("accounts.wrong_code", field="code")
     # Two requests with one code: the database lets one of them change the row.
     updated_id = session.scalar(
@@ -215,7 +217,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
     return used is not None
 
 
-_GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
+_GUESSES = {"accounts.wrong_code", "accounts.wrong_demonstration_code", "accounts.wrong_passkey"}
 
 
 def confirm_password(session: Session, *, actor: Actor, password: str, field: str = "password") -> User:

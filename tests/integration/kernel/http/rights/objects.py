@@ -26,6 +26,8 @@ from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import drafting as moving
 from app.kernel.core import clock
 from app.kernel.database.db import Base
+from app.kernel.database.storage import get_storage
+from app.kernel.mail.statuses import SAVED_AS_FILE_NOTE
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import find_last_summons_with_document
@@ -68,6 +70,13 @@ def add_year_documents(session, director):
     year_id, file_id = session.execute(text("SELECT max(y.id), max(file_id) FROM goal_year y, year_picture")).one()
     picture = {"width": 1, "height": 1, "alt_text": "En älv", "caption": ""}
     insert_row(session, "goal_picture", year_id=year_id, file_id=file_id, **picture)
+
+
+def add_mail_saved_as_file(session):
+    invitation_id = session.scalar(text("SELECT min(id) FROM outbox_message WHERE calendar IS NOT NULL"))
+    attachments = [{"sha256": get_storage().put(b"text"), "filename": "Bilaga.txt", "media_type": "text/plain"}]
+    saved = {"message_id": "<saved@klubba>", "last_error": SAVED_AS_FILE_NOTE, "attachments": attachments}
+    copy_row(session, "outbox_message", invitation_id, **saved)
 
 
 def add_missing_objects(session):
@@ -158,6 +167,7 @@ def add_appeal(session, director):
 
 
 def add_saved_mail(session, director):
+    add_mail_saved_as_file(session)
     messages.register(session, director, build_eml(files={"Bilaga.txt": b"Bilaga"}))
     saved_mail.store_original(session, actor=director, content=build_eml())
     create_inbox_message(session, build_eml(subject="Fråga om lokal", files={"Skiss.txt": b"Skiss"}))
@@ -329,6 +339,11 @@ BY_ENDPOINT = {
     "inbox.original": _POST,
     "inbox.refetch": _POST,
     "inbox.restore": _POST,
+    "sent_mail.index": lambda _session: [{"page": 1}],
+    **dict.fromkeys(
+        ("sent_mail.show", "sent_mail.attachment", "sent_mail.calendar"),
+        query("SELECT id AS message_id, 1 AS number FROM outbox_message WHERE message_id = '<saved@klubba>'"),
+    ),
     "letters.again": _MESSAGES,
     "letters.not_needed": _MESSAGES,
     "letters.word_file": query(

@@ -166,7 +166,7 @@ def skip_repeated_work(app, patch):
 def trial(tmp_path_factory, pytestconfig):
     folder = tmp_path_factory.mktemp("rights")
     url, file = demonstration.create_empty_database(folder)
-    app = create_app(build_settings(url, folder))
+    app = create_app(build_settings(url, folder, given=frozenset()))  # a trial, which has the most routes
     prepare_app(app)
     app.config["WTF_CSRF_METHODS"] = set()
     (folder / "files").mkdir()

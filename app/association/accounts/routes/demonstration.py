@@ -1,0 +1,76 @@
+"""The demonstration's choice of role, and the password and code that it supplies for signing."""
+
+import flask
+from flask import Blueprint, Response, abort, request
+from sqlalchemy.exc import SQLAlchemyError
+
+from app.association.accounts import queries
+from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD, ROLES, DemoRole
+from app.association.accounts.routes import redirect_within_site, start_session
+from app.association.accounts.services import demonstration, sessions
+from app.kernel.database import db
+from app.kernel.http.authz import PUBLIC, SIGNED_IN, current_actor, require_actor, requires
+from app.kernel.http.web import ViewResponse
+
+pages = Blueprint("demonstration", __name__, url_prefix="/demonstration")
+
+
+@pages.before_request
+def require_open_demonstration() -> None:
+    if not demonstration.is_open(db.session()):
+        abort(404)
+
+
+def list_roles() -> list[DemoRole]:
+    try:
+        return list(ROLES.values()) if demonstration.is_open(db.session()) else []
+    except SQLAlchemyError:  # this may be the page that says that the database is gone
+        return []
+
+
+def get_own_email() -> str:
+    actor = current_actor()
+    if actor is None or not actor.user_id:  # the server warms its pages up as a director without a login
+        return ""
+    return queries.get_user(db.session(), actor.user_id).email
+
+
+def get_shown_password() -> str:
+    """Return the password to fill in, or "" unless the user's is the published one."""
+    if demonstration.is_open(db.session()) and demonstration.find_published_login(db.session(), get_own_email()):
+        return PUBLISHED_PASSWORD
+    return ""
+
+
+def get_shown_code(factors: queries.SecondFactors) -> str:
+    return demonstration.compute_code(factors) if demonstration.is_open(db.session()) else ""
+
+
+@pages.post("/roll")
+@requires(PUBLIC)
+def switch_role() -> ViewResponse:
+    """Log in as one of the demonstration's people, in place of whoever is logged in."""
+    role = db.or_404(ROLES.get(request.form.get("role", "")))
+    if role.email != get_own_email():
+        _log_in_as(role)
+    return redirect_within_site(request.args.get("next"))
+
+
+def _log_in_as(role: DemoRole) -> None:
+    actor = current_actor()
+    with db.transaction() as session:
+        login = demonstration.log_in_as(session, role, user_agent=request.user_agent.string)
+        if actor is not None:
+            sessions.logout(session, actor=actor, token=flask.session["_user_id"])
+    csrf_token = flask.session.get("csrf_token")
+    start_session(login)
+    if csrf_token:  # the guide may be open in another tab, whose buttons must go on working
+        flask.session["csrf_token"] = csrf_token
+
+
+@pages.get("/kod")
+@requires(SIGNED_IN)
+def code() -> ViewResponse:
+    """Give the signing page a new code, since reading the minutes takes longer than a code lasts."""
+    factors = queries.load_second_factors(db.session(), require_actor().user_id)
+    return Response(get_shown_code(factors), mimetype="text/plain")

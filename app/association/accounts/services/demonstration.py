@@ -1,0 +1,53 @@
+"""Logs a visitor in to the demonstration, and computes the code that its authenticator app would show."""
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries
+from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.demonstration import DIRECTOR, PUBLISHED_APP_SECRET, DemoRole
+from app.association.accounts.models import User
+from app.association.accounts.services import published_password, sessions, strong
+from app.association.organisation import queries as organisation
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+
+
+def is_open(session: Session) -> bool:
+    """Say whether the roles, the guide and the signing code are offered.
+
+    They are while the README lets anybody in as the director, since they then disclose nothing more. That ends if an
+    office takes the demonstration's database over, and changes her password or her app.
+    """
+    if not settings().is_trial:
+        return False
+    head = organisation.find_page_head(session)
+    if head is None or not head.is_demonstration:
+        return False
+    return db.memoize(session, "open_demonstration", lambda: find_published_login(session, DIRECTOR.email) is not None)
+
+
+def find_published_login(session: Session, email: str) -> User | None:
+    """Return a login if it is open, and both its password and its authenticator app are the published ones."""
+    if email not in queries.list_logins_with_published_app(session):
+        return None
+    user = db.require(queries.find_user_by_email(session, email))
+    return user if published_password.has_published_password(user) else None
+
+
+def log_in_as(session: Session, role: DemoRole, *, user_agent: str) -> sessions.SignedInAs:
+    user = find_published_login(session, role.email)
+    if user is None:
+        raise DomainError("accounts.demonstration_login_changed", email=role.email)
+    return sessions.open_session(session, user, user_agent=user_agent)
+
+
+def compute_code(factors: queries.SecondFactors) -> str:
+    """Return a code of the published app that is valid now, or "" if the user has another app."""
+    if factors.totp is None or not factors.totp.is_published:
+        return ""
+    counter = compute_totp_counter(clock.now())
+    if factors.totp.last_counter >= counter:  # a code works once, and the next one is accepted early
+        counter += 1
+    return strong.compute_totp_code(PUBLISHED_APP_SECRET, counter)

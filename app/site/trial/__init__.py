@@ -1,0 +1,1 @@
+"""Aids for trying Klubba without a terminal: the demonstration's guide, and the saved e-mail."""

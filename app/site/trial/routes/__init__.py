@@ -1,0 +1,1 @@
+"""The pages of the guide and of the saved e-mail."""
