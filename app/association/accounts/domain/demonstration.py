@@ -18,16 +18,15 @@ and backups. Never change it.
 class DemoRole:
     """A login that the demonstration offers with one click."""
 
-    key: str
     label: str
     email: str
     description: str
 
 
-DIRECTOR = DemoRole("forbundschef", "Förbundschef", "helena@klubba.example", "Helena kallar och skriver protokoll.")
-GROUP_MEMBER = DemoRole("utvecklingsgrupp", "Utvecklingsgrupp", "david@klubba.example", "David bereder ansökningar.")
-CHAIR = DemoRole("ordforande", "Ordförande", "ingrid@klubba.example", "Ingrid leder styrelsen.")
-ATTESTER = DemoRole("justerare", "Justerare", "karin@klubba.example", "Karin är ledamot och justerar.")
-APPLICANT = DemoRole("sokande", "Sökande", "fatima@klubba.example", "Fatima ansöker om medel.")
+DIRECTOR = DemoRole("Förbundschef", "helena@klubba.example", "Helena kallar och skriver protokoll.")
+GROUP_MEMBER = DemoRole("Utvecklingsgrupp", "david@klubba.example", "David bereder ansökningar.")
+CHAIR = DemoRole("Ordförande", "ingrid@klubba.example", "Ingrid leder styrelsen.")
+ATTESTER = DemoRole("Justerare", "karin@klubba.example", "Karin är ledamot och justerar.")
+APPLICANT = DemoRole("Sökande", "fatima@klubba.example", "Fatima ansöker om medel.")
 
-ROLES = {role.key: role for role in (DIRECTOR, GROUP_MEMBER, CHAIR, ATTESTER, APPLICANT)}
+ROLES = (DIRECTOR, GROUP_MEMBER, CHAIR, ATTESTER, APPLICANT)

@@ -23,7 +23,7 @@ def require_open_demonstration() -> None:
 
 def list_roles() -> list[DemoRole]:
     try:
-        return list(ROLES.values()) if demonstration.is_open(db.session()) else []
+        return list(ROLES) if demonstration.is_open(db.session()) else []
     except SQLAlchemyError:  # this may be the page that says that the database is gone
         return []
 
@@ -50,16 +50,16 @@ def get_shown_code(factors: queries.SecondFactors) -> str:
 @requires(PUBLIC)
 def switch_role() -> ViewResponse:
     """Log in as one of the demonstration's people, in place of whoever is logged in."""
-    role = db.or_404(ROLES.get(request.form.get("role", "")))
-    if role.email != get_own_email():
-        _log_in_as(role)
+    email = request.form["login"]
+    if email != get_own_email():
+        _log_in_as(email)
     return redirect_within_site(request.args.get("next"))
 
 
-def _log_in_as(role: DemoRole) -> None:
+def _log_in_as(email: str) -> None:
     actor = current_actor()
     with db.transaction() as session:
-        login = demonstration.log_in_as(session, role, user_agent=request.user_agent.string)
+        login = demonstration.log_in_as(session, email, user_agent=request.user_agent.string)
         if actor is not None:
             sessions.logout(session, actor=actor, token=flask.session["_user_id"])
     csrf_token = flask.session.get("csrf_token")

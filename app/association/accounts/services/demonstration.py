@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
 from app.association.accounts.domain import compute_totp_counter
-from app.association.accounts.domain.demonstration import DIRECTOR, PUBLISHED_APP_SECRET, DemoRole
+from app.association.accounts.domain.demonstration import DIRECTOR, PUBLISHED_APP_SECRET
 from app.association.accounts.models import User
 from app.association.accounts.services import published_password, sessions, strong
 from app.association.organisation import queries as organisation
@@ -36,10 +36,10 @@ def find_published_login(session: Session, email: str) -> User | None:
     return user if published_password.has_published_password(user) else None
 
 
-def log_in_as(session: Session, role: DemoRole, *, user_agent: str) -> sessions.SignedInAs:
-    user = find_published_login(session, role.email)
+def log_in_as(session: Session, email: str, *, user_agent: str) -> sessions.SignedInAs:
+    user = find_published_login(session, email)
     if user is None:
-        raise DomainError("accounts.demonstration_login_changed", email=role.email)
+        raise DomainError("accounts.demonstration_login_changed", email=email)
     return sessions.open_session(session, user, user_agent=user_agent)
 
 

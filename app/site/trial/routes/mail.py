@@ -61,10 +61,16 @@ def index(page: int = 1) -> ViewResponse:
 @requires(SIGNED_IN)
 def show(message_id: int) -> ViewResponse:
     """Show a saved e-mail with its links and attachments."""
-    message = queries.get_saved(db.session(), message_id)
-    text = add_postscript(message.body, "".join(pdfs.postscripts(db.session(), message)))
-    parts = list(iter_parts(message.attachments))
-    return render_template("site/trial/message.html", message=message, text=text, parts=parts)
+    session = db.session()
+    message = queries.get_saved(session, message_id)
+    login = demonstration.is_open(session) and demonstration.find_published_login(session, message.recipient)
+    return render_template(
+        "site/trial/message.html",
+        message=message,
+        text=add_postscript(message.body, "".join(pdfs.postscripts(session, message))),
+        parts=list(iter_parts(message.attachments)),
+        has_published_login=bool(login),
+    )
 
 
 @pages.get("/<int:message_id>/bilaga/<int:number>")

@@ -6,7 +6,6 @@ import pytest
 from sqlalchemy import select, update
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.domain.demonstration import ROLES
 from app.association.accounts.models import LoginSession, Totp, User
 from app.association.accounts.services import strong
 from app.devtools.demo.people import load_association
@@ -16,6 +15,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import delivery, outbox, transport
+from tests.support import people
 
 BLUEPRINTS = ("demonstration.", "guide.", "sent_mail.")
 PREFIXES = ("/demonstration", "/skickad-e-post")
@@ -55,8 +55,8 @@ def saved(db_session):
     return message
 
 
-def switch(client, key, query=""):
-    return client.post(f"/demonstration/roll{query}", data={"role": key})
+def switch(client, email, query=""):
+    return client.post(f"/demonstration/roll{query}", data={"login": email})
 
 
 def list_logged_in(session):
@@ -70,7 +70,7 @@ def list_answering(app, client, message):
         if rule.endpoint.startswith(BLUEPRINTS):
             values = {"message_id": message.id, "number": 1, "page": 1} | (rule.defaults or {})
             path = rule.build(values, append_unknown=False)[1]
-            response = client.post(path, data={"role": "forbundschef"}) if "POST" in rule.methods else client.get(path)
+            response = client.post(path, data={"login": HELENA}) if "POST" in rule.methods else client.get(path)
             if response.status_code != 404:
                 answering.add(rule.endpoint.partition(".")[0])
     return answering
@@ -87,24 +87,42 @@ def take_over(session, email, change):
 
 
 def test_each_offered_role_replaces_the_login(cast, client, db_session):
+    emails = [f"{name}@klubba.example" for name in ("helena", "david", "ingrid", "karin", "fatima")]
     for path in ("/", "/logga-in"):
         buttons = next(client.get(path).tree.iter("main")).iter("button")
-        assert [button.get("value") for button in buttons if button.get("name") == "role"] == list(ROLES)
+        assert [button.get("value") for button in buttons if button.get("name") == "login"] == emails
 
-    for key, role in ROLES.items():
-        page = client.get(switch(client, key).location)
-        assert list_logged_in(db_session) == [role.email]
-        assert [button.get("value") for button in page.tree.iter("button") if button.get("aria-current")] == [key]
+    for email in emails:
+        page = client.get(switch(client, email).location)
+        assert list_logged_in(db_session) == [email]
+        assert [button.get("value") for button in page.tree.iter("button") if button.get("aria-current")] == [email]
 
 
 def test_a_role_leads_only_within_the_site(cast, client):
-    assert switch(client, "ordforande", "?next=/sammantraden").location == "/sammantraden"
-    assert switch(client, "sokande", "?next=//example.org").location == "/oversikt"
-    assert switch(client, "jonas@klubba.example").status_code == 404
+    assert switch(client, KARIN, "?next=/sammantraden").location == "/sammantraden"
+    assert switch(client, HELENA, "?next=//example.org").location == "/oversikt"
+
+
+def test_a_login_that_was_added_later_is_no_role(cast, client, db_session):
+    user = people.make_user(db_session)
+    user.password_hash = accounts.find_user_by_email(db_session, HELENA).password_hash
+
+    switch(client, user.email)
+
+    assert list_logged_in(db_session) == []
+
+
+def test_a_message_can_be_read_as_its_recipient(cast, saved, client, db_session):
+    switch(client, HELENA)
+    button = client.get(f"{MAIL}/{saved.id}").tree.find(".//main//button")
+
+    response = client.post(button.get("formaction"), data={button.get("name"): button.get("value")})
+
+    assert (response.location, list_logged_in(db_session)) == (f"{MAIL}/{saved.id}", [KARIN])
 
 
 def test_the_demonstration_has_every_aid_and_no_warning(app, cast, saved, client):
-    page = client.get(switch(client, "forbundschef").location)
+    page = client.get(switch(client, HELENA).location)
 
     assert list_answering(app, client, saved) == {"demonstration", "guide", "sent_mail"}
     assert "notice-warning" not in page.text
@@ -123,7 +141,7 @@ def test_a_server_has_none_even_with_the_demonstrations_data(app, cast, saved, c
 
 @pytest.mark.parametrize("change", ["password", "app", "closed"])
 def test_they_end_when_the_directors_login_is_taken_over(app, cast, saved, client, db_session, change):
-    switch(client, "justerare")
+    switch(client, KARIN)
     take_over(db_session, HELENA, change)
 
     assert list_answering(app, client, saved) == set()
@@ -131,15 +149,15 @@ def test_they_end_when_the_directors_login_is_taken_over(app, cast, saved, clien
 
 @pytest.mark.parametrize("change", ["password", "app", "closed"])
 def test_a_role_opens_no_login_that_is_taken_over(cast, client, db_session, change):
-    switch(client, "forbundschef")
+    switch(client, HELENA)
     take_over(db_session, KARIN, change)
 
-    assert KARIN in switch(client, "justerare").words
+    assert KARIN in switch(client, KARIN).words
     assert list_logged_in(db_session) == [HELENA]
 
 
 def test_the_shown_code_works_twice_in_a_row(cast, client, db_session):
-    switch(client, "justerare")
+    switch(client, KARIN)
     karin = accounts.find_user_by_email(db_session, KARIN)
 
     for _ in range(2):
@@ -153,7 +171,7 @@ def test_the_signing_fields_are_supplied_only_for_a_published_login(cast, client
         page = client.get("/mitt-konto/tvasteg/reservkoder")
         return page.form()["password"], [code.text for code in page.tree.iter("code")]
 
-    switch(client, "justerare")
+    switch(client, KARIN)
     assert read_supplied() == ("klubbslag-i-norr", [client.get("/demonstration/kod").text])
 
     for email in (HELENA, KARIN):
