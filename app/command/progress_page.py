@@ -10,11 +10,10 @@ from contextlib import suppress
 from html import escape
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler
+from pathlib import Path
 from select import select
 from string import Template
 from threading import Thread
-
-from app.config import ROOT
 
 _MAX_STEP_BYTES = 200
 _RELOAD_SECONDS = 1
@@ -26,7 +25,7 @@ class ProgressPage:
 
     def __init__(self, listener: socket.socket) -> None:
         self._listener = listener
-        self._template = Template((ROOT / "templates" / "errors" / "starting.html").read_text("utf-8"))
+        self._template = Template(Path(__file__).with_suffix(".html").read_text("utf-8"))
         self._step = multiprocessing.RawArray("c", _MAX_STEP_BYTES)
         self._percent = multiprocessing.RawValue("i")
         self._is_stopped = multiprocessing.RawValue("b")
