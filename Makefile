@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run serve backup check test test-slow test-thorough test-system test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run serve backup check test test-early test-slow test-thorough test-system test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -7,7 +7,7 @@ unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python take
 BIN := .venv/bin
 JS_BIN := .cache/js-tools/node_modules/.bin
 EDITOR_LIBRARY = $(wildcard .venv/lib/python*/site-packages/django_prose_editor/static/django_prose_editor/editor.js)
-PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20
+PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20 $(PYTEST_OPTIONS)
 
 help:  ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 26
@@ -28,6 +28,10 @@ check: dev  ## Run the linters and tests for what has changed (since=COMMIT, def
 
 test: dev  ## Run the quick tests, which need only Python
 	$(PYTEST) --tier quick
+
+test-early: dev  ## Run the tests of architecture, schema, rights and erasure; installs as test-slow does
+	@sh scripts/system_packages.sh
+	$(PYTEST) --tier early --dist loadfile --no-loadscope-reorder
 
 test-slow: dev  ## Run the slow tests; as root, install PostgreSQL, a browser, LibreOffice and more first
 	@sh scripts/system_packages.sh

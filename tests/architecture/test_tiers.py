@@ -100,6 +100,24 @@ def test_a_run_takes_its_tier_and_fails_an_unmarked_test_that_skips_or_uses_a_pr
     assert run_suite(tmp_path, *options.split()) == outcomes
 
 
+@pytest.mark.slow
+def test_the_early_tests_run_alone_and_the_slow_tier_can_leave_them_out(tmp_path):
+    early_file = tmp_path / "tests/architecture/test_early.py"
+    early_file.parent.mkdir(parents=True)
+    early_file.write_text(SUITE)
+    later = "import pytest\n@pytest.mark.slow\ndef test_later(): pass\n"
+
+    early = run_suite(tmp_path, "--tier=early", suite="raise ImportError('only early files are imported')")
+    assert early.keys() == {*QUICK, *SLOW_IN_PYTHON, "test_marked"}
+    assert run_suite(tmp_path, "--tier=slow", "--without-early", suite=later) == {"test_later": "passed"}
+
+
+def test_every_early_path_exists():
+    missing = [path for path in tiers.EARLY if not (ROOT / path).exists()]
+
+    assert missing == [], "correct EARLY in tests/support/tiers.py"
+
+
 TWO_CLASSES = """
 import pytest
 
@@ -178,11 +196,11 @@ def test_each_test_is_in_one_tier_and_ci_keeps_those_of_the_promises(tmp_path):
 def test_ci_and_the_thorough_target_run_each_tier_once():
     makefile = (ROOT / "Makefile").read_text("utf-8")
     tier_by_target = dict(
-        re.findall(r"^(test[\w-]*):.*\n(?:\t@.*\n)*\t\$\(PYTEST\) --tier (\w+)$", makefile, re.MULTILINE)
+        re.findall(r"^(test[\w-]*):.*\n(?:\t@.*\n)*\t\$\(PYTEST\) --tier (\w+)", makefile, re.MULTILINE)
     )
     in_ci = re.findall(r"make (test[\w-]*)", (ROOT / ".ci/run").read_text("utf-8"))
 
-    assert tuple(tier_by_target[target] for target in [*in_ci, "test-thorough"]) == tiers.TIERS
+    assert tuple(tier_by_target[target] for target in [*in_ci, "test-thorough"]) == ("early", *tiers.TIERS)
 
 
 @pytest.mark.slow

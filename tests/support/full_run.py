@@ -39,6 +39,7 @@ def _is_narrowed(config: pytest.Config) -> bool:
     return (
         config.args_source is pytest.Config.ArgsSource.ARGS
         or config.getoption("--tier") != "all"
+        or config.getoption("--without-early")
         or config.getoption("--databases", "shared") not in {"shared", "both"}
         or any(config.getoption(name, None) for name in _NARROWING_OPTIONS)
     )

@@ -12,16 +12,26 @@ from tests.support import programs
 TIERS = ("quick", "slow", "thorough")
 SLOW_LIST = Path(__file__).parents[1] / "slow.txt"
 LONGEST = ("tests/releases/", "tests/server/")  # run first, or the other workers would wait for them at the end
+# CI runs these before the tiers, in this order. The markers and the rights share a demonstration that no other test
+# uses: one worker loads it for the markers while the other runs the short tests.
+EARLY = (
+    "tests/integration/records/erasure/markers/",
+    "tests/architecture/",
+    "tests/migrations/test_migrations.py",
+    "tests/integration/kernel/http/rights/",
+)
 _DEMONSTRATION_FIXTURE = "demonstration_app"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--tier",
-        choices=(*TIERS, "python", "system", "all"),
+        choices=(*TIERS, "early", "python", "system", "all"),
         default="all",
-        help="one tier; or, of all tiers, python: the tests that need no other program, system: the rest",
+        help="one tier; early: the tests that CI runs first; "
+        "or, of all tiers, python: the tests that need no other program, system: the rest",
     )
+    parser.addoption("--without-early", action="store_true", help="leave out the tests of --tier early")
     parser.addoption(
         "--also",
         action="append",
@@ -49,17 +59,32 @@ def find_tier(item: pytest.Item) -> str:
     return "slow" if is_slow else "quick"
 
 
+def is_early(item: pytest.Item) -> bool:
+    return item.nodeid.startswith(EARLY) and find_tier(item) != "thorough"
+
+
 def is_selected(item: pytest.Item, choice: str) -> bool:
     """Say whether ``--tier choice`` runs a test."""
+    if item.config.getoption("--without-early") and is_early(item):
+        return False
+    if choice == "early":
+        return is_early(item)
     if choice in TIERS:
         return find_tier(item) == choice
     return choice in {"all", "system" if programs.required_markers(item) else "python"}
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """All of tests/browser needs chromium, so a run without it need not import the folder."""
-    is_browser = collection_path == config.rootpath / "tests" / "browser"
-    return True if is_browser and config.getoption("--tier") in {"quick", "python"} else None
+    """Skip the import of files that cannot contain a chosen test."""
+    choice = config.getoption("--tier")
+    if choice == "early" and not config.getoption("--also"):
+        for name in EARLY:
+            early_path = config.rootpath / name
+            if collection_path.is_relative_to(early_path) or early_path.is_relative_to(collection_path):
+                return None
+        return True
+    is_browser = collection_path == config.rootpath / "tests" / "browser"  # all of it needs chromium
+    return True if is_browser and choice in {"quick", "python"} else None
 
 
 @pytest.hookimpl(trylast=True)  # after tests/browser/conftest.py has marked its tests
@@ -71,8 +96,15 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         is_added = any(map(item.path.is_relative_to, added_paths)) and is_selected(item, "python")
         (selected if is_added or is_selected(item, choice) else deselected).append(item)
-    items[:] = sorted(selected, key=_rank)
+    items[:] = sorted(selected, key=_rank_early if choice == "early" else _rank)
     config.hook.pytest_deselected(items=deselected)
+
+
+def _rank_early(item: pytest.Item) -> int:
+    for position, path in enumerate(EARLY):
+        if item.nodeid.startswith(path):
+            return position
+    return len(EARLY)
 
 
 def _rank(item: pytest.Item) -> int:
