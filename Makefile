@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run serve backup check test test-early test-slow test-thorough test-system test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run serve backup check test test-early test-slow test-thorough test-system test-machines test-all slow-list sure sure-static types lint lint-js format format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -41,7 +41,11 @@ test-thorough: dev  ## Run the thorough tests, which CI leaves out; installs as 
 	@sh scripts/system_packages.sh
 	$(PYTEST) --tier thorough
 
-test-all: dev  ## Run all three tiers, as a release requires; installs as test-slow does
+test-machines: dev  ## Run the state-machine tests of decisions and payments with fresh seeds
+	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
+	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/funding/payments/machine -k every_page
+
+test-all: test-machines  ## Run the state machines and all three tiers, as a release requires; installs as test-slow does
 	@sh scripts/system_packages.sh
 	$(PYTEST) --record-pass
 
@@ -58,8 +62,7 @@ sure: sure-static  ## Run the static checks, then all tests on both databases wi
 	@$(MAKE) --no-print-directory lint-js
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
-	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
-	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/funding/payments/machine -k every_page
+	@$(MAKE) --no-print-directory test-machines
 
 sure-static: lint types  ## Run the static checks only
 

@@ -234,3 +234,9 @@ def test_only_a_whole_run_on_a_clean_commit_counts_for_a_release(tmp_path):
     commit("def test_one(): assert False\n")
     assert not tested_commit.has_passed(tmp_path)
     assert not counts("def test_one(): assert False\n")
+
+
+def test_a_pass_is_recorded_only_after_both_state_machines():
+    plan = subprocess.run(["make", "--dry-run", "test-all"], cwd=ROOT, capture_output=True, text=True, check=True)
+
+    assert re.findall(r"MACHINE_RUNS|--record-pass", plan.stdout) == ["MACHINE_RUNS", "MACHINE_RUNS", "--record-pass"]
