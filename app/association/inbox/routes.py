@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.refetching import request_refetch
+from app.association.organisation.queries import find_page_head
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.saved_mail.queries import screen_message
@@ -187,13 +188,21 @@ def erase(message_id: int) -> ViewResponse:
     return redirect_to("inbox.index")
 
 
+def _is_in_use(session: Session) -> bool:
+    """Return whether Inkommet is in use: with a mailbox, or with the demonstration's messages."""
+    if settings().imap:
+        return True
+    head = find_page_head(session)
+    return bool(head and head.has_invented_mail)
+
+
 def count_waiting_post(session: Session, actor: Actor) -> int:
-    return queries.count_messages(session).waiting if settings().imap and actor.may(HANDLE_POST) else 0
+    return queries.count_messages(session).waiting if actor.may(HANDLE_POST) and _is_in_use(session) else 0
 
 
 def list_post_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task for all waiting messages, due when the oldest must be registered (rule O1)."""
-    if settings().imap is None or not actor.may(HANDLE_POST):
+    if not actor.may(HANDLE_POST) or not _is_in_use(session):
         return []
     counts = queries.count_messages(session)
     if counts.oldest_waiting_at is None:

@@ -7,7 +7,7 @@ from app.association.inbox.services import checking, fetching, refetching, scree
 from app.association.register.services import waiting_post
 from app.kernel.core import errors, hooks
 from app.kernel.health import conditions
-from app.kernel.http import menu
+from app.kernel.http import menu, ui
 from app.kernel.jobs import worker
 
 
@@ -22,14 +22,18 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(screening.screen_next_message)
     worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(checking.check_mailbox)
-    if app.extensions["settings"].imap:
-        menu.add_item(
-            app,
-            "Diarium",
-            "Inkommet",
-            "inbox.index",
-            order=60,
-            permission=domain.HANDLE_POST,
-            lists=("inbox.dismissed",),
-            covers=("inbox.",),
-        )
+    menu.add_item(
+        app,
+        "Diarium",
+        "Inkommet",
+        "inbox.index",
+        order=60,
+        permission=domain.HANDLE_POST,
+        lists=("inbox.dismissed",),
+        covers=("inbox.",),
+        shown_if=None if app.extensions["settings"].imap else _has_invented_mail,
+    )
+
+
+def _has_invented_mail() -> bool:
+    return any(head and head.has_invented_mail for head in ui.association_of_page())

@@ -59,6 +59,7 @@ class PageHead(NamedTuple):
     shows_first_steps: bool
     disposal_review_year: int | None
     is_demonstration: bool
+    has_invented_mail: bool  # the demonstration has an Inkommet without a mailbox
 
     @property
     def hidden(self) -> frozenset[Feature]:
@@ -143,6 +144,7 @@ def get_hidden_features(session: Session) -> frozenset[Feature]:
 
 @prepared
 def _select_page_head() -> Statement:
+    has_taken_mail = sa.exists().select_from(sa.table("taken_message"))  # by name, since the inbox imports this module
     return select(
         Association.name,
         Association.organisation_number,
@@ -153,6 +155,7 @@ def _select_page_head() -> Statement:
         Association.shows_first_steps,
         Association.disposal_review_year,
         User.is_first_from_demonstration().label("is_demonstration"),
+        sa.and_(User.is_first_from_demonstration(), has_taken_mail).label("has_invented_mail"),
     )
 
 

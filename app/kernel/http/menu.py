@@ -35,6 +35,7 @@ class MenuItem:
     covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
     own_section_for: Callable[[Actor | None], bool] | None = None
     fallback: Fallback | None = None
+    shown_if: Callable[[], bool] | None = None
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
@@ -74,15 +75,17 @@ def add_item(
     covers: tuple[str, ...] = (),
     own_section_for: Callable[[Actor | None], bool] | None = None,
     fallback: Fallback | None = None,
+    shown_if: Callable[[], bool] | None = None,
 ) -> None:
     """Add a page to a menu section. The section links to the first page that the user may see.
 
     ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
     endpoints, or endpoint prefixes, below it. To those whom ``own_section_for`` picks, the page is
-    a section by itself, after the others.
+    a section by itself, after the others. ``shown_if`` is asked on every page, so it must run no statement.
     """
     lists = (endpoint, *lists)
-    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers), own_section_for, fallback)
+    covers = (*lists, *covers)
+    item = MenuItem(section, order, label, endpoint, permission, lists, covers, own_section_for, fallback, shown_if)
     items: list[MenuItem] = app.extensions.setdefault("menu", [])
     items.append(item)
     items.sort(key=lambda entry: entry.order)
@@ -110,11 +113,11 @@ def init_app(app: Flask) -> None:
         return sorted(items, key=lambda entry: entry.order)
 
     @lru_cache(maxsize=1024)
-    def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature]) -> Menu:
+    def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature], unused: tuple[str, ...]) -> Menu:
         visible = [
             replace(entry, section=entry.label) if entry.own_section_for and entry.own_section_for(actor) else entry
             for entry in list_items(hidden)
-            if entry.permission.allows(actor)
+            if entry.permission.allows(actor) and entry.endpoint not in unused
         ]
         own_sections = [entry.section for entry in visible if entry.own_section_for and entry.section not in SECTIONS]
         best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
@@ -137,7 +140,9 @@ def init_app(app: Flask) -> None:
         return Menu(sections, links if len(links) > 1 else (), user_links)
 
     def menu() -> Menu:
-        return build_menu(current_actor(), request.endpoint or "", _hidden_features())
+        items = app.extensions.get("menu", [])
+        unused = tuple(entry.endpoint for entry in items if entry.shown_if and not entry.shown_if())
+        return build_menu(current_actor(), request.endpoint or "", _hidden_features(), unused)
 
     @lru_cache(maxsize=1024)
     def build_public_menu(endpoint: str, hidden: frozenset[Feature]) -> Menu:

@@ -88,7 +88,7 @@ def test_every_menu_item_has_the_heading_of_its_page(app, client, db_session, si
     # "Publika sidor" leads to another menu, not to a page of its own.
     items = [item for item in app.extensions["menu"] if item.label != PUBLIC_PAGES]
     with app.test_request_context():
-        urls = {item.label: url_for(item.endpoint) for item in items}
+        urls = {item.label: url_for(item.endpoint) for item in items if not item.shown_if or item.shown_if()}
 
     headings = {}
     for label, url in urls.items():
