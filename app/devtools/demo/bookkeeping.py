@@ -38,10 +38,10 @@ class _Year:
 
 
 def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
-    """Import SIE files for each year from 2024 (or else last year) and this year so far."""
+    """Import SIE files for each year from 2024 (or else last year) up to the last whole month."""
     if earlier_years.are_seed_years_past():
         _enter_key_figures(session, actor)
-    so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
+    so_far = today.replace(day=1) - timedelta(days=1)
     years = _build_years(session, so_far)
     for before, year in pairwise(years):
         _import_year(session, actor, year, before, is_first=before is years[0])
@@ -66,7 +66,7 @@ def _build_years(session: Session, so_far: date) -> list[_Year]:
 def _import_year(session: Session, actor: Actor, year: _Year, before: _Year, *, is_first: bool = False) -> None:
     day = min(year.ends_on + timedelta(days=41), clock.today())
     with frozen_on(day):
-        import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, day))
+        import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, clock.today()))
         for ends_on in (before.ends_on, year.ends_on) if is_first else (year.ends_on,):
             services.save_contingencies(session, actor=actor, day=ends_on, version=0, amounts=Contingencies())
 
