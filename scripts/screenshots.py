@@ -58,11 +58,11 @@ class Shot(NamedTuple):
 
 
 TOUR_PICTURES = (
-    Shot("tour-application", "helena", "/ansokningar/6"),
-    Shot("tour-group", "helena", "/ansokningar/grupper/2"),
-    Shot("tour-decision", "helena", "/sammantraden/2026-03-13/protokoll", scroll_to="h2:has-text('Stegen vidare')"),
-    Shot("tour-agreement", "helena", "/ansokningar/6/overenskommelse"),
-    Shot("tour-payment", "helena", "/insatser/6/rekvisitioner/2"),
+    Shot("tour-application", "helena", "/ansokningar/5"),
+    Shot("tour-group", "helena", "/ansokningar/grupper/1"),
+    Shot("tour-decision", "helena", "/sammantraden/2026-05-07/protokoll", scroll_to="h2:has-text('Stegen vidare')"),
+    Shot("tour-agreement", "helena", "/ansokningar/5/overenskommelse"),
+    Shot("tour-payment", "helena", "/insatser/10/rekvisitioner/2"),
 )
 HANDBOOK_PICTURES = (
     Shot("oversikt", "helena", "/oversikt"),
@@ -75,14 +75,14 @@ HANDBOOK_PICTURES = (
     Shot("anslag", "helena", "/sammantraden/2026-09-29/efter", is_crowded=True, scroll_to="#anslag"),
     Shot("expediering", "helena", "/sammantraden/2026-09-29/efter", is_crowded=True),
     Shot("diarium", "helena", "/diarium"),
-    Shot("arende", "helena", "/diarium/13"),
+    Shot("arende", "helena", "/diarium/5"),
     Shot("handlingar", "karin", "/sammantraden/2026-10-14/las-handlingar"),
     Shot("justera", "karin", "/sammantraden/2026-10-06-presidiet/justering", scroll_to="#justera"),
-    Shot("yttrande", "david", "/ansokningar/15"),
+    Shot("yttrande", "david", "/ansokningar/13"),
     Shot("sok-medel", "", "/sok-medel/1"),
-    Shot("ansokan", "fatima", "/ansokningar/14"),
+    Shot("ansokan", "fatima", "/ansokningar/12"),
     Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),
-    Shot("handlaggning", "helena", "/ansokningar/15"),
+    Shot("handlaggning", "helena", "/ansokningar/13"),
     Shot("forslag", "helena", "/ansokningar/9/forslag", is_crowded=True),
     Shot("overenskommelse", "helena", "/ansokningar/8/overenskommelse", is_crowded=True),
     Shot("rapporter", "helena", "/rapporter"),
@@ -98,8 +98,8 @@ HANDBOOK_PICTURES = (
     Shot(  # last, since what is typed is saved
         "gruppmote",
         "helena",
-        "/ansokningar/grupper/7",
-        typed=(("round7-ore_2027", "240 000"), ("round7-ore_2028", "320 000"), ("round8-ore_2027", "140 000")),
+        "/ansokningar/grupper/5",
+        typed=(("round5-ore_2027", "240 000"), ("round5-ore_2028", "320 000"), ("round6-ore_2027", "140 000")),
     ),
 )
 
@@ -177,7 +177,6 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
 
 
 def _take_front_picture(page: Page) -> None:
-    _decide_first_paragraphs(page)
     page.goto(FRONT_PAGE, wait_until="networkidle")
     screen = Image.open(io.BytesIO(page.screenshot()))
     pdf = to_pdf(page.request.get(FRONT_DOCUMENT).body(), suffix=".docx")
@@ -209,14 +208,6 @@ def _take_pictures(chromium: Browser, address: str, shots: Sequence[Shot], folde
         file = folder / f"{shot.name}.webp"
         Image.open(io.BytesIO(page.screenshot())).save(file, quality=70, method=6)
         print(file)
-
-
-def _decide_first_paragraphs(page: Page) -> None:
-    """Decide the first two §§ as proposed, so that the editor shows some progress."""
-    page.goto(FRONT_PAGE)
-    for _ in range(2):
-        with page.expect_navigation():
-            page.get_by_role("button", name="Enligt förslaget").first.click()
 
 
 def _log_in(page: Page, key: str) -> None:

@@ -1,7 +1,7 @@
 """Whole applications: Vägen vidare with the real facts, and invented ones made after it."""
 
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from typing import Any
 
@@ -43,6 +43,7 @@ class SeedInitiative:
     contact: str = "Fatima Hadad"
     email: str = "fatima@sokande.example"
     answers: str = ""  # a file in ``demonstration/`` whose answers replace the short ones
+    prose: Answers = field(default_factory=dict)  # single answers that do the same
 
     @property
     def ore(self) -> int:
@@ -92,6 +93,8 @@ def build_answers(seed: SeedInitiative) -> Answers:
         "text": "Projektledaren leder arbetet tillsammans med parternas handläggare.",
     }
     answers["budget"] = _build_budget(seed)
+    for key, texts in seed.prose.items():
+        answers[key] |= texts
     if seed.answers:
         for key, written in read_seed(seed.answers).items():
             answers[key] |= pack_texts({name: _format_as_in_editor(value) for name, value in written.items()})

@@ -3,7 +3,9 @@
 What many calls of services begin with is unpacked from a typed dictionary, so mypy checks them all.
 """
 
-from contextlib import AbstractContextManager
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import ContextVar
 from datetime import UTC, date, datetime, timedelta
 from typing import TypedDict
 
@@ -12,6 +14,9 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
 from app.meetings.agenda.models import Meeting
+
+_skips_days_off = ContextVar("skips_days_off", default=False)
+_LAST_HOUR = 15  # UTC, and later than any other hour of the replay
 
 
 class ActorArgs(TypedDict):
@@ -40,7 +45,26 @@ def workday_on_or_before(day: date) -> date:
     return day
 
 
+@contextmanager
+def skipping_days_off() -> Iterator[None]:
+    """Keep the history that is played inside the block to working days."""
+    token = _skips_days_off.set(True)
+    try:
+        yield
+    finally:
+        _skips_days_off.reset(token)
+
+
+def office_day(day: date, *, later: bool = False) -> date:
+    """Return the day on which work that is planned for ``day`` is done. Today stays, whatever day it is."""
+    if not _skips_days_off.get() or day == clock.today():
+        return day
+    return days.working_day_on_or_after(day) if later else workday_on_or_before(day)
+
+
 def frozen_on(day: date, hour: int = 11) -> AbstractContextManager[None]:
     """Freeze the clock at an hour of a day inside the block, never later than now."""
+    if day < clock.today() and office_day(day) != day:
+        day, hour = office_day(day), _LAST_HOUR  # last on that day, so that events keep their order
     moment = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
     return clock.frozen_at(min(moment, clock.now()))

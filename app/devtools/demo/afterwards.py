@@ -30,7 +30,7 @@ _PUBLISHED_AFTER = timedelta(days=2)  # days from the last signature
 _CORRECTED_AFTER = timedelta(days=20)
 _MASKED_AFTER = timedelta(days=9)
 _READ_AFTER = timedelta(days=4)  # days from the meeting
-_EXTENSION = "Förlängning av tre insatser"
+_ILLNESS = "Orsakerna är sjukdom"
 _WRONG_AMOUNT = "212\u00a0000\u00a0kr"
 _ERROR = CorrectionRequest.of(
     _WRONG_AMOUNT, "221\u00a0000\u00a0kr", "Siffrorna kastades om när protokollet skrevs. I underlaget står 221 000 kr."
@@ -72,12 +72,12 @@ def _publish_minutes(player: Player, meeting: Meeting) -> None:
     )
 
 
-def get_paragraph(session: Session, condition: ColumnElement[bool], state: MeetingState) -> tuple[Meeting, Paragraph]:
-    """Return the first § that meets a condition in a meeting in this state, and that meeting."""
+def get_paragraph(session: Session, condition: ColumnElement[bool], *states: MeetingState) -> tuple[Meeting, Paragraph]:
+    """Return the first § that meets a condition in a meeting in one of these states, and that meeting."""
     rows = (
         select(Meeting, Paragraph)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
-        .where(condition, Meeting.state == state)
+        .where(condition, Meeting.state.in_(states))
         .order_by(Meeting.held_on, Paragraph.position)
     )
     return db.require(session.execute(rows).first())
@@ -85,7 +85,9 @@ def get_paragraph(session: Session, condition: ColumnElement[bool], state: Meeti
 
 def _mask_and_republish(player: Player) -> None:
     """Mask what can be read as somebody's illness, and publish the minutes once more."""
-    meeting, paragraph = get_paragraph(player.session, Paragraph.heading == _EXTENSION, _S.FINAL)
+    meeting, paragraph = get_paragraph(
+        player.session, Paragraph.background_words.contains(_ILLNESS), _S.POSTED, _S.FINAL
+    )
     with _frozen_after_attestation(player, meeting, _MASKED_AFTER):
         public_minutes.mask_by_hand(
             **player.cast.office,

@@ -15,6 +15,7 @@ from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
 from app.funding.figures.services.paging import measuring_in_place
+from app.kernel.database import db
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
@@ -41,9 +42,9 @@ def play_annual_report(player: Player) -> None:
         files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _draw_logotype()})
         document = writing.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         document_args: dict[str, Any] = {**player.cast.office, "document_id": document.id}
-        _write_sections(document, document_args)
+        _describe_initiatives(document, document_args)  # first, since each review builds all chosen annexes
+        _write_sections(player, document, document_args)
         _add_pictures(document, document_args)
-        _describe_initiatives(document, document_args)
         adopting.freeze_document(**document_args)
     _adopt_at_meeting(player, document_args)
     with frozen_on(_SIGNED_ON), measuring_in_place():
@@ -69,10 +70,15 @@ def _build_pdf_upload(title: str) -> services.Upload:
     return services.Upload(f"{title} {YEAR}.pdf", one_page_pdf(f"{title} {YEAR}"))
 
 
-def _write_sections(document: YearDocument, document_args: dict[str, Any]) -> None:
+def _write_sections(player: Player, document: YearDocument, document_args: dict[str, Any]) -> None:
     """Write the report's sections, choose its computed annexes, and add a written one."""
     session, office = document_args["session"], document_args["actor"]
-    year_drafts.write_sections(session, office, document, earlier_years.SEED["sections"])
+    texts = earlier_years.SEED["sections"]
+    if player.is_detailed:
+        year_drafts.write_sections(session, office, document, texts)
+    else:
+        for section in document.sections:  # locking records the figures of all texts at once
+            section.text = texts.get(section.key, section.text).strip()
     year_drafts.answer_disclosures(session, office, document)
     computed = [AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL]
     contents.choose_annexes(annexes=computed, **document_args)
@@ -110,9 +116,10 @@ def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
 
 def _describe_initiatives(document: YearDocument, document_args: dict[str, Any]) -> None:
     """Write the pages of initiatives that predate Klubba and so have no application text."""
-    for page in services.build_draft(document_args["session"], document).pages:
-        texts = page.offered_texts | earlier_years.SEED["pages"].get(page.facts.name, {})
-        contents.review_initiative(initiative_id=page.facts.id, texts=texts, **document_args)
+    with db.memoizing(document_args["session"]):  # each review reads all figures, which no text changes
+        for page in services.build_draft(document_args["session"], document).pages:
+            texts = page.offered_texts | earlier_years.SEED["pages"].get(page.facts.name, {})
+            contents.review_initiative(initiative_id=page.facts.id, texts=texts, **document_args)
 
 
 def _adopt_at_meeting(player: Player, document_args: dict[str, Any]) -> None:

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.register.domain import MatterPaper
-from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, workday_on_or_before
+from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, office_day, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
@@ -66,9 +66,9 @@ class ApplicationPlayer:
         self.made: dict[str, Application] = {}
         self.open_call_id: int | None = None
 
-    def set_up_frames_and_calls(self) -> None:
+    def set_up_frames_and_calls(self, earlier_year: int) -> None:
         """Set the years' frames, and publish one open and one closed call."""
-        for year in [2017, *range(self.today.year, self.today.year + 4)]:
+        for year in [earlier_year, *range(self.today.year, self.today.year + 4)]:
             ore = budgeting.get_frame(is_this_year=year == self.today.year)
             frame.set_frame(**self.cast.office, year=year, ore=ore, source=f"Verksamhetsplan och budget {year}")
         for title, opens, closes in (
@@ -100,7 +100,7 @@ class ApplicationPlayer:
         """Play three applications in the open call up to their group's meeting, which is today."""
         for key in ("kurs", "sprak", "skjuts"):
             plan = self.plans[key]
-            received_on = self.today + timedelta(days=plan.submitted)
+            received_on = office_day(self.today + timedelta(days=plan.submitted))
             application = self._write_and_submit(build_answers(plan.seed), received_on, call_id=self.open_call_id)
             with frozen_on(received_on + timedelta(days=_REGISTERED)):
                 intake.register_application(**self.cast.about(application))
@@ -112,11 +112,11 @@ class ApplicationPlayer:
     def prepare(self, key: str, latest: date = date.max) -> Application:
         """Play an application from its draft to a proposal, as far as its plan goes."""
         plan = self.plans[key]
-        received_on = min(self.today + timedelta(days=plan.submitted), latest)
+        received_on = office_day(min(self.today + timedelta(days=plan.submitted), latest))
         application = self._write_and_submit(build_answers(plan.seed), received_on, on_paper=plan.on_paper)
         self.made[key] = application
         if plan.asked:
-            due_on = self.today + timedelta(days=5)
+            due_on = office_day(self.today + timedelta(days=5), later=True)
             with frozen_on(received_on + timedelta(days=2)):
                 completions.request_completion(**self.cast.about(application), points=list(plan.asked), due_on=due_on)
         elif received_on + timedelta(days=_REGISTERED) <= self.today:
@@ -190,6 +190,8 @@ class ApplicationPlayer:
         if not plan.group:
             return
         meets = received_on + timedelta(days=_GROUP_MEETS)
+        if plan.position is None:  # still ahead, even if holidays have moved the submission back
+            meets = self.today + timedelta(days=plan.submitted + _GROUP_MEETS)
         meets = working_day_on_or_after(meets) if meets > self.today else workday_on_or_before(meets)
         round_ = self.assign_to_group(application, plan.group, received_on + timedelta(days=_ASSIGNED), meets)
         self._play_opinions(round_, plan, received_on + timedelta(days=_OPINIONS))
@@ -246,7 +248,7 @@ class ApplicationPlayer:
                 return
             self._draft_agreement(application)
             agreement_services.offer_agreement(**self.cast.about(application))
-        signed = day + timedelta(days=10)
+        signed = office_day(day + timedelta(days=10))
         with frozen_on(signed):
             agreement_services.sign_agreement(
                 **self.cast.about(application),
@@ -273,7 +275,7 @@ class ApplicationPlayer:
             return
         begins = max(initiative.starts_on, initiative.grant.signed_on)  # rule AGR
         for day, service in (
-            (begins, initiative_services.start_initiative),
+            (office_day(begins, later=True), initiative_services.start_initiative),
             (initiative.ends_on, initiative_services.end_initiative),
         ):
             if day < self.today:

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
-from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo import frozen_on, office_day, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries, services
@@ -105,7 +105,7 @@ def _plan_the_years(cast: Cast, today: date) -> None:
     current_plan = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year)
     calendar.adopt_plan(**cast.office, plan=current_plan)
     calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year + 1)
-    reported_on = date(today.year, 3, 20)
+    reported_on = office_day(date(today.year, 3, 20))
     if reported_on < today - timedelta(days=1):
         calendar.mark_duty(
             **cast.office, year=today.year, kind=DutyKind.ANNUAL_REPORT, done_on=reported_on, reference="Utanför Klubba"

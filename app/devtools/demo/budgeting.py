@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import earlier_years, frozen_on
+from app.devtools.demo import earlier_years, frozen_on, office_day
+from app.devtools.demo.people import Cast
 from app.devtools.outside_days import find_day_without_meeting
 from app.devtools.seed_files import read_seed
 from app.finance.books.domain.lines import INDIVIDUAL, STATE
@@ -17,15 +17,15 @@ from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
 from app.finance.budget.domain.sharing import Basis, Request, parse_key
 from app.finance.budget.models import Budget, Consultation
-from app.finance.budget.services import consulting, contributing, outside
+from app.finance.budget.services import adopting, consulting, contributing, outside
 from app.finance.ledger import queries as ledger_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
 
 _SEED = read_seed("budgets")
-_RAISED = 150_000_00
 _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
@@ -35,38 +35,50 @@ def get_frame(*, is_this_year: bool) -> int:
     return 100 * int(kronor) + (0 if is_this_year else _FREED)
 
 
-def play_budgets(session: Session, actor: Actor, today: date, consulted_on: date) -> None:
-    """Play the budgets of past years, this year so far, and next year's as a draft."""
+def play_outside_budgets(session: Session, actor: Actor, today: date, last_year: int, reference: str) -> None:
+    """Record the budgets up to ``last_year`` as adopted in minutes that Klubba does not hold."""
     past_years = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()
-    for year in (*past_years, today.year):
-        desk = _BudgetPlayer(session, actor, year, today.year)
-        decided, granted = date(year - 1, 11, 24), _load_original_grants(session, year)
+    for year in (*past_years, *range(today.year, last_year + 1)):
+        desk = BudgetPlayer(session, actor, year, today.year)
+        decided, granted = office_day(date(year - 1, 11, 24)), _load_original_grants(session, year)
         with frozen_on(decided + timedelta(days=12)):
-            desk.adopt(desk.draft(granted), decided, "§ 48")
+            desk.adopt(desk.draft(granted), decided, reference)
             desk.enter_state_contribution()
         if year in past_years:
             with frozen_on(date(year, 3, 1)):
                 desk.receive()
-    _play_current_year(_BudgetPlayer(session, actor, today.year, today.year), today)
-    with frozen_on(consulted_on):
-        following = _BudgetPlayer(session, actor, today.year + 1, today.year)
-        following.draft(ledger_queries.map_committed_by_item(session, following.year), _SEED["later"]["comment"])
-        following.consult()
 
 
-def keep_deadlines(session: Session, actor: Actor, today: date) -> None:
-    """Receive the late contribution, close the samråd and adopt next year's budget, as their days pass."""
+def bring_before_board(cast: Cast, meeting: Meeting, year: int, today: date) -> None:
+    """Draft a year's budget, consult the members, and put it on a meeting's agenda."""
+    desk = BudgetPlayer(cast.session, cast.director, year, today.year)
+    with frozen_on(clock.today() - timedelta(days=35)):
+        budget = desk.draft_proposal()
+        consultation = desk.consult()
+    consulting.close_consultation(**cast.office, consultation=consultation)
+    adopting.propose_budget(cast.session, budget=budget, meeting_id=meeting.id, **desk.budget_args)
+
+
+def play_next_budget(session: Session, actor: Actor, today: date) -> None:
+    """Draft next year's budget unless the board has adopted it. The members are consulted in the autumn."""
+    desk = BudgetPlayer(session, actor, today.year + 1, today.year)
+    if queries.find_adopted_version(session, desk.year):
+        return
+    day = min(today - timedelta(days=16), date(today.year, 10, 1))
+    with frozen_on(day):
+        desk.draft_proposal()
+        if day < date(today.year, 8, 15):
+            return
+        consultation = desk.consult()
+    if consultation.due_on < today:
+        with frozen_on(office_day(consultation.due_on + timedelta(days=1), later=True)):
+            consulting.close_consultation(session, actor=actor, consultation=consultation)
+
+
+def receive_late_contribution(session: Session, actor: Actor, today: date) -> None:
     if (day := date(today.year, 9, 10)) < today:
         with frozen_on(day):
-            _BudgetPlayer(session, actor, today.year, today.year).receive()
-    consultation = session.scalars(select(Consultation)).one()
-    if consultation.due_on < today:
-        with frozen_on(consultation.due_on + timedelta(days=1)):
-            consulting.close_consultation(session, actor=actor, consultation=consultation)
-    if (day := date(today.year, 11, 24)) < today:
-        draft = db.require(session.scalar(select(Budget).order_by(Budget.id.desc())))
-        with frozen_on(day):
-            _BudgetPlayer(session, actor, today.year + 1, today.year).adopt(draft, day, "§ 48")
+            BudgetPlayer(session, actor, today.year, today.year).receive()
 
 
 def _load_original_grants(session: Session, year: int) -> Amounts:
@@ -89,7 +101,7 @@ def _invent_email(member: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class _BudgetPlayer:
+class BudgetPlayer:
     """Plays the office's budget actions for one year."""
 
     session: Session
@@ -135,6 +147,9 @@ class _BudgetPlayer:
         services.save_draft(session, budget=row, **budget_fields, **self.budget_args)
         return row
 
+    def draft_proposal(self) -> Budget:
+        return self.draft(ledger_queries.map_committed_by_item(self.session, self.year), self.seed["comment"])
+
     def free_team_funds(self, amounts: Amounts) -> Amounts:
         """From next year, move part of the teams' money to what can be applied for."""
         freed = [_FREED * (self.year + offset > self.present) for offset in YEAR_OFFSETS]
@@ -178,7 +193,7 @@ class _BudgetPlayer:
                     self.session, member_id=contribution.member_id, ore=ore, day=clock.today(), **self.contribution_args
                 )
 
-    def consult(self) -> None:
+    def consult(self) -> Consultation:
         """Send the budget proposal to the members, and enter their seeded answers."""
         session = self.session
         consultation = consulting.send_proposal(
@@ -196,10 +211,12 @@ class _BudgetPlayer:
         for member, stance, answered_by, text in _SEED["consultation"]["views"]:
             answer = Answer(Stance(stance), text, answered_by, clock.today())
             consulting.save_answer(session, actor=None, view=views[member], version=0, answer=answer)
+        return consultation
 
 
-def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
-    """Request this year's contributions by halves, and revise its budget in the summer."""
+def play_contributions(session: Session, actor: Actor, today: date) -> None:
+    """Request and receive this year's contributions by halves. One member is late in the autumn."""
+    desk = BudgetPlayer(session, actor, today.year, today.year)
     for month, late_member in ((1, ""), (7, "Norsjö kommun")):
         if (day := date(desk.year, month, 15)) < today:
             with frozen_on(day):
@@ -207,18 +224,3 @@ def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
         if (day := date(desk.year, month + 1, 10)) < today:
             with frozen_on(day):
                 desk.receive(except_member=late_member)
-    if (day := date(desk.year, 6, 12)) < today:
-        with frozen_on(day):
-            session = desk.session
-            row = services.create_draft(session, actor=desk.actor, year=desk.year)
-            amounts = dict(queries.load_plan(session, row).amounts)
-            first, *planned = amounts[BudgetItem(INDIVIDUAL)]
-            amounts[BudgetItem(INDIVIDUAL)] = (first + _RAISED, *planned)
-            granted = {
-                item: (ore, 0, 0)
-                for item, (ore, *_) in ledger_queries.map_committed_by_item(session, desk.year).items()
-            }
-            amounts, comment = rules.apply_grants(amounts, granted), desk.seed["revised"]
-            budget_fields = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
-            services.save_draft(session, budget=row, **budget_fields, **desk.budget_args)
-            desk.adopt(row, day, "§ 21")

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
-from app.devtools.demo import frozen_on
+from app.devtools.demo import frozen_on, office_day
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiative_services
@@ -95,7 +95,7 @@ def _build_adjustment(session: Session, office: Actor, initiative: Initiative) -
 
 def _enter_payments(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative) -> None:
     for line, kronor in zip(payments.get_account(session, initiative).lines, seed.paid, strict=True):
-        entry, day = _build_adjustment(session, office, initiative), date(line.key.year, 12, 15)
+        entry, day = _build_adjustment(session, office, initiative), office_day(date(line.key.year, 12, 15))
         adjusting.record_earlier_payment(session, entry, amounts={line.key: 100 * kronor}, day=day)
 
 

@@ -1,4 +1,4 @@
-"""The association's goals: followed up for 2023 and 2024, and begun for the present year."""
+"""The association's goals: followed up for the earlier years, and begun for the present year."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -11,6 +11,7 @@ from app.devtools.demo.people import Cast, build_actor
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core.actor import Actor, Role
+from app.kernel.database import db
 from app.kernel.text import table_writer
 from app.reporting.goals import queries, services
 from app.reporting.goals.domain import goals
@@ -36,13 +37,15 @@ class DemoGoal:
 _GOALS = [to_dataclass(DemoGoal, seed_table) for seed_table in _SEED["goals"]]
 
 
-def play_goals(cast: Cast, today: date) -> None:
+def play_goals(cast: Cast, today: date, *, is_detailed: bool) -> None:
     """Play the goal years; the director writes, and the administrator reviews examples."""
     session, office = cast.session, cast.director
     reader = build_actor(cast.people["jonas"], Role.ADMINISTRATOR)
     years = earlier_years.YEARS if earlier_years.are_seed_years_past() else ()
     _import_scb_figures(session, office, years or (today.year - 2, today.year - 1), today)
     for year_index, year in enumerate(years):
+        if year != years[-1] and not is_detailed:
+            continue
         with frozen_on(date(year + 1, 2, 24)):
             plan = begin_goal_year(session, office, year)
             _write_goal_texts(session, office, plan)
@@ -50,7 +53,8 @@ def play_goals(cast: Cast, today: date) -> None:
                 example = _submit_example_for_review(session, office, year, texts)
                 version = example.version_id
                 examples.record_review(session, actor=reader, example=example, version=version, recognisable=False)
-            _follow_up(session, office, plan, year_index)
+            with db.memoizing(session):  # each save reads all reports and surveys, which it does not change
+                _follow_up(session, office, plan, year_index)
             services.make_final(session, actor=office, plan=plan)
     begin_goal_year(session, office, today.year)
     _submit_example_for_review(session, office, today.year, _SEED["examples"][-1])

@@ -13,6 +13,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.kernel.core import clock
 from app.kernel.core.days import working_day_on_or_after
 from app.meetings.agenda.domain import MeetingState, WaitingReason
 from app.meetings.agenda.models import Meeting
@@ -30,7 +31,7 @@ def keep_up(cast: Cast, today: date) -> None:
     _accept_old_reports(cast, today)
     _settle_ended_initiatives(cast)
     _notify_decisions(cast)
-    budgeting.keep_deadlines(**cast.office, today=today)
+    budgeting.receive_late_contribution(**cast.office, today=today)
     _mark_yearly_duties(cast, today)
     annual.record_last_discharges(cast)
     duty = own_duties.DutyFacts(
@@ -64,7 +65,7 @@ def _mark_yearly_duties(cast: Cast, today: date) -> None:
                     **cast.office,
                     year=duty.due_on.year,
                     kind=duty.kind,
-                    done_on=duty.due_on,
+                    done_on=clock.today(),
                     reference="Utanför Klubba",
                 )
 

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.decisions.assignments import services as assignments
 from app.decisions.assignments.models import Commission
 from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import ITEMS
+from app.devtools.demo.plans import ITEMS, DemoMeeting
 from app.kernel.core import clock
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.agenda import list_waiting_matters
@@ -20,22 +20,18 @@ from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import deliberating
 
-_VOTED = -215
 _COMMISSIONED = {  # at which item, what, and the days until it is due
     -166: ("follow_up", "ta fram en gemensam mall för uppföljning av insatserna", 120),
     -33: ("lsg_report", "föreslå hur LSG:s rapporter ska sammanfattas", 60),
 }
 
 
-def play_meeting_events(cast: Cast, meeting: Meeting, days: int) -> None:
-    """Play the extra events that some demo meetings have: a vote or a commission.
-
-    ``days`` is the meeting's offset from today.
-    """
-    if days == _VOTED:
+def play_meeting_events(cast: Cast, meeting: Meeting, demo: DemoMeeting) -> None:
+    """Play the extra events that some demo meetings have: a vote or a commission."""
+    if demo.has_vote:
         _play_vote(cast, meeting)
-    if days in _COMMISSIONED:
-        item, task, due_in = _COMMISSIONED[days]
+    if demo.days in _COMMISSIONED:
+        item, task, due_in = _COMMISSIONED[demo.days]
         assignments.give_commission(
             **cast.on(meeting),
             paragraph_id=get_item_paragraph(cast, meeting, item).id,

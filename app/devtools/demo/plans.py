@@ -1,7 +1,7 @@
 """The demonstration's meetings and applications around today."""
 
 from dataclasses import dataclass, field, replace
-from datetime import date, time
+from datetime import date, time, timedelta
 from typing import Any
 
 from app.devtools.seed_applications import SeedInitiative
@@ -10,6 +10,8 @@ from app.funding.applications.domain import DecisionKind, Stance
 from app.meetings.agenda.domain import ItemKind, MeetingState
 
 OFFICE_ROOM = "Kansliet, Torggatan 3, Skellefteå"
+_KRONOR_A_MONTH = 22_500
+_KRONOR_NEXT_YEAR = 600_000  # leaves less than the open call's three applications ask for
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +43,8 @@ class DemoMeeting:
     moved_by: int = 0  # days, to keep clear of a recess
     is_presidium: bool = False
     governs: bool = False  # adopts a styrdokument, and does a yearly duty
+    budget_year: int | None = None  # of the budget that it adopts
+    has_vote: bool = False
     has_replies: bool = False
     takes_up_waiting: bool = False
 
@@ -98,6 +102,27 @@ def load_application_plans(today: date) -> dict[str, Plan]:
     seed = read_seed("applications")
     year_shift = today.year - seed["this_year"]
     return {key: _shift_years(to_dataclass(Plan, seed_table), year_shift) for key, seed_table in seed["plans"].items()}
+
+
+def load_visitor_plans(today: date) -> dict[str, Plan]:
+    """Load the plans with each application's own prose, and with Stegen vidare running."""
+    plans = load_application_plans(today)
+    for key, prose in read_seed("application-texts").items():
+        plans[key] = replace(plans[key], seed=replace(plans[key].seed, prose=prose))
+    plans["digital"] = replace(plans["digital"], submitted=-90)  # for the board's latest meeting
+    plans["stegen"] = fit_running_grant(plans["stegen"], today)
+    return plans
+
+
+def fit_running_grant(plan: Plan, today: date) -> Plan:
+    """Let a grant that ends next year start about four months before today."""
+    seed = plan.seed
+    starts_on = (today - timedelta(days=105)).replace(day=1)
+    kronor = dict(seed.kronor)
+    kronor[starts_on.year] = min(kronor[today.year], _KRONOR_A_MONTH * (13 - starts_on.month))
+    kronor[today.year + 1] = _KRONOR_NEXT_YEAR
+    seed = replace(seed, starts_on=starts_on, kronor=tuple(sorted(kronor.items())))
+    return replace(plan, seed=seed, submitted=-215)
 
 
 def _shift_years(plan: Plan, years: int) -> Plan:

@@ -11,7 +11,7 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.notice_board import queries as notice_board_queries
 from app.decisions.notice_board import services as notice_board
-from app.devtools.demo import between, frozen_on, governing, meeting_events, workday_on_or_before
+from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_events, office_day, workday_on_or_before
 from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import DemoItem, DemoMeeting
@@ -44,9 +44,13 @@ PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
 
 
 class Player:
-    """Plays one meeting after the other with the same cast."""
+    """Plays one meeting after the other with the same cast.
 
-    def __init__(self, cast: Cast) -> None:
+    Unless ``is_detailed``, it takes the shortest way to the same documents, and leaves a shorter log.
+    """
+
+    def __init__(self, cast: Cast, *, is_detailed: bool = True) -> None:
+        self.is_detailed = is_detailed
         self.session, self.cast = cast.session, cast
         self.desk = ApplicationPlayer(cast)
         self.today = clock.today()
@@ -115,6 +119,8 @@ class Player:
                 self.desk.put_on_agenda(item.application, meeting)
             else:
                 self._add_agenda_item(meeting, item)
+        if demo.budget_year:
+            budgeting.bring_before_board(self.cast, meeting, demo.budget_year, self.today)
         if demo.governs:
             governing.bring_before_board(self.cast, meeting)
         if demo.takes_up_waiting:
@@ -178,7 +184,7 @@ class Player:
             secretary_id=rows["helena"],
             attester_ids=[rows["karin"]],
             attestation_place="på kansliet",
-            attestation_on=meeting.held_on + timedelta(days=7),
+            attestation_on=office_day(meeting.held_on + timedelta(days=7), later=True),
             attestation_time=time(13),
         )
 
@@ -188,12 +194,13 @@ class Player:
             self.desk.record_ruling(key)
         if demo.distance_basis:
             set_distance(**self.cast.on(meeting), basis=demo.distance_basis)
-        meeting_events.play_meeting_events(self.cast, meeting, demo.days)
+        meeting_events.play_meeting_events(self.cast, meeting, demo)
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 
     def close(self, meeting: Meeting, sent: Mapping[str, str] | None = None) -> None:
         """Let the board decide as proposed, and close the meeting."""
-        self.decide_as_proposed(meeting, sent)
+        if self.is_detailed:
+            self.decide_as_proposed(meeting, sent)
         session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def decide_as_proposed(
@@ -224,17 +231,20 @@ class Player:
     def attest(self, meeting: Meeting) -> None:
         """Let every signer sign: on paper for older minutes, otherwise in Klubba."""
         version = self.version(meeting)
-        for signer in version.signers:
-            if clock.today() >= self.today - PAPER_BEFORE:
+        if clock.today() >= self.today - PAPER_BEFORE:
+            for signer in version.signers:
                 self.sign(version, signer.person_id)
-                continue
+            return
+        sheets = [[signer] for signer in version.signers] if self.is_detailed else [list(version.signers)]
+        for signers in sheets:
+            names = ", ".join(signer.name for signer in signers)
             signing.register_paper(
                 **self.cast.office,
                 version_id=version.id,
-                person_ids=[signer.person_id],
+                person_ids=[signer.person_id for signer in signers],
                 attested_on=clock.today(),
                 filename="underskrift.pdf",
-                content=one_page_pdf(f"Underskrift: {signer.name}"),
+                content=one_page_pdf(f"Underskrift: {names}"),
                 sha256=version.sha256,
             )
 

@@ -1,4 +1,4 @@
-"""Keeps the demonstration's meetings out of the summer and Christmas holidays."""
+"""Fits the demonstration's meetings to the year: its summer and Christmas holidays, and its budget."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -29,3 +29,15 @@ def fit_to_year(meetings: Iterable[DemoMeeting], now: datetime) -> Iterator[Demo
             yield replace(meeting, moved_by=shift)
         elif not (_is_recess(day) or _is_recess(day + _PRESIDIUM_AHEAD)):
             yield meeting
+
+
+def assign_budgets(meetings: Iterable[DemoMeeting], today: date) -> list[DemoMeeting]:
+    """Let the board's last meeting before December adopt the coming year's budget, if the calendar has one."""
+    assigned = list(meetings)
+    year = today.year + 1 if today > date(today.year, 11, 24) else today.year
+    deadline = min(today, date(year - 1, 12, 1))
+    for index, meeting in reversed(list(enumerate(assigned))):
+        if not meeting.is_presidium and today + timedelta(days=meeting.days + meeting.moved_by) < deadline:
+            assigned[index] = replace(meeting, budget_year=year)
+            break
+    return assigned

@@ -4,32 +4,43 @@ from datetime import date, timedelta
 
 import pytest
 from flask import current_app
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from app.decisions.governing.models import GoverningVersion
 from app.decisions.matters.services import audit
 from app.decisions.own_duties.models import OwnDutyDone
 from app.devtools.demo import loading
 from app.documents.files.models import Document, FileVersion
+from app.finance.books.models import Book
+from app.finance.budget.models import Budget
+from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending
 from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core import hooks
-from app.kernel.core.clock import now
+from app.kernel.core.clock import local_date, now
+from app.kernel.core.days import is_day_off
 from app.kernel.core.money import format_kronor
+from app.kernel.database.audit_log import AuditEntry
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.queries import find_current_version
+from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report.queries import find_document
 from app.site.dashboard.queries import list_recent_activities
 from tests.integration.kernel.http.rights.people import find_user
+from tests.support.paper import map_notes
 
 pytestmark = [pytest.mark.slow, pytest.mark.sqlite_only]
 _OTHER_SEASON = pytest.mark.thorough(reason="loads a demonstration of its own, and CI has one day")
+_OTHER_MOMENTS = ("2027-01-04T09:30", "2027-03-16T09:30", "2027-09-05T09:30", "2027-11-30T09:30")
 
 
 @pytest.mark.parametrize(
-    "day",
-    ["2027-01-04", *(pytest.param(day, marks=_OTHER_SEASON) for day in ("2027-03-16", "2027-09-05", "2027-11-30"))],
+    "moment", ["2027-01-02T05:30", *(pytest.param(moment, marks=_OTHER_SEASON) for moment in _OTHER_MOMENTS)]
 )
-def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(db_session, client, sign_in, clock, day):
-    clock.stop(f"{day}T09:30")
-    today = date.fromisoformat(day)
+def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(db_session, client, sign_in, clock, moment):
+    clock.stop(moment)
+    today = date.fromisoformat(moment[:10])
     loading.load(db_session)
     director = sign_in(client, find_user(db_session, "helena"))
 
@@ -57,3 +68,39 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(db_session, cl
     briefs = db_session.scalars(select(FileVersion.data).join(Document).where(Document.kind == "beredningsunderlag"))
     printed = {row["ram"] for brief in briefs for row in brief["ram"] if row["ar"] == str(today.year + 1)}
     assert printed == {format_kronor(find_frame(db_session, today.year + 1).ore)}
+
+    assert len([text for text in own_tasks if text.startswith("Attestera rekvisition")]) == 1
+    assert "Gå igenom 3 meddelanden i Inkommet" in own_tasks
+    assert client.get("/diarium").tree.xpath("//nav//a[@href='/diarium/inkommet']")
+    check_history(db_session, today)
+    check_first_steps(db_session, client, today)
+
+
+def check_history(session, today):
+    logged_days = {local_date(moment) for moment in session.scalars(select(AuditEntry.at))}
+    assert [day for day in logged_days if is_day_off(day) and day != today] == []
+    assert session.scalar(select(Initiative.state).filter_by(name="Stegen vidare")) == "running"
+    assert session.scalar(select(func.max(Book.ends_on))) == today.replace(day=1) - timedelta(days=1)
+    assert bool(find_document(session, PaperKind.INTERIM, today.year)) == (today.month > 8)
+
+    adopted = session.scalars(select(Budget).where(Budget.decided_on.is_not(None))).all()
+    assert today.year in {budget.year for budget in adopted}
+    meeting_days = set(session.scalars(select(Meeting.held_on)))
+    assert {budget.decided_on for budget in adopted if "§" in budget.reference} <= meeting_days
+
+
+def check_first_steps(session, client, today):
+    """The next summons has no open note, and today's minutes are locked by the form as it stands."""
+    coming = session.scalars(select(Meeting).filter_by(state=MeetingState.DRAFTING)).one()
+    summons = client.get(f"/sammantraden/{coming.day.slug}/kallelse")
+    assert (summons.status_code, list(map_notes(summons.text))) == (200, [])
+
+    meeting = session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
+    path = f"/sammantraden/{today}/las"
+    page = client.get(path)
+    assert list(map_notes(page.text)) == ["closed_at"]
+    (form,) = page.tree.xpath("//form[.//input[@name='version']]")
+    client.post(path, data=dict(form.form_values()))
+
+    signers = find_current_version(session, meeting.id).signers
+    assert [signer.name for signer in signers] == ["Ingrid Sandahl", "Helena Rosvall", "Karin Wallmark"]

@@ -52,7 +52,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
         assert cells[label][0] != cells[label][1], label
     [teams] = (page for page in interim.pages if page.facts.name == "Samverkansteamen")
     stegen_vidare = cells["Individinriktade insatser"][0] - teams.amounts.rows[-1].cells[0].value
-    assert stegen_vidare == 90_000_00
+    assert stegen_vidare == 67_500_00  # half of the grant for July to December
     director = build_actor(
         db_session.scalars(select(Person).filter_by(email="helena@klubba.example")).one(), Role.DIRECTOR
     )

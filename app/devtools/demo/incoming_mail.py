@@ -1,0 +1,34 @@
+"""The messages that wait in Inkommet. They are listed as fetched ones are, but come from no mailbox."""
+
+from datetime import date, timedelta
+from email.message import EmailMessage
+from email.policy import SMTP
+from hashlib import sha256
+
+from sqlalchemy.orm import Session
+
+from app.association.inbox.services.downloading import Fetched, build_row
+from app.association.inbox.services.listing import list_message
+from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.seed_files import read_seed
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.kernel.core import clock
+
+
+def receive_messages(session: Session, today: date) -> None:
+    """Let the messages arrive on the last working day, so that none is overdue."""
+    day = workday_on_or_before(today - timedelta(days=1))
+    for number, seed in enumerate(read_seed("inbox")["messages"], start=1):
+        with frozen_on(day, seed["hour"]):
+            message = EmailMessage(SMTP)
+            message["From"] = seed["sender"]
+            message["To"] = "kansli@klubba.example"
+            message["Subject"] = seed["subject"]
+            message["Date"] = clock.local_now()
+            message["Message-ID"] = f"<{number}@demonstration.example>"
+            message.set_content(seed["text"])
+            if title := seed.get("attachment"):
+                message.add_attachment(one_page_pdf(title), "application", "pdf", filename=f"{title}.pdf")
+            content = message.as_bytes()
+            row = build_row(Fetched(clock.now(), content, sha256(content).hexdigest()), pass_number=0)
+            list_message(session, row, content, uid=number)
