@@ -32,7 +32,7 @@ from sqlalchemy.types import TypeDecorator
 from app.kernel.core import clock
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
-from app.kernel.database import storage, time_limits
+from app.kernel.database import storage, time_limits, write_lock
 from app.kernel.database.constants import inline_constants
 
 P = ParamSpec("P")
@@ -189,7 +189,10 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
     event.listen(engine, "handle_error", _strip_error_detail)
     if is_sqlite:
         event.listen(engine, "connect", _configure_sqlite)
+        pacer = write_lock.Pacer()
+        event.listen(engine, "begin", pacer.wait_before_begin)
         event.listen(engine, "begin", _begin_sqlite)
+        event.listen(engine, "checkin", pacer.release)
     else:
         # Before the first query.
         event.listen(engine, "connect", _check_encoding, insert=True)
