@@ -13,13 +13,15 @@ from contextlib import contextmanager
 from functools import cache, partial, update_wrapper
 
 from flask import Flask, current_app
+from sqlalchemy import event
+from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings as current_settings
-from app.kernel.database import bell, db, outages, time_limits
+from app.kernel.database import bell, db, outages, time_limits, write_lock
 from app.kernel.mail import outbox
 from app.kernel.mail.delivery import deliver_next
 from app.kernel.mail.message import Mailer
@@ -36,7 +38,10 @@ _LISTEN_INTERVAL = 0.05  # seconds
 Job = Callable[[], bool | None]
 
 periodic_tasks: Hook[[Session], None] = Hook()
-"""Called every round. The worker runs each subscriber in a separate transaction."""
+"""Called every round. The worker runs each subscriber in a separate transaction.
+
+On SQLite a task is stopped at its first write and called again, so it must have no other effect before that write.
+"""
 
 long_jobs: Hook[[], bool | None] = Hook()
 """Called every round outside any transaction, for slow work that commits as it goes.
@@ -114,17 +119,21 @@ class _Throttled:
     """A periodic task that rests between two runs. It has the name of its work, and so its own lock."""
 
     def __init__(self, work: Callable[[Session], None], seconds: float) -> None:
-        self._work, self._seconds = work, seconds
+        self.work = work
+        self._seconds = seconds
         update_wrapper(self, work)
 
-    def is_resting(self) -> bool:
-        last_run: float | None = current_app.extensions.get("worked_at", {}).get(self._work)
-        return last_run is not None and time.monotonic() - last_run < self._seconds
+    def claim_run(self) -> bool:
+        """Note that a run begins; False if the task is still resting."""
+        last_runs = current_app.extensions.setdefault("worked_at", {})
+        if self.work in last_runs and time.monotonic() - last_runs[self.work] < self._seconds:
+            return False
+        last_runs[self.work] = time.monotonic()
+        return True
 
     def __call__(self, session: Session) -> None:
-        if not self.is_resting():
-            current_app.extensions.setdefault("worked_at", {})[self._work] = time.monotonic()
-            self._work(session)
+        if self.claim_run():
+            self.work(session)
 
 
 @cache  # return the same wrapper each time, so that subscribing stays idempotent
@@ -155,19 +164,46 @@ def deliver_due_mail(settings: Settings, mailer: Mailer, stop: threading.Event |
 def _run_periodic_tasks(precedence: Precedence | None = None) -> None:
     waited = 0.0
     for subscriber in periodic_tasks:
-        if precedence:  # on SQLite each task holds the write lock
+        if precedence:  # on SQLite a task may take the write lock
             waited = precedence.give_way(waited=waited)
         run_logging_errors(partial(run_in_transaction, subscriber))
 
 
 def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
     """Run a task in its own transaction, or skip it if it is resting or another worker holds its lock."""
-    if isinstance(subscriber, _Throttled) and subscriber.is_resting():
+    if isinstance(subscriber, _Throttled):
+        if not subscriber.claim_run():
+            return
+        subscriber = subscriber.work
+    if write_lock.is_worker() and db.sqlite_path(db.engine()) and _try_without_writing(subscriber):
         return
     with db.new_transaction() as session:
         # Two workers would both find the same reminder due, and both queue it.
         if db.try_lock(session, f"{subscriber.__module__}.{subscriber.__qualname__}"):
             subscriber(session)
+
+
+class _WriteNeededError(Exception):
+    """A task that runs without the write lock has come to a write."""
+
+
+def _try_without_writing(task: Callable[[Session], None]) -> bool:
+    """Run a task without SQLite's write lock; False if it had to be stopped at a write.
+
+    Most runs find nothing to do. The others have their imports done and their queries compiled before they lock.
+    """
+    try:
+        with db.new_session(read_only=True) as session, db.committing(session):
+            event.listen(session.connection(), "before_cursor_execute", _refuse_write, named=True)
+            task(session)
+    except _WriteNeededError:
+        return False
+    return True
+
+
+def _refuse_write(statement: str, context: DefaultExecutionContext, **_others: object) -> None:
+    if context.is_crud or not statement.startswith(("SELECT", "WITH")):
+        raise _WriteNeededError
 
 
 def run_logging_errors(work: Callable[[], object]) -> bool:

@@ -19,6 +19,7 @@ from app.funding.applications.domain import tailoring
 from app.funding.calls import queries
 from app.funding.calls.documents import build_blank_form_context
 from app.kernel.core import clock
+from app.kernel.database import db
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -43,16 +44,18 @@ def queue_pdfs(session: Session) -> None:
     """Queue a PDF of each public form that has none; the worker calls it.
 
     Questions, address, kommuner and template all change the form, so its bytes say whether it is
-    new. No visitor ever starts LibreOffice.
+    new. No visitor ever starts LibreOffice. The forms are rendered before ``session`` takes the write lock.
     """
-    for call in queries.list_public_calls(session, clock.today()):
-        blank_form = render_blank_form(session, call.form, call)
+    with db.new_session(read_only=True) as reading:
+        calls = queries.list_public_calls(reading, clock.today())
+        blank_forms = [(call.title, render_blank_form(reading, call.form, call)) for call in calls]
+    for call_title, blank_form in blank_forms:
         if find_export_by_sha256(session, blank_form.rendered.sha256) is None:
             source = files.store(
                 session,
                 actor=None,
                 kind=kinds.ANSOKNINGSBLANKETT.name,
-                title=f"{kinds.ANSOKNINGSBLANKETT.title}, {call.title}",
+                title=f"{kinds.ANSOKNINGSBLANKETT.title}, {call_title}",
                 filename=blank_form.filename,
                 media_type=domain.DOCX,
                 content=blank_form.rendered.content,
