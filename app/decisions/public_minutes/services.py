@@ -31,7 +31,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, secrecy
+from app.kernel.database import audit_log, secrecy, write_lock
 from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
 from app.kernel.text.swedish import format_day
@@ -480,6 +480,8 @@ def seal_published(session: Session) -> None:
     """Have a sealed PDF made of what was published without one; run by the worker."""
     for version in queries.list_unsealed_versions(session):
         sealing.request_pdf(session, source=version.word, sealed=True)
+        if write_lock.is_batch_over(session):
+            return  # the next round continues
 
 
 def _mark_unpublished(version: PublishedVersion, actor: Actor | None, reason: str) -> None:

@@ -25,7 +25,7 @@ from sqlalchemy.sql.elements import ColumnElement
 
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db, holds
+from app.kernel.database import db, holds, write_lock
 from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_TABLES, append_only
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.audit_text import AuditText, hash_text
@@ -58,7 +58,7 @@ verifications: Hook[[Session], Iterable[Verification]] = Hook()
 
 
 SEAL_INTERVAL = timedelta(minutes=5)
-MAX_ROWS_PER_SEAL = 20_000  # 40 bytes each
+MAX_ROWS_PER_SEAL = 1000  # they are hashed under the write lock
 _ROW = struct.Struct(">q32s")
 
 
@@ -114,13 +114,16 @@ def seal_new_rows(session: Session) -> int:
     """Seal all unsealed rows and return their number, or 0 if another transaction is writing.
 
     No row with a lower id may be committed afterwards. SQLite has one writer at a time, and on
-    PostgreSQL the tables are locked against writes meanwhile.
+    PostgreSQL the tables are locked against writes meanwhile. On SQLite the worker commits as it goes.
     """
     total = 0
     if _try_lock_tables(session):
         for name in sorted(SEALED_TABLES):
             while count := _seal_table(session, name):
                 total += count
+                if write_lock.is_batch_over(session):
+                    with db.committing(session):
+                        pass
     return total
 
 

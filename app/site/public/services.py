@@ -20,7 +20,7 @@ from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proving import get_board_url
 from app.kernel.core import clock, settings
 from app.kernel.core.errors import DomainError, LimitReached
-from app.kernel.database import db
+from app.kernel.database import db, write_lock
 from app.kernel.mail import outbox
 from app.site.public import domain, notifications, queries
 from app.site.public.models import Subscription
@@ -136,3 +136,5 @@ def queue_notice_emails(session: Session) -> None:
                     association=name,
                 )
         subscription.told_until = max([since, *(notice.posted_at for notice in notices)])
+        if subscription.told_until > since and write_lock.is_batch_over(session):
+            return  # the rest are notified in the next round

@@ -45,7 +45,7 @@ from app.kernel.core.days import is_office_hours, is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, secrecy, write_lock
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, withhold
@@ -185,9 +185,14 @@ def send_urgent_reminders(session: Session) -> None:
 
 
 def _send_due(session: Session, states: Sequence[AwaitedState]) -> None:
-    for state in states:
-        if not state.stopped and state.plan.is_due(clock.today()):
-            send_reminder(session, None, state.awaited)
+    due = [state.awaited for state in states if not state.stopped and state.plan.is_due(clock.today())]
+    if db.is_read_only(session):  # the worker's try without the lock: compile the slow secrecy queries now
+        for pending in due:
+            secrecy.list_grounds(session, pending.filed_under or pending.subject)
+    for pending in due:
+        recipient_count = send_reminder(session, None, pending)
+        if recipient_count and write_lock.is_batch_over(session):
+            return  # the rest are still due in the next round
 
 
 def _get_awaited_states(session: Session, keys: Sequence[Key]) -> list[AwaitedState]:

@@ -18,12 +18,14 @@ from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
 from app.decisions.notice_board.services.proving import create_closing_proof, create_posting_proof, get_posted_minutes
+from app.documents import kinds
+from app.documents.files import services as files
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, PanelLink
 from app.kernel.core.settings import has_public_address
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, db, write_lock
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -433,14 +435,18 @@ def take_down_due_notices(session: Session) -> None:
     for posting in due:
         if posting.id in gaps:
             continue
+        minutes = get_posted_minutes(session, posting)
+        if db.is_read_only(session):  # the worker's try without the lock: compile the proof's template now
+            files.render_example(session, kinds.ANSLAGSTID, minutes.letterhead)
         posting.taken_down_at = clock.now()
         meeting_id = posting.minutes_version.meeting_id
         sentence = f"tog ned anslaget på {posting.notice_board.name}"
         _record_on_meeting(session, None, meeting_id, "taken_down", sentence, posting=posting.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
-        minutes = get_posted_minutes(session, posting)
         create_closing_proof(session, None, posting, minutes, down_on=posting.take_down_on)
         finish_when_all_are_down(session, None, meeting_id)
+        if write_lock.is_batch_over(session):
+            return  # the next round continues
 
 
 def register_taken_down(

@@ -3,7 +3,6 @@
 A § that is being typed is only marked as stale, and indexed by the worker or before a search.
 """
 
-import time
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from functools import lru_cache
@@ -13,7 +12,7 @@ from sqlalchemy import bindparam, delete, event, insert, select, tuple_, update
 from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, write_lock
 from app.kernel.database.db import Base
 from app.kernel.text import lemmas
 from app.site.search import queries
@@ -23,8 +22,7 @@ from app.site.search.queries import sources
 from app.site.search.services import terms
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
-# Seconds; a writer waiting for SQLite polls ten times a second and is not queued
-_PAUSE = 0.15
+_FIRST_STEP = 5  # things
 _LINE = 100  # characters
 _TOUCHED, _POSTPONED = "search.touched", "search.postponed"
 _MARK_STALE = update(SearchEntry).where(
@@ -123,8 +121,6 @@ def backfill(*, limit: int | None = None) -> int:
                 batch_count = _backfill_batch(session, kind)
             if not batch_count:
                 break
-            if limit is not None and batch_count == _AT_ONCE:
-                time.sleep(_PAUSE)
             indexed_count += batch_count
     return indexed_count
 
@@ -145,12 +141,17 @@ def _backfill_batch(session: Session, kind: Kind) -> int:
         return 0
     key = db.get_table(sources.SOURCES[kind].table).c.id
     ids = session.scalars(select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)).all()
-    if ids:
-        reindex(session, kind, ids)
-        state.reached = ids[-1]
-    else:
-        state.whole = True
-    return len(ids)
+    state.whole = not ids
+    # A row may be a heading or a whole application, so the worker begins with a few and doubles while there is time.
+    first_step = _FIRST_STEP if write_lock.is_paced(session) else _AT_ONCE
+    count = 0
+    while step_ids := ids[count : max(first_step, 2 * count)]:
+        reindex(session, kind, step_ids)
+        state.reached = step_ids[-1]
+        count += len(step_ids)
+        if write_lock.is_batch_over(session):
+            break
+    return count
 
 
 def postpone_paragraph(session: Session, paragraph_id: int) -> None:

@@ -18,9 +18,12 @@ from app.kernel.text.sensitive import mask_personal_numbers
 from app.site.search.domain import Kind, SearchDocument, join_divided_words, split_passages
 from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
 from app.site.search.queries import files as queries
+from app.site.search.queries.terms import build_parameter, select_keys
 from app.site.search.services import compute_word_weights, terms
 
 _DIGIT_AT_A_BREAK = re.compile(r"[\d§]\n|\n\d")
+_PASSAGES_IN_A_BATCH = 200
+_WORDS_IN_A_BATCH = 1000
 
 
 @dataclass
@@ -29,6 +32,17 @@ class IndexedText:
 
     passages: list[dict[str, str]] = field(default_factory=list)
     words: set[str] = field(default_factory=set)
+
+    def split(self) -> list["IndexedText"]:
+        """Divide the text into one or more batches that are each quick to store."""
+        passages = self.passages
+        words = sorted(self.words)
+        batches = []
+        while passages or words:
+            batches.append(IndexedText(passages[:_PASSAGES_IN_A_BATCH], set(words[:_WORDS_IN_A_BATCH])))
+            passages = passages[_PASSAGES_IN_A_BATCH:]
+            words = words[_WORDS_IN_A_BATCH:]
+        return batches or [self]
 
 
 def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> IndexedText:
@@ -46,12 +60,12 @@ def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> Indexe
                 words |= compute_word_weights(SearchDocument(0, "", text=reading))
             indexed.passages.append({"page": page, "words": f" {' '.join(words)} ", "text": joined})
             indexed.words.update(words)
-    return indexed
+    return indexed if indexed.words else IndexedText()
 
 
 def add_text(session: Session, file_id: int, indexed: IndexedText, *, is_scanned: bool = False) -> None:
     """Add passages and words to a file's search entry, creating it if needed."""
-    if not indexed.words:
+    if not indexed.words and not indexed.passages:
         return
     entry = session.scalar(select(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))
     if entry is None:
@@ -59,7 +73,8 @@ def add_text(session: Session, file_id: int, indexed: IndexedText, *, is_scanned
         entry = SearchEntry(kind=Kind.FILE, subject_id=file_id, day=day)
         session.add(entry)
         session.flush()
-    indexed_words = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id)))
+    is_in_text = SearchFileWord.word.in_(select_keys(build_parameter(indexed.words)))
+    indexed_words = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id).where(is_in_text)))
     words = [
         {"entry_id": entry.id, "word": word, "shared": _count_shared(before, word)}
         for before, word in pairwise(["", *sorted(indexed.words - indexed_words)])

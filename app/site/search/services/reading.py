@@ -64,11 +64,16 @@ def read_next_file() -> bool:
             text = documents.FileText([], [], format_error(error))
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
-    with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
-        clear_text(session, row.id)  # what an earlier release read has been searchable until now
-        add_text(session, row.id, indexed)
-        row.problem, row.scans_left, row.due_at = text.problem, text.scans, clock.now()
-        row.state = FileState.SCANNING if text.scans else FileState.DONE
+    batches = indexed.split() if db.sqlite_path(db.engine()) else [indexed]
+    with suppress(_SupersededError):
+        for batch in batches:
+            with _lock_for_writing(claim) as (session, row):
+                if batch is batches[0]:
+                    clear_text(session, row.id)  # left by an earlier release, or by an interrupted attempt
+                add_text(session, row.id, batch)
+                if batch is batches[-1]:
+                    row.problem, row.scans_left, row.due_at = text.problem, text.scans, clock.now()
+                    row.state = FileState.SCANNING if text.scans else FileState.DONE
     return True
 
 

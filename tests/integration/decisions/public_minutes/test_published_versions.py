@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from datetime import date
 
+import pytest
 from sqlalchemy import select
 
 from app.decisions.public_minutes import services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.sealing import queries as sealing
+from app.kernel.database import time_limits, write_lock
+from app.kernel.jobs import worker
 from tests.integration.decisions.public_minutes.minutes import (
     PLACE,
     SENSITIVE_TEXT,
@@ -128,5 +131,19 @@ def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish
 
     services.seal_published(db_session)
     services.seal_published(db_session)
+
+    assert sealing.find_export(db_session, version.word_id, sealed=True) is not None
+
+
+@pytest.mark.sqlite_only
+def test_a_seal_is_requested_even_if_the_workers_batch_ends_at_once(app, db_session, minutes, publish, monkeypatch):
+    monkeypatch.setattr(write_lock, "BATCH_SECONDS", 0)
+    version = publish(minutes("Ingenting."))
+    sealing.find_export(db_session, version.word_id, sealed=True).sealed = False
+    db_session.commit()
+
+    with app.app_context():
+        time_limits.use(time_limits.WORKER)
+        worker.run_in_transaction(services.seal_published)
 
     assert sealing.find_export(db_session, version.word_id, sealed=True) is not None
