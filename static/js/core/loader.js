@@ -6,6 +6,7 @@
 /** @type {ReadonlyArray<readonly [string, string]>} selector, module with start(element) */
 const MODULES = [
   ["[data-margin-notes]", "../pages/margin-notes.js"],
+  [".sign-foot form [data-final-button]", "../forms/final-button.js"],
   ["[data-error-summary]", "../forms/error-summary.js"],
   ["textarea[data-grow]", "../forms/auto-grow.js"],
   ["running-text", "../editor/running-text.js"],
@@ -38,6 +39,7 @@ const MODULES = [
   ["[data-editor]", "../meetings/paragraph-keys.js"],
   ["[data-password]", "../forms/show-password.js"],
   ["[data-date-picker]", "../forms/date-picker.js"],
+  ["[data-demonstration-code]", "../forms/demonstration-code.js"],
   ["[data-passkey]", "../forms/passkey.js"],
   ["form[data-auto-submit]", "../forms/auto-submit.js"],
   ["[data-submit-status]", "../forms/submit-status.js"],

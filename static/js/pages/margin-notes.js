@@ -20,19 +20,18 @@ export function start(paper) {
   };
   arrange();
   WIDE.addEventListener("change", arrange);
-  margin.querySelector(".paper-onward > a")?.addEventListener("click", showFinalButton);
+  margin.querySelector(".paper-onward > a")?.addEventListener("click", showFinalForm);
 
   // Moving a note takes its focus. An answer may also have settled the note that was to be next.
   if (!window.location.hash.startsWith(`#${summary.id}-`) || document.querySelector("[data-error-summary]")) return;
   (notes.find(({ id }) => `#${id}` === window.location.hash) ?? notes[0]).show();
 }
 
-/** A long form is scrolled on to its button. That gets no focus, since a second Enter would press it. @param {Event} event */
-function showFinalButton(event) {
+/** @param {Event} event */
+function showFinalForm(event) {
   event.preventDefault();
   const place = document.getElementById(/** @type {HTMLAnchorElement} */ (event.currentTarget).hash.slice(1));
   focus(place, "start");
-  place.querySelector(".button-primary")?.scrollIntoView({ block: "nearest" });
 }
 
 /** @param {Element} element @param {Element} sheet @param {Element} summary */

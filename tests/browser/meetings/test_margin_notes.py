@@ -52,15 +52,15 @@ def test_notes_are_seen_with_their_marks_and_an_answer_leads_to_the_next(live_se
     assert 0 <= measure(note)[0] - measure(mark)[1] < 40
 
 
-def test_the_final_button_is_one_link_away_however_many_notes_there_are(live_server, clock, open_page, enter):
+def test_the_final_form_is_one_link_away_however_many_notes_there_are(live_server, clock, open_page, enter):
     page = open_page(live_server(load_summons_with_many_notes))
     enter(page, Role.DIRECTOR)
     page.set_viewport_size({"width": 1280, "height": 800})
     page.goto("/sammantraden/2017-02-24/kallelse")
     link = page.get_by_role("link", name="Gå till utskicket")
-    button = page.locator(".paper-rail .button-primary")
+    own_lines = page.get_by_label("Egna rader")
     expect(page.locator(".paper-gathered")).to_have_count(1)
-    expect(button).not_to_be_in_viewport()
+    expect(own_lines).not_to_be_in_viewport()
     expect(link).to_be_in_viewport(ratio=0.98)
 
     page.locator("#marginal-7-text").press("Enter")
@@ -68,5 +68,5 @@ def test_the_final_button_is_one_link_away_however_many_notes_there_are(live_ser
     expect(link).to_be_in_viewport(ratio=0.98)
     link.press("Enter")
 
-    expect(button).to_be_in_viewport(ratio=0.98)
+    expect(own_lines).to_be_in_viewport(ratio=0.98)
     expect(page.locator(".paper-rail")).to_be_focused()
