@@ -13,12 +13,12 @@ TIERS = ("quick", "slow", "thorough")
 SLOW_LIST = Path(__file__).parents[1] / "slow.txt"
 LONGEST = ("tests/releases/", "tests/server/")  # run first, or the other workers would wait for them at the end
 # CI runs these before the tiers, in this order. The markers and the rights share a demonstration that no other test
-# uses: one worker loads it for the markers while the other runs the short tests.
+# uses: one worker loads it for the markers while the other migrates. The short tests come last, to even out the two.
 EARLY = (
     "tests/integration/records/erasure/markers/",
-    "tests/architecture/",
     "tests/migrations/test_migrations.py",
     "tests/integration/kernel/http/rights/",
+    "tests/architecture/",
 )
 _DEMONSTRATION_FIXTURE = "demonstration_app"
 
