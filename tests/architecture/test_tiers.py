@@ -15,7 +15,7 @@ import pytest
 
 from app.config import ROOT
 from scripts import slow_list, tested_commit
-from tests.support import postgres, releases, tiers
+from tests.support import postgres, processes, releases, tiers
 
 SUITE = """
 import shutil
@@ -79,8 +79,8 @@ def run_suite(folder: Path, *options: str, suite: str = SUITE) -> dict[str, str]
             "PYTEST_PLUGINS": "tests.support.programs,tests.support.tiers,tests.support.shuffle,tests.support.full_run",
             postgres.RUN_DIRECTORY: str(machine),
         }
-        command = [sys.executable, "-m", "pytest", f"--slow-list={machine}/slow.txt", "--junitxml=report.xml", *options]
-        subprocess.run(command, cwd=folder, env=variables, capture_output=True, check=False)
+        arguments = [f"--slow-list={machine}/slow.txt", "--junitxml=report.xml", *options]
+        processes.run("pytest", *arguments, cwd=folder, env=variables)
     cases = ET.parse(folder / "report.xml").iter("testcase")
     return {case.get("name"): case[0].tag if len(case) else "passed" for case in cases}
 
