@@ -180,7 +180,7 @@ WRONG_IMPORTS = [
 ]
 
 
-@pytest.mark.slow
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 @pytest.mark.parametrize("contract", [c["id"] for c in TOOLS["importlinter"]["contracts"]])
 def test_each_import_contract_refuses_a_planted_import(tmp_path, contract):
     planted = [(module, target) for module, target, name in WRONG_IMPORTS if name == contract]

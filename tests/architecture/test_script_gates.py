@@ -70,6 +70,7 @@ def test_a_warning_alone_fails(lint_with):
     assert any("noUnusedVariables" in line for line in output)
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 def test_tsc_knows_the_types_of_queries_and_of_the_editors_library(lint_with):
     faults = {
         "static/js/core/planted.js": 'import { query } from "./dom.js";\n\nquery(document, "p").value = "";\n',
@@ -78,12 +79,14 @@ def test_tsc_knows_the_types_of_queries_and_of_the_editors_library(lint_with):
     assert {line.partition("(")[0] for line in lint_with(faults) if "error TS" in line} == faults.keys()
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 def test_tsc_knows_that_a_worker_has_no_document(lint_with):
     name = "static/js/offline/planted-worker.js"
     output = lint_with({name: 'document.querySelector("p");\n'})
     assert {line.partition("(")[0] for line in output if "error TS" in line} == {name}
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 def test_what_the_oldest_safari_lacks_is_refused(lint_with):
     library = ".venv/lib/python3/site-packages/django_prose_editor/static/django_prose_editor/editor.js"
     files = {name: text for name, (text, _) in NEWER_THAN_THE_FLOOR.items()}

@@ -8,7 +8,7 @@ import pytest
 from app.config import ROOT
 
 
-@pytest.mark.slow
+@pytest.mark.thorough(reason="it tests developers' tools, and make check runs it")
 @pytest.mark.parametrize("module", ["scripts.screenshots", "tests.press_load"])
 def test_a_tool_can_be_imported_alone(module):
     command = [sys.executable, "-c", f"import {module}"]

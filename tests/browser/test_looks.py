@@ -62,6 +62,7 @@ FAULTS = [
 ]
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 @pytest.mark.parametrize(("sound", "fault", "axe_rule"), FAULTS, ids=[axe_rule for *_, axe_rule in FAULTS])
 def test_a_fault_on_a_page_like_one_that_has_passed_is_found(look, sound, fault, axe_rule):
     look("diarium/1", sound)

@@ -13,7 +13,7 @@ from tests.support import processes, releases
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name)
+@pytest.mark.parametrize("release", releases.EACH)
 def test_empty_refuses_a_renamed_demonstration_and_changes_nothing(release, tmp_path):
     stored = releases.unpack(release, tmp_path / "release") / "backup-sqlite/database.sqlite3"
     home = tmp_path / "home"

@@ -20,6 +20,7 @@ def planted():
     return [db.session().get_one(Initiative, initiative_id).name for initiative_id in ids]
 
 
+@pytest.mark.thorough(reason="it crawls every page twice; CI counts the statements of single pages")
 @pytest.mark.sqlite_only
 def test_only_the_planted_page_makes_more_statements_after_more_years(tmp_path, monkeypatch):
     monkeypatch.setattr(years, "RECORDS", years.CASES)

@@ -213,6 +213,7 @@ PLANTED = {
 }
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 @pytest.mark.parametrize(("name", "fault", "script"), PLANTED.values(), ids=PLANTED)
 def test_a_planted_fault_breaks_its_invariant(machine, name, fault, script):
     with pytest.MonkeyPatch.context() as patch:

@@ -46,6 +46,7 @@ PLANTED = {
 }
 
 
+@pytest.mark.thorough(reason="it tests a check, and CI runs the check itself")
 @pytest.mark.parametrize(("name", "fault", "script"), PLANTED.values(), ids=PLANTED)
 def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, name, fault, script):
     office = Office(db_session, new_client, clock, create_association(db_session))

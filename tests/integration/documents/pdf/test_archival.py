@@ -66,6 +66,7 @@ def test_branded_document_conforms_to_pdfa_and_pdfua(app, letterhead):
         assert list(pdf.pages[0].Resources.XObject.keys())
 
 
+@pytest.mark.thorough(reason="it converts every kind; CI checks the conformance of other examples")
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
 def test_every_kind_conforms_to_pdfa_and_pdfua(app, kind):
     pdf_content = make_example_pdf(kind)

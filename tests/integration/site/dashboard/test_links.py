@@ -168,8 +168,11 @@ def test_emails_contain_no_relative_urls(demonstrated):
     assert [relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)] == []
 
 
+LONGEST_CRAWL = pytest.mark.thorough(reason="CI runs the same test for three other roles")
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("who", ["margareta", "karin", "lena", "fatima"])
+@pytest.mark.parametrize("who", [pytest.param("margareta", marks=LONGEST_CRAWL), "karin", "lena", "fatima"])
 def test_no_page_links_to_what_its_reader_may_not_open(demonstrated, who):
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         user = session.scalars(select(User).where(User.email == f"{who}@klubba.example")).one()
