@@ -12,7 +12,7 @@ from sqlalchemy import Connection, create_engine
 from app.kernel.database.db import make_engine
 from app.kernel.ops import schema
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough(reason="a released migration does not change")
 REVISION = "087"
 EVENING = "2017-03-01 23:30:00.000000"  # in Sweden it is the next day
 IDS = {

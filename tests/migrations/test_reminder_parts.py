@@ -1,5 +1,6 @@
 """Migration 076 ties an initiative's stored reminders to the report that it owes."""
 
+import pytest
 from alembic import command
 from alembic.migration import MigrationContext
 from alembic.operations import Operations
@@ -23,6 +24,7 @@ ADD_REPORT = (
 )
 
 
+@pytest.mark.thorough(reason="a released migration does not change")
 def test_a_stop_goes_on_applying_to_the_report_that_is_owed(tmp_path):
     url = f"sqlite:///{tmp_path / 'earlier.sqlite3'}"
     engine, config = make_engine(url), schema.alembic_config(url)

@@ -36,6 +36,7 @@ def site(tmp_path):
     app.extensions["engine"].dispose()
 
 
+@releases.OLDER
 def test_decisions_without_a_quorum_are_listed_until_the_office_closes_them(site):
     findings = site.audit()
     assert sorted(finding["paragraph"] or "" for finding in findings) == ["", "§ 2", "§ 3", "§ 4", "§ 5"]
