@@ -1,5 +1,6 @@
 """The årsredovisning for 2024, from its first sentence to the members' answers."""
 
+from contextlib import nullcontext
 from datetime import date, timedelta
 from io import BytesIO
 from math import sin
@@ -47,7 +48,9 @@ def play_annual_report(player: Player) -> None:
         _add_pictures(document, document_args)
         adopting.freeze_document(**document_args)
     _adopt_at_meeting(player, document_args)
-    with frozen_on(_SIGNED_ON), measuring_in_place():
+    # Starting LibreOffice takes seconds. The PDF gets its page numbers anyway.
+    measuring = measuring_in_place() if player.is_detailed else nullcontext()
+    with frozen_on(_SIGNED_ON), measuring:
         board = [signer.person_id for signer in queries.list_awaited_signers(session, document)]
         scan = _build_pdf_upload("Underskrifter")
         signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **document_args)

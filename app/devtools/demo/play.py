@@ -46,7 +46,7 @@ PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
 class Player:
     """Plays one meeting after the other with the same cast.
 
-    Unless ``is_detailed``, it takes the shortest way to the same documents, and leaves a shorter log.
+    Unless ``is_detailed``, it takes the shortest way through the services, and leaves a shorter log.
     """
 
     def __init__(self, cast: Cast, *, is_detailed: bool = True) -> None:
