@@ -37,7 +37,7 @@ def create_signed_meeting(session: Session, applications: int, extracts: int) ->
     charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value)
     change_settings(session, actor=cast.director, charter=charter)
     player = Player(cast)
-    player.desk.set_up_frames_and_calls()
+    player.desk.set_up_frames_and_calls(player.desk.today.year - 1)
     plan = player.desk.plans["vaxtplats"]
     items = []
     for number in range(1, applications + 1):
@@ -60,13 +60,13 @@ def measure(folder: Path) -> BenchRow:
     with bench.seeding_session(app) as session:
         path = create_signed_meeting(session, APPLICATIONS, EXTRACTS)
     client = bench.log_in_as_director(app)
-    floor_ms = _time_save(app)
+    floor_ms = time_save(app)
     waits_ms = []
     start = time.perf_counter()
     with ThreadPoolExecutor(1) as threads:
         pressing = threads.submit(_press_everything, client, path)
         while not pressing.done():
-            waits_ms.append(_time_save(app))
+            waits_ms.append(time_save(app))
             time.sleep(_PAUSE_SECONDS)
         rows = pressing.result()
     note = f"on the clock; the longest of {len(waits_ms)}; {rows} rows took {time.perf_counter() - start:.1f} s"
@@ -74,7 +74,7 @@ def measure(folder: Path) -> BenchRow:
     return BenchRow(label, floor_ms, max(waits_ms), BUDGET_MS, note)
 
 
-def _time_save(app: Flask) -> float:
+def time_save(app: Flask) -> float:
     start = time.perf_counter()
     with app.app_context(), db.new_transaction() as session:
         session.execute(select(1))

@@ -73,7 +73,7 @@ def _map_parts(
         "saving": lambda: [*saving.measure(folder / "saving"), pressing.measure(folder / "pressing")],
         "start": lambda: start.measure(folder / "start"),
         "word": documents.measure,
-        "pdf": lambda: [packets.measure(folder / "packet"), *pdf.measure(), waiting.measure(folder / "waiting")],
+        "pdf": lambda: [packets.measure(folder / "packet"), *pdf.measure(), *waiting.measure(folder / "waiting")],
     }
 
 

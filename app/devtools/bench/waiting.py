@@ -1,4 +1,4 @@
-"""How long the office waits, on the clock, for a PDF in a new demonstration with its backlog."""
+"""How long the office waits, on the clock, for a PDF or the write lock in a new demonstration with its backlog."""
 
 import os
 import re
@@ -18,6 +18,7 @@ from sqlalchemy import func, select
 from app.config import ROOT
 from app.devtools import bench, seed_people
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
+from app.devtools.bench.pressing import time_save
 from app.devtools.bench.start import KLUBBA, start_server
 from app.documents.files import services as files
 from app.documents.pdf import to_archival_pdf
@@ -30,6 +31,8 @@ from app.meetings.agenda.models import Meeting
 _CONVERSIONS = 5
 _POLL_SECONDS = 0.05
 _TIMEOUT_SECONDS = 300
+_LOCK_BUDGET_MS = 500
+_LOCK_PROBES = 800
 _TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 
@@ -60,7 +63,7 @@ class _Director:
         return page
 
 
-def measure(folder: Path) -> BenchRow:
+def measure(folder: Path) -> list[BenchRow]:
     """Load the demonstration, and measure the wait in a few copies of it."""
     folder.mkdir(exist_ok=True)
     original = folder / "original"
@@ -72,7 +75,21 @@ def measure(folder: Path) -> BenchRow:
     }
     subprocess.run([*KLUBBA, "prepare"], env=env, check=True, stdout=subprocess.DEVNULL)
     homes = [shutil.copytree(original, folder / str(number)) for number in range(bench.STARTS)]
-    return bench.choose_median_row([_measure_wait(home, env | {"KLUBBA_HOME": str(home)}) for home in homes])
+    pdf_rows = [_measure_wait(home, env | {"KLUBBA_HOME": str(home)}) for home in homes]
+    return [bench.choose_median_row(pdf_rows), _measure_write_lock(original, env)]
+
+
+def _measure_write_lock(home: Path, env: dict[str, str]) -> BenchRow:
+    """Start ``klubba run``, and time the longest wait for the write lock while the worker does its first work."""
+    app = bench.create_throwaway_app(home)
+    floor_ms = min(time_save(app) for _ in range(10))
+    longest_ms = 0.0
+    with start_server(env):
+        for _ in range(_LOCK_PROBES):
+            longest_ms = max(longest_ms, time_save(app))
+            time.sleep(_POLL_SECONDS)
+    note = f"on the clock; the longest of {_LOCK_PROBES}"
+    return BenchRow("a save during the worker's first minute", floor_ms, longest_ms, _LOCK_BUDGET_MS, note)
 
 
 def _measure_wait(home: Path, env: dict[str, str]) -> BenchRow:
@@ -119,6 +136,7 @@ def _count_backlog(app: Flask) -> int:
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as temporary:
-        row = measure(Path(temporary))
-    print(row.line())
-    raise SystemExit(not row.is_within)
+        rows = measure(Path(temporary))
+    for row in rows:
+        print(row.line())
+    raise SystemExit(not all(row.is_within for row in rows))
