@@ -9,6 +9,7 @@ import os
 import re
 import signal
 import socket
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -17,7 +18,7 @@ import urllib.parse
 import urllib.request
 import zipfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from http.cookiejar import CookieJar
 from pathlib import Path
 
@@ -25,8 +26,8 @@ ROOT = Path(__file__).resolve().parents[1]
 BIN = ROOT / ".venv" / "bin"
 TIMEOUT_SECONDS = 300
 LOGIN = {"email": "helena@klubba.example", "password": "klubbslag-i-norr"}
-DAY = "2016-11-18"
-PARAGRAPHS = ("§ 57", "§ 70")
+FIRST_MINUTES = """SELECT held_on, min(paragraph.number), max(paragraph.number)
+    FROM meeting JOIN paragraph ON meeting_id = meeting.id GROUP BY held_on ORDER BY held_on"""
 
 
 def main(*, installed: bool) -> None:
@@ -112,12 +113,14 @@ def _read_handbook(address: str) -> None:
 
 def _write_minutes(command: Path, folder: Path, environment: dict[str, str]) -> None:
     """Write the minutes in Word from the command line, and look for their first and last §."""
-    write = [str(command), "documents", "render", "protokoll", "--meeting", DAY, "--out", "."]
+    with closing(sqlite3.connect(folder / "data" / "klubba.sqlite3")) as database:
+        day, first, last = database.execute(FIRST_MINUTES).fetchone()
+    write = [str(command), "documents", "render", "protokoll", "--meeting", day, "--out", "."]
     subprocess.run(write, env=environment, cwd=folder, check=True)
     with zipfile.ZipFile(next(folder.glob("*.docx"))) as document:
         xml = document.read("word/document.xml").decode()
     text = re.sub(r"<[^>]+>", "", xml).replace("\N{NO-BREAK SPACE}", " ")
-    if missing := [paragraph for paragraph in PARAGRAPHS if paragraph not in text]:
+    if missing := [paragraph for paragraph in (f"§ {first}", f"§ {last}") if paragraph not in text]:
         sys.exit(f"The minutes lack {', '.join(missing)}.")
 
 
