@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.accounts.services import demonstration
 from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.refetching import request_refetch
-from app.association.organisation.queries import find_page_head
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.saved_mail.queries import screen_message
@@ -69,7 +69,7 @@ def _get_id(name: str) -> int | None:
 
 def _load_list(*, is_dismissed: bool) -> dict[str, Any]:
     session, mailbox = db.session(), settings().imap
-    if mailbox is None and not queries.has_taken_any(session):
+    if not _is_in_use(session) and not queries.has_taken_any(session):
         raise NotFound
     counts = queries.count_messages(session)
     total = counts.dismissed if is_dismissed else counts.waiting - counts.automatic
@@ -192,8 +192,7 @@ def _is_in_use(session: Session) -> bool:
     """Return whether Inkommet is in use: with a mailbox, or with the demonstration's messages."""
     if settings().imap:
         return True
-    head = find_page_head(session)
-    return bool(head and head.has_invented_mail)
+    return demonstration.is_open(session)
 
 
 def count_waiting_post(session: Session, actor: Actor) -> int:

@@ -2,12 +2,13 @@
 
 from flask import Flask
 
+from app.association.accounts.routes import demonstration
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
 from app.association.register.services import waiting_post
 from app.kernel.core import errors, hooks
 from app.kernel.health import conditions
-from app.kernel.http import menu, ui
+from app.kernel.http import menu
 from app.kernel.jobs import worker
 
 
@@ -31,9 +32,5 @@ def init_app(app: Flask) -> None:
         permission=domain.HANDLE_POST,
         lists=("inbox.dismissed",),
         covers=("inbox.",),
-        shown_if=None if app.extensions["settings"].imap else _has_invented_mail,
+        shown_if=None if app.extensions["settings"].imap else demonstration.is_open,
     )
-
-
-def _has_invented_mail() -> bool:
-    return any(head and head.has_invented_mail for head in ui.association_of_page())

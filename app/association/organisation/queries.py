@@ -59,7 +59,6 @@ class PageHead(NamedTuple):
     shows_first_steps: bool
     disposal_review_year: int | None
     is_demonstration: bool
-    has_invented_mail: bool  # the demonstration has an Inkommet without a mailbox
 
     @property
     def hidden(self) -> frozenset[Feature]:
@@ -144,7 +143,6 @@ def get_hidden_features(session: Session) -> frozenset[Feature]:
 
 @prepared
 def _select_page_head() -> Statement:
-    has_taken_mail = sa.exists().select_from(sa.table("taken_message"))  # by name, since the inbox imports this module
     return select(
         Association.name,
         Association.organisation_number,
@@ -155,7 +153,6 @@ def _select_page_head() -> Statement:
         Association.shows_first_steps,
         Association.disposal_review_year,
         User.is_first_from_demonstration().label("is_demonstration"),
-        sa.and_(User.is_first_from_demonstration(), has_taken_mail).label("has_invented_mail"),
     )
 
 

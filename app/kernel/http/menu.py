@@ -81,7 +81,7 @@ def add_item(
 
     ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
     endpoints, or endpoint prefixes, below it. To those whom ``own_section_for`` picks, the page is
-    a section by itself, after the others. ``shown_if`` is asked on every page, so it must run no statement.
+    a section by itself, after the others. ``shown_if`` is asked on every page, error pages included.
     """
     lists = (endpoint, *lists)
     covers = (*lists, *covers)

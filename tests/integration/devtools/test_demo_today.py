@@ -1,5 +1,6 @@
 """Whatever day it is loaded on, the demonstration looks like an office in an ordinary week."""
 
+from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
@@ -20,6 +21,7 @@ from app.kernel.core import hooks
 from app.kernel.core.clock import local_date, now
 from app.kernel.core.days import is_day_off
 from app.kernel.core.money import format_kronor
+from app.kernel.core.settings import settings
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
@@ -38,7 +40,10 @@ _OTHER_MOMENTS = ("2027-01-04T09:30", "2027-03-16T09:30", "2027-09-05T09:30", "2
 @pytest.mark.parametrize(
     "moment", ["2027-01-02T05:30", *(pytest.param(moment, marks=_OTHER_SEASON) for moment in _OTHER_MOMENTS)]
 )
-def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(db_session, client, sign_in, clock, moment):
+def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
+    db_session, client, sign_in, clock, monkeypatch, moment
+):
+    monkeypatch.setitem(current_app.extensions, "settings", replace(settings(), given=frozenset()))  # as klubba run
     clock.stop(moment)
     today = date.fromisoformat(moment[:10])
     loading.load(db_session)

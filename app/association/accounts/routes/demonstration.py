@@ -8,7 +8,9 @@ from app.association.accounts import queries
 from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD, ROLES, DemoRole
 from app.association.accounts.routes import redirect_within_site, start_session
 from app.association.accounts.services import demonstration, sessions
+from app.kernel.core.settings import settings
 from app.kernel.database import db
+from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, SIGNED_IN, current_actor, require_actor, requires
 from app.kernel.http.web import ViewResponse
 
@@ -21,11 +23,18 @@ def require_open_demonstration() -> None:
         abort(404)
 
 
-def list_roles() -> list[DemoRole]:
+def is_open() -> bool:
+    """For the frame of a page, which may be the page that says that the database is gone."""
+    if not settings().is_trial or not any(head and head.is_demonstration for head in ui.association_of_page()):
+        return False  # without another statement
     try:
-        return list(ROLES) if demonstration.is_open(db.session()) else []
-    except SQLAlchemyError:  # this may be the page that says that the database is gone
-        return []
+        return demonstration.is_open(db.session())
+    except SQLAlchemyError:
+        return False
+
+
+def list_roles() -> list[DemoRole]:
+    return list(ROLES) if is_open() else []
 
 
 def get_own_email() -> str:
