@@ -44,7 +44,7 @@ def play_goals(cast: Cast, today: date, *, is_detailed: bool) -> None:
     years = earlier_years.YEARS if earlier_years.are_seed_years_past() else ()
     _import_scb_figures(session, office, years or (today.year - 2, today.year - 1), today)
     for year_index, year in enumerate(years):
-        if year != years[-1] and not is_detailed:
+        if year != max(years) and not is_detailed:
             continue
         with frozen_on(date(year + 1, 2, 24)):
             plan = begin_goal_year(session, office, year)
