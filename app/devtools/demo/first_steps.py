@@ -2,9 +2,11 @@
 
 from sqlalchemy import select
 
+from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.devtools.demo.play import Player
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.services import confirm
+from app.funding.agreements.services import choose_payment_rhythm
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.assumed import STANDING_WORDINGS
 from app.meetings.agenda.models import Meeting
@@ -20,7 +22,7 @@ _BACKGROUNDS = {
 
 
 def prepare_first_steps(player: Player) -> None:
-    """Write today's minutes to the last §, and answer the notes in the margins of the minutes and the summons."""
+    """Write today's minutes to the last §, and answer the notes on the minutes, summonses and agreements."""
     cast = player.cast
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.IN_SESSION)).one()
     set_distance(**cast.on(meeting), basis=_DISTANCE_BASIS)
@@ -30,3 +32,5 @@ def prepare_first_steps(player: Player) -> None:
     convener = f"{cast.people['ingrid'].name}, ordförande"
     confirm(**cast.office, subject=ASSOCIATION, key=f"convener:{cast.board.id}", value=convener)
     confirm(**cast.office, subject=ASSOCIATION, key="standing_proposals", value=STANDING_WORDINGS)
+    confirm(**cast.office, subject=ASSOCIATION, key="general_clauses", value="")
+    choose_payment_rhythm(**cast.office, rhythm=PaymentRhythm.YEAR_IN_ADVANCE)

@@ -177,6 +177,11 @@ class Player:
     def open(self, meeting: Meeting) -> None:
         """Open the meeting, and set its chair, secretary and attester."""
         session.open_meeting(**self.cast.on(meeting))
+        attestation_on = office_day(meeting.held_on + timedelta(days=7), later=True)
+        attestation_time = time(13)
+        if meeting.held_on == self.today and not self.is_detailed:  # a visitor signs at once
+            attestation_on = self.today
+            attestation_time = ENDS
         rows = self.cast.attendance(meeting)
         session.set_duties(
             **self.cast.on(meeting),
@@ -184,8 +189,8 @@ class Player:
             secretary_id=rows["helena"],
             attester_ids=[rows["karin"]],
             attestation_place="på kansliet",
-            attestation_on=office_day(meeting.held_on + timedelta(days=7), later=True),
-            attestation_time=time(13),
+            attestation_on=attestation_on,
+            attestation_time=attestation_time,
         )
 
     def _decide(self, demo: DemoMeeting, meeting: Meeting) -> None:

@@ -27,6 +27,6 @@ DIRECTOR = DemoRole("Förbundschef", "helena@klubba.example", "Helena kallar och
 GROUP_MEMBER = DemoRole("Utvecklingsgrupp", "david@klubba.example", "David bereder ansökningar.")
 CHAIR = DemoRole("Ordförande", "ingrid@klubba.example", "Ingrid leder styrelsen.")
 ATTESTER = DemoRole("Justerare", "karin@klubba.example", "Karin är ledamot och justerar.")
-APPLICANT = DemoRole("Sökande", "fatima@klubba.example", "Fatima ansöker om medel.")
+APPLICANT = DemoRole("Sökande", "fatima@klubba.example", "Fatima söker åt flera parter.")
 
 ROLES = (DIRECTOR, GROUP_MEMBER, CHAIR, ATTESTER, APPLICANT)
