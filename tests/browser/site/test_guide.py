@@ -27,6 +27,7 @@ def open_guide(visitor):
 def follow_step(visitor, number):
     """Click the step's button, and then each control that its text names in bold."""
     step = open_guide(visitor).nth(number)
+    expect(step.get_by_role("button")).to_be_in_viewport()
     labels = step.locator("b").all_inner_texts()
     with visitor.turning():
         step.get_by_role("button").click()
@@ -84,7 +85,7 @@ def test_a_visitor_follows_the_guide_after_an_interrupted_start(attached_as, ope
         with page.expect_download() as summons:
             page.get_by_role("link", name=re.compile(rf"[Kk]allelse.*\.{attached_as}$")).click()
         assert summons.value.path().read_bytes().startswith({"docx": b"PK", "pdf": b"%PDF"}[attached_as])
-        visitor.link(re.compile("/sammantraden/svar/"))
+        visitor.link("/sammantraden/svar/")
         expect(page.get_by_role("button", name="Jag kommer")).to_be_visible()
 
     text = "".join(docx.Document(str(minutes.value.path())).element.xpath("//w:t/text()"))
