@@ -110,7 +110,7 @@ def load_visitor_plans(today: date) -> dict[str, Plan]:
     for key, prose in read_seed("application-texts").items():
         plans[key] = replace(plans[key], seed=replace(plans[key].seed, prose=prose))
     plans["digital"] = replace(plans["digital"], submitted=-90)  # for the board's latest meeting
-    plans["nasta"] = replace(plans["nasta"], reasons="Kostnaden för lokaler ingår i kommunens ordinarie ansvar.")
+    plans["nasta"] = replace(plans["nasta"], reasons="Kommunen bör själv stå för en femtedel av kostnaderna.")
     plans["stegen"] = fit_running_grant(plans["stegen"], today)
     return plans
 
