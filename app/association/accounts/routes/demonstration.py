@@ -71,10 +71,7 @@ def _log_in_as(email: str) -> None:
         login = demonstration.log_in_as(session, email, user_agent=request.user_agent.string)
         if actor is not None:
             sessions.logout(session, actor=actor, token=flask.session["_user_id"])
-    csrf_token = flask.session.get("csrf_token")
-    start_session(login)
-    if csrf_token:  # the guide may be open in another tab, whose buttons must go on working
-        flask.session["csrf_token"] = csrf_token
+    start_session(login)  # with a new CSRF token, so that a form in another tab cannot act as the new person
 
 
 @pages.get("/kod")

@@ -98,6 +98,25 @@ def test_each_offered_role_replaces_the_login(cast, client, db_session):
         assert [button.get("value") for button in page.tree.iter("button") if button.get("aria-current")] == [email]
 
 
+def test_a_form_from_before_a_switch_does_not_act_as_the_new_person(cast, client, db_session):
+    form = client.get(switch(client, HELENA).location).form("/logga-ut")
+    switch(client, KARIN)
+
+    assert client.post("/logga-ut", data=form).status_code == 400
+    assert list_logged_in(db_session) == [KARIN]
+
+
+@pytest.mark.parametrize(("path", "status"), [("/diarium/nytt", 403), ("/ansokningar/9", 404)])
+def test_a_refused_page_can_be_tried_in_another_role(cast, client, path, status):
+    switch(client, KARIN)
+    page = client.get(path)
+    button = page.tree.find(".//main//button[@name='login']")
+
+    response = client.post(button.get("formaction"), data={"login": button.get("value")})
+
+    assert (page.status_code, response.location.rstrip("?")) == (status, path)
+
+
 def test_a_role_leads_only_within_the_site(cast, client):
     assert switch(client, KARIN, "?next=/sammantraden").location == "/sammantraden"
     assert switch(client, HELENA, "?next=//example.org").location == "/oversikt"
