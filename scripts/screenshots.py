@@ -41,7 +41,7 @@ FOLDER = ROOT / "docs" / "images"
 WIDTH, HEIGHT = 1280, 900
 # The README's picture: a page, and beside it the first page of a Word document.
 FRONT_PAGE = f"/sammantraden/{TODAY.date()}/protokoll/skriv"
-FRONT_DOCUMENT = "/sammantraden/2026-09-11/protokoll.docx"
+FRONT_DOCUMENT = "/sammantraden/2026-05-07/protokoll.docx"
 _FRONT_GAP = 24
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 
