@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services import demonstration
+from app.association.accounts.routes import demonstration
 from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.refetching import request_refetch
@@ -69,7 +69,7 @@ def _get_id(name: str) -> int | None:
 
 def _load_list(*, is_dismissed: bool) -> dict[str, Any]:
     session, mailbox = db.session(), settings().imap
-    if not _is_in_use(session) and not queries.has_taken_any(session):
+    if not is_in_use() and not queries.has_taken_any(session):
         raise NotFound
     counts = queries.count_messages(session)
     total = counts.dismissed if is_dismissed else counts.waiting - counts.automatic
@@ -188,20 +188,18 @@ def erase(message_id: int) -> ViewResponse:
     return redirect_to("inbox.index")
 
 
-def _is_in_use(session: Session) -> bool:
+def is_in_use() -> bool:
     """Return whether Inkommet is in use: with a mailbox, or with the demonstration's messages."""
-    if settings().imap:
-        return True
-    return demonstration.is_open(session)
+    return settings().imap is not None or demonstration.is_open()
 
 
 def count_waiting_post(session: Session, actor: Actor) -> int:
-    return queries.count_messages(session).waiting if actor.may(HANDLE_POST) and _is_in_use(session) else 0
+    return queries.count_messages(session).waiting if actor.may(HANDLE_POST) and is_in_use() else 0
 
 
 def list_post_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task for all waiting messages, due when the oldest must be registered (rule O1)."""
-    if not actor.may(HANDLE_POST) or not _is_in_use(session):
+    if not actor.may(HANDLE_POST) or not is_in_use():
         return []
     counts = queries.count_messages(session)
     if counts.oldest_waiting_at is None:

@@ -2,7 +2,6 @@
 
 from flask import Flask
 
-from app.association.accounts.routes import demonstration
 from app.association.inbox import domain, routes, services
 from app.association.inbox.services import checking, fetching, refetching, screening
 from app.association.register.services import waiting_post
@@ -32,5 +31,5 @@ def init_app(app: Flask) -> None:
         permission=domain.HANDLE_POST,
         lists=("inbox.dismissed",),
         covers=("inbox.",),
-        shown_if=None if app.extensions["settings"].imap else demonstration.is_open,
+        shown_if=routes.is_in_use,
     )
