@@ -57,6 +57,8 @@ def compare(locked: LockedText, code: str | None, paper: Sequence[PaperPage]) ->
     gaps = [list_gaps(locked, copy) for copy in copies]
     paragraphs: set[int] = set()
     for gap in filter(_differs, (gap for own in gaps for gap in own)):
+        if _spans_unread_page(gap, paper):
+            continue
         block = _locate(gap)
         differences.append(_describe(gap, block))
         paragraphs.update(filter(None, [block.paragraph]))
@@ -106,6 +108,13 @@ def _is_missing(gap: Gap) -> bool:
     """Tell a page that is not there from lines that were too blurred to be taken for text."""
     blurred = sum(not word.is_sure for page in {word.page for word in gap.neighbours} for word in page.spare)
     return gap.is_at_page_break and len(gap.locked) > _MAX_LOST_AT_PAGE_BREAK + len(gap.paper) + 2 * blurred
+
+
+def _spans_unread_page(gap: Gap, paper: Sequence[PaperPage]) -> bool:
+    """Say whether the gap only lacks words, which may be on a page that was not read."""
+    start = gap.previous.page.number if gap.previous else 0
+    end = gap.following.page.number if gap.following else len(paper)
+    return not gap.paper and any(page.lines is None for page in paper[start:end])
 
 
 def _has_only_signature_pages(copy: Sequence[Page], lacking: set[int], locked: LockedText) -> bool:

@@ -54,6 +54,7 @@ class LockedText:
     words: list[LockedWord]
     margin_keys: Counter[str]  # what any page may begin or end with
     margin_signs: Counter[str]
+    headings: set[str]  # of the §§, as ``join_letters`` gives them
 
 
 def spell(text: str) -> str:
@@ -85,6 +86,10 @@ def split_words(text: str) -> Iterator[tuple[str, str]]:
         yield key, text[starts[index] : starts[index + 1]]
 
 
+def join_letters(text: str) -> str:
+    return "".join(key for key, _ in split_words(text) if key.isalpha())
+
+
 def read_locked_text(docx: bytes) -> LockedText | None:
     """Return None for what is no Word file, such as an erased one."""
     if not zipfile.is_zipfile(BytesIO(docx)):
@@ -114,7 +119,11 @@ def read_locked_text(docx: bytes) -> LockedText | None:
     again = normalise(" ".join(map(_read, repeated)))
     keys.update(key for key, _ in split_words(again))
     signs.update(list_signs(again))
-    return LockedText(_list_words(body, Styles(styles), Numbering(numbering)), keys, signs)
+    headings = set()
+    for paragraph in body.iter(PARAGRAPH):
+        if paragraph not in repeated and _PARAGRAPH_NUMBER.match(text := _read(paragraph)):
+            headings.add(join_letters(text))
+    return LockedText(_list_words(body, Styles(styles), Numbering(numbering)), keys, signs, headings - {""})
 
 
 def _read_margin(margin: Element) -> str:

@@ -9,10 +9,18 @@ from statistics import fmean, median
 
 from app.documents.pdf.ocr import Line
 from app.documents.pdf.paper_text import PaperPage
-from app.documents.signed_papers.services.locked_text import LockedText, list_signs, normalise, split_words
+from app.documents.signed_papers.services.locked_text import (
+    LockedText,
+    join_letters,
+    list_signs,
+    normalise,
+    split_words,
+)
+from app.documents.word.marks import CODE_LABEL
 
 _MAX_MARGIN_LINES = 14
 _LEGIBLE = 75  # confidence
+_CODE = re.compile(rf"(?<={CODE_LABEL} ).{{7,12}}$")
 _MIN_HITS = 3  # runs of three words that show which page it is
 _MIN_HIT_SHARE = 0.15
 _MIN_OWN_SHARE = 0.6  # of the words of a page that is too short to have such runs
@@ -86,6 +94,11 @@ class Page:
         """Say whether a line has only the words of a header or footer, numbers, and scribbles such as initials."""
         if self.is_exact and not self._split(line):  # such as a dash for an answer
             return set(list_signs(normalise("".join(word.text for word in line)))) <= locked.margin_signs.keys()
+        text = " ".join(word.text for word in line)
+        if re.match(r"\W*\d", text) and get_close_matches(join_letters(text), locked.headings, 1, 0.85):
+            return False  # Tesseract doubts the word after a § number, even when it reads it correctly
+        if not self.is_exact and (code := _CODE.search(text)):
+            line = line[: -len(code[0].split())]  # it is easily misread, and is compared separately
         shortest = 1 if self.is_exact else 4
         words = (word for word in self._split(line) if len(word.key) >= shortest and word.confidence >= _LEGIBLE)
         unknown = (word.key for word in words if word.key.isalpha() and word.key not in locked.margin_keys)

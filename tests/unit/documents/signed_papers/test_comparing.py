@@ -36,7 +36,11 @@ def add_field(paragraph, instruction):
 
 
 def read_page(text, *, is_exact):
-    return PaperPage([[Word(word, 95) for word in line.split()] for line in text.splitlines()], is_exact)
+    """A word that ends in ~ is one that Tesseract doubts. None is a page that was not read."""
+    if text is None:
+        return PaperPage(None)
+    lines = [line.split() for line in text.splitlines()]
+    return PaperPage([[Word(word.rstrip("~"), 68 if "~" in word else 95) for word in line] for line in lines], is_exact)
 
 
 def check(document, *pages, is_exact=True):
@@ -121,3 +125,27 @@ def test_a_heading_may_be_repeated_only_by_a_header_that_refers_to_it():
     add_field(document.sections[0].header.paragraphs[0], "STYLEREF 1")
 
     assert check(document, *pages) == (Outcome.SAME, [])
+
+
+@pytest.mark.parametrize(
+    ("heading", "reading"),
+    [("Informationsärenden", "Informationsärenden~"), ("Informationsärenden", "lnformationsärenden~"), ("Jäv", "Jäv")],
+)
+def test_a_heading_first_on_a_scanned_page_is_not_taken_for_a_header(heading, reading):
+    document = write(f"§ 7 {heading}", "§ 8 Avslutning", CLOSING)
+
+    assert check(document, OPENING, f"87 {reading}\n88 Avslutning\n{CLOSING}", is_exact=False)[1] == []
+    assert check(document, OPENING, f"88 Avslutning\n{CLOSING}", is_exact=False)[0] is Outcome.DIFFERS
+
+
+def test_a_misread_code_does_not_turn_the_header_into_added_text():
+    document = write(CLOSING)
+    document.sections[0].header.paragraphs[0].text = "Kontrollkod 74XM-FERE Förbundets protokoll"
+    header = "Kontrollkod 74XM-PEKE\nFörbundets protokoll"
+
+    assert check(document, OPENING, f"{header}\n{CLOSING}", is_exact=False) == (Outcome.PARTLY, [])
+
+
+def test_the_words_of_a_short_page_that_was_not_read_are_not_said_to_be_missing():
+    assert check(write(CLOSING), OPENING, None, is_exact=False) == (Outcome.PARTLY, [])
+    assert check(write(CLOSING), OPENING, is_exact=False)[0] is Outcome.DIFFERS
