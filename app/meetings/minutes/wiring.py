@@ -24,7 +24,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     held,
     locking,
     panel,
-    quick_actions,
+    presence,
     reading,
     room,
     stand_ins,

@@ -143,6 +143,10 @@ SENTENCES = {
         "{name} leder, justerar, tjänstgör för någon eller har en ersättare vid sammanträdet. "
         "Ändra det först, och uppdatera sedan närvarolistan."
     ),
+    "attendance.has_exception": (
+        "Närvaron för {name} vid {label} följer av en närvaroändring. "
+        "Välj Gäster, distans och tjänstgöring, och ändra den på personens rad."
+    ),
     "attendance.seat_taken": ("{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."),
     "attendance.span_backwards": "Den sista paragrafen ligger före den första. Byt plats på dem.",
     "attendance.question_missing": (

@@ -312,7 +312,7 @@ def _list_separate_questions(people: Iterable[Attendee]) -> list[tuple[int, str]
 def _compute_question_presence(
     people: Iterable[Attendee], place: int, question: str, *, vacant: int
 ) -> QuestionPresence:
-    presence = {person.id: _compute_presence(person, place, question) for person in people}
+    presence = {person.id: compute_presence(person, place, question) for person in people}
     return QuestionPresence(presence, tuple(_assign_seats(people, presence, place, question, vacant=vacant)))
 
 
@@ -332,7 +332,7 @@ def _list_chosen_for_duty(
     return [person for *_, person in sorted(candidates, key=lambda candidate: candidate[:2], reverse=True)]
 
 
-def _compute_presence(person: Attendee, place: int, question: str = "") -> Presence:
+def compute_presence(person: Attendee, place: int, question: str = "") -> Presence:
     """Compute a person's presence at a § from arrivals, departures and other exceptions.
 
     A recused person is always away (rule K12).

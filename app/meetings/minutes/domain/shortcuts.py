@@ -10,7 +10,7 @@ from app.meetings.minutes.domain.wall import compute_progress_mark
 NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."
 NO_INFORMATION = "Inga informationsärenden anmäls."
 ROLL_CALL = "Närvaron antecknas i protokollet."
-_ROLL_CALL_HEADINGS = frozenset({"upprop", "närvaro", "närvarande", "upprop och närvaro"})
+ROLL_CALL_HEADINGS = frozenset({"upprop", "närvaro", "närvarande", "upprop och närvaro"})
 _INFORMATION_HEADINGS = frozenset({"informationsärenden", "informationspunkter"})
 
 
@@ -57,7 +57,7 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
 
 
 def _find_shortcut_without_text(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut:
-    if paragraph.heading.casefold() in _ROLL_CALL_HEADINGS:
+    if paragraph.heading.casefold() in ROLL_CALL_HEADINGS:
         return Shortcut.ROLL_CALL
     if paragraph.heading.casefold() in _INFORMATION_HEADINGS:
         following = next((other for other in facts.paragraphs if other.place == paragraph.place + 1), None)

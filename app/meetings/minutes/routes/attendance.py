@@ -20,6 +20,7 @@ from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.attending import check_roster, check_unseated_attendees
 from app.meetings.minutes.domain.duties import are_duties_settled
 from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.movements import describe_presence, list_movements
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Presence,
@@ -58,8 +59,21 @@ def attendance(day: date) -> ViewResponse:
     _, facts = routes.load_writable_or_redirect(day)
     form = forms.RosterForm.of(facts)
     if form.run_on_submit(attendance_services.mark_presence, meeting=meeting):
+        _warn_of_overridden_ticks(facts)
         return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
     return _render_roster_page(meeting, facts, form)
+
+
+def _warn_of_overridden_ticks(before: MinutesFacts) -> None:
+    """Say so if a tick for the whole meeting had no effect, because an arrival or a departure overrides it."""
+    facts = queries.load_minutes(db.session(), before.meeting_id)
+    were_present = {person.id for person in before.attendees if person.present}
+    for person in facts.attendees:
+        is_toggled = person.present != (person.id in were_present)
+        is_overridden = list_movements(person) if person.present else facts.table.ever_present(person)
+        if is_toggled and is_overridden:
+            advice = "Det följer av en närvaroändring, som du kan ta bort med Ändra på personens rad."
+            flash(f"{describe_presence(facts, person)} {advice}", "warning")
 
 
 def _render_opening_page(meeting: Meeting, form: forms.OpenForm) -> ViewResponse:
@@ -196,9 +210,13 @@ def add_person(day: date) -> ViewResponse:
         form.from_paragraph.data = linked_paragraph.id
         if "foredragande" in request.args:
             form.suggest_presenter(linked_paragraph, people)
+    back = url_for("minutes.attendance", day=day)
+    if linked_paragraph is not None:
+        back = routes.build_return_url(day, linked_paragraph.place)
     if form.run_on_submit(attendance_services.add_person, meeting=meeting):
-        return flash_and_redirect("Personen är med i närvaron.", "minutes.attendance", day=day)
-    return form.render("meetings/minutes/attendance_guest.html", meeting=meeting)
+        flash("Personen är med i närvaron.", "success")
+        return routes.see_other(back)
+    return form.render("meetings/minutes/attendance_guest.html", meeting=meeting, back=back)
 
 
 @routes.pages.route(f"{_PAGE}/uppdrag", methods=GET_POST)

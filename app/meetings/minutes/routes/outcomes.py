@@ -263,6 +263,10 @@ def _redirect_after_recusal(meeting: Meeting, form: RecusalForm, question: str) 
         flash(f"Ingen leder {paragraph.label}. Ange i närvaron vem som leder.", "warning")
     elif not chair.chairs:
         flash(f"{chair.name} leder {paragraph.label}{format_question_suffix(question)}.", "info")
+    for service in table.serving(paragraph.place, question):
+        if service.replaces and service.replaces.id == form.person.data and service.person.id != form.substitute.data:
+            reason = f"{service.person.name} tjänstgör i stället, eftersom det är angivet för hela sammanträdet."
+            flash(f"{reason} Ändra det under Närvaro om det inte stämmer.", "warning")
     if question:
         flash(PARTIAL_MATTER_ADVICE, "warning")
     if facts.secretary is not None and table.secretary(paragraph.place) is None:

@@ -128,7 +128,7 @@ def _list_act_links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[s
     """Return (label, URL) for each page that records something at the §."""
     day = meeting.day
     return [
-        ("Närvaroändring", url_for("minutes.attendance", day=day)),
+        ("Närvaroändring", url_for("minutes.movement", day=day, place=paragraph.place, **routes.FROM_ROOM)),
         ("Jäv", url_for("minutes.recusal", day=day, paragraf=paragraph.id, **routes.FROM_ROOM)),
         *(
             (link_label, url_for(endpoint, day=day, place=paragraph.place, **routes.FROM_ROOM))

@@ -14,7 +14,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes import documents, routes
-from app.meetings.minutes.domain import sentences, shortcuts
+from app.meetings.minutes.domain import movements, sentences, shortcuts
 from app.meetings.minutes.domain.acts import list_acts
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.hints import HintsByCase, list_open_hints
@@ -154,12 +154,16 @@ def _list_attester_candidates(facts: MinutesFacts, place: int) -> list[Attendee]
 
 def _build_presence_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     table, place = facts.table, paragraph.place
+    tick_place = movements.find_tick_place(facts, place)
     groups: dict[str, list[tuple[Attendee, str]]] = {"Ledamöter": [], "Ersättare": [], "Övriga": []}
     for person in facts.attendees:
         group = "Ledamöter" if person.seated else "Ersättare" if person.substitute else "Övriga"
         groups[group].append((person, ", ".join(_list_presence_notes(facts, person, place))))
     return {
         "paragraph": paragraph,
+        "ticks_from": facts.at(tick_place),
+        "attending": [person for person in facts.attendees if movements.is_attending(person, tick_place)],
+        "just_moved": [person for person in facts.attendees if movements.has_first_movement_at(person, tick_place)],
         "quorum": table.quorum(place),
         "questions": [(question, table.quorum(place, question)) for question in table.questions_at(place)[1:]],
         "groups": groups,

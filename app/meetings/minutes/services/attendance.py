@@ -88,7 +88,7 @@ def set_attendance(session: Session, *, actor: Actor | None, meeting: Meeting, m
     known_marks = [mark for mark in marks if mark.attendance_id in rows]
     _check_seats(rows, _merge_with_stored_marks(rows, known_marks))
     toggled_ids = {m.attendance_id for m in known_marks if m.present != rows[m.attendance_id].present}
-    changed = [mark for mark in known_marks if _apply_mark(rows[mark.attendance_id], mark)]
+    changed = [mark for mark in known_marks if apply_mark(rows[mark.attendance_id], mark)]
     if changed:
         count_text = pluralize(len(changed), "en person", "personer")
         audit_roster_change(session, actor, meeting, "attendance", f"ändrade närvaron för {count_text}")
@@ -150,7 +150,7 @@ def _merge_with_stored_marks(rows: dict[int, Attendance], marks: Sequence[Roster
     return [*stored_marks, *marks]
 
 
-def _apply_mark(row: Attendance, mark: RosterMark) -> bool:
+def apply_mark(row: Attendance, mark: RosterMark) -> bool:
     """Set a row's presence and seat from a mark; return whether anything changed."""
     before = (row.present, row.replaces_id)
     has_left = row.present and not mark.present

@@ -1,0 +1,115 @@
+"""Arrivals and departures that are entered by ticking a name at a §. Pure."""
+
+from dataclasses import replace
+
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.presence import (
+    Attendee,
+    Change,
+    Presence,
+    PresenceTable,
+    Service,
+    compute_presence,
+    list_available_substitutes,
+)
+from app.meetings.minutes.domain.shortcuts import ROLL_CALL_HEADINGS
+from app.meetings.minutes.domain.terms import ChangeKind
+
+_MOVEMENTS = (ChangeKind.ARRIVED, ChangeKind.LEFT)
+
+
+def is_attending(person: Attendee, place: int) -> bool:
+    """Return whether a person is at the meeting during a §. A recusal is no departure."""
+    changes = tuple(change for change in person.changes if change.kind is not ChangeKind.RECUSED)
+    return bool(compute_presence(replace(person, changes=changes), place))
+
+
+def find_tick_place(facts: MinutesFacts, place: int) -> int:
+    """Return the § from which a tick beside the § at ``place`` applies.
+
+    If only the opening and the roll call come before it, the tick applies from the start.
+    """
+    for earlier in facts.paragraphs[: place - 1]:
+        if earlier.standing is not StandingPart.OPENING and earlier.heading.casefold() not in ROLL_CALL_HEADINGS:
+            return place
+    return 1
+
+
+def list_movements(person: Attendee) -> list[Change]:
+    """List a person's arrivals and departures in the order that they happened."""
+    return sorted((change for change in person.changes if change.kind in _MOVEMENTS), key=_get_start)
+
+
+def _get_start(movement: Change) -> int:
+    """Return the first § that a movement affects. A departure is stored at the last § attended."""
+    return movement.first + 1 if movement.kind is ChangeKind.LEFT else movement.first
+
+
+def has_first_movement_at(person: Attendee, place: int) -> bool:
+    movements = list_movements(person)
+    return place > 1 and bool(movements) and _get_start(movements[0]) == place
+
+
+def with_presence_from(person: Attendee, place: int, *, present: bool) -> Attendee | None:
+    """Return the person as present or absent from a § on; None if another kind of exception prevents it.
+
+    Arrivals and departures alternate, and divide the meeting into stretches. A tick reverses the rest
+    of the stretch that the § is in. The movement that ended that stretch therefore moves to this §.
+    If the stretch began here, it disappears with both its movements, so a second click undoes the first.
+    A new movement has the id 0.
+    """
+    if is_attending(person, place) == present:
+        return person
+    kind = ChangeKind.ARRIVED if present else ChangeKind.LEFT
+    movements = list_movements(person)
+    beginning = [each for each in movements if each.kind is not kind and _get_start(each) == place]
+    ending = [each for each in movements if each.kind is kind and _get_start(each) > place][:1]
+    changes = [change for change in person.changes if change not in (*beginning, *ending)]
+    if place > 1 and not beginning:
+        changes.append(Change(kind, place if present else place - 1))
+    has_movements = any(change.kind in _MOVEMENTS for change in changes)
+    if not (present or has_movements):  # a substitute who is set to serve counts as present
+        changes = [change for change in changes if change.kind is not ChangeKind.SERVING]
+    changed = replace(person, present=present or has_movements, changes=tuple(changes))
+
+    for earlier in range(1, place):
+        if compute_presence(changed, earlier) != compute_presence(person, earlier):
+            return None
+    has_span = any(c.kind in {ChangeKind.PRESENT, ChangeKind.ABSENT} and c.covers(place) for c in person.changes)
+    return None if has_span else changed
+
+
+def match_substitute_at(table: PresenceTable, place: int, attendance_id: int) -> tuple[Attendee, Attendee] | None:
+    """Pair a free substitute with an absent regular of the same member, if the given attendee is one of the two."""
+    replaced = [service.replaces for service in table.serving(place)]
+    for regular in table.attendees:
+        if not regular.seated or regular in replaced or is_attending(regular, place):
+            continue
+        member_id = regular.member_organisation_id
+        for substitute in list_available_substitutes(table, place, regular):
+            is_same_member = member_id is not None and substitute.member_organisation_id == member_id
+            if is_same_member and attendance_id in {substitute.id, regular.id}:
+                return substitute, regular
+    return None
+
+
+def can_replace_throughout(table: PresenceTable, place: int, substitute: Attendee, regular: Attendee) -> bool:
+    """Return whether naming a substitute for the whole meeting would leave the §§ before ``place`` unchanged."""
+    if substitute.replaces_id or any(person.replaces_id == regular.id for person in table.attendees):
+        return False
+    for earlier in range(1, place):
+        is_replaced_already = Service(substitute, regular) in table.serving(earlier)
+        if table.overall_presence(regular, earlier) is not Presence.WHOLE and not is_replaced_already:
+            return False
+    return True
+
+
+def describe_presence(facts: MinutesFacts, person: Attendee) -> str:
+    """Say at which §§ a person attends, to confirm a change."""
+    places = [place for place in facts.table.every if is_attending(person, place)]
+    if not places:
+        return f"{person.name} står som frånvarande under hela sammanträdet."
+    if len(places) == facts.table.places:
+        return f"{person.name} står som närvarande under hela sammanträdet."
+    return f"{person.name} står som närvarande vid {facts.spans(places)}."

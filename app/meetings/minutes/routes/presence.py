@@ -1,0 +1,76 @@
+"""The attendance list beside the minutes: who is present at a §, and who comes or leaves there."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from flask import flash, request
+
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.movements import describe_presence
+from app.meetings.minutes.forms.attendance import MovementForm
+from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.routes.quick_actions import redirect_to_editor, run_or_flash
+from app.meetings.minutes.routes.sheet import render_in_paragraph
+from app.meetings.minutes.services import attendance, movements
+
+
+@routes.pages.post(f"{routes.EDITOR_PATH}/narvaro")
+@requires(WRITE_MINUTES)
+def tick_presence(day: date) -> ViewResponse:
+    """Save only the presence ticks that changed, so that another writer's ticks are kept.
+
+    They apply from the posted §. A post without one, as in 1.1.0, concerns the whole meeting.
+    """
+    meeting, facts = routes.load_writable_or_redirect(day)
+    present_ids = set(request.form.getlist("present", type=int))
+    changed_ids = set(request.form.getlist("changed", type=int)) or present_ids.symmetric_difference(
+        request.form.getlist("was_present", type=int)
+    )
+    if "paragraph" not in request.form:
+        run_or_flash(attendance.mark_presence, meeting, marks=_list_marks(facts, changed_ids, present_ids))
+        return redirect_to_editor(facts, "narvaro")
+
+    paragraph = db.or_404(routes.find_posted_paragraph(facts))
+    if from_start_id := request.form.get("from_start", type=int):
+        paragraph, changed_ids = facts.at(1), {from_start_id}
+    for attendance_id in sorted(changed_ids):
+        is_saved = run_or_flash(
+            movements.set_presence_from,
+            meeting,
+            attendance_id=attendance_id,
+            paragraph_id=paragraph.id,
+            present=attendance_id in present_ids,
+        )
+        if is_saved and (paragraph.place > 1 or from_start_id):
+            saved = queries.load_minutes(db.session(), meeting.id)
+            flash(describe_presence(saved, db.or_404(saved.attendee(attendance_id))), "success")
+    return redirect_to_editor(facts, "narvaro")
+
+
+def _list_marks(facts: MinutesFacts, changed_ids: set[int], present_ids: set[int]) -> list[attendance.RosterMark]:
+    marks = []
+    for person in facts.attendees:
+        if person.id in changed_ids:
+            is_present = person.id in present_ids
+            replaces_id = person.replaces_id if person.present and is_present else None
+            marks.append(attendance.RosterMark(person.id, present=is_present, replaces_id=replaces_id))
+    return marks
+
+
+@routes.pages.route(f"{routes.PARAGRAPH_PATH}/kom-eller-gick", methods=GET_POST)
+@requires(WRITE_MINUTES)
+def movement(day: date, place: int) -> ViewResponse:
+    """Record that somebody arrived or left at this §, and seat any free substitute."""
+    meeting, facts = routes.load_writable_or_redirect(day)
+    paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
+    form = MovementForm.of(facts, paragraph)
+    if form.validate_on_submit():
+        change = form.to_change(facts, paragraph)
+        if form.run_service(movements.record_movement, actor=require_actor(), meeting=meeting, **change):
+            return routes.redirect_to_paragraph("Närvaron är ändrad.", day, paragraph.place)
+    return render_in_paragraph("meetings/minutes/movement.html", form, meeting, facts, paragraph)

@@ -1,0 +1,112 @@
+"""Arrivals and departures at a §. They never change who served at an earlier one (rule SUB)."""
+
+from __future__ import annotations
+
+from datetime import time
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database.db import or_404
+from app.meetings.minutes import queries
+from app.meetings.minutes.domain import movements
+from app.meetings.minutes.domain.terms import ChangeKind
+from app.meetings.minutes.services import access, attendance, changes
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+
+def set_presence_from(
+    session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, paragraph_id: int, present: bool
+) -> None:
+    """Mark a person as present or absent from a § on.
+
+    Raises:
+        DomainError: ``attendance.has_exception``, ``immediate.would_change``, ``minutes.not_open``.
+    """
+    access.require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
+    person, paragraph = or_404(facts.attendee(attendance_id)), or_404(facts.paragraph(paragraph_id))
+    changed = movements.with_presence_from(person, paragraph.place, present=present)
+    if changed is None:
+        raise DomainError("attendance.has_exception", name=person.name, label=paragraph.label)
+    if changed is person:
+        return
+
+    row = access.get_meeting_attendance(session, meeting, attendance_id)
+    kept_ids = {change.id for change in changed.changes}
+    row.changes = [change for change in row.changes if change.id in kept_ids]
+    for change in changed.changes:
+        if change not in person.changes:
+            first_id = facts.at(change.first).id
+            row.changes.append(
+                changes.build_change(
+                    session, meeting, kind=change.kind, from_paragraph_id=first_id, to_paragraph_id=None
+                )
+            )
+    keeps_seat = changed.present and facts.table.ever_present(person)
+    attendance.apply_mark(row, attendance.RosterMark(row.id, changed.present, row.replaces_id if keeps_seat else None))
+    _seat_substitute(session, meeting, attendance_id, paragraph.place)
+    access.audit_roster_change(session, actor, meeting, "attendance", f"ändrade närvaron för {person.name}")
+
+
+def record_movement(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    attendance_id: int,
+    kind: ChangeKind,
+    from_paragraph_id: int,
+    at: time | None = None,
+) -> None:
+    """Record an arrival before a § or a departure after it. One that a tick has entered only gets its time."""
+    row = access.get_meeting_attendance(session, meeting, attendance_id)
+    row.changes = [each for each in row.changes if (each.kind, each.from_paragraph_id) != (kind, from_paragraph_id)]
+    changes.add_change(
+        session,
+        actor=actor,
+        meeting=meeting,
+        attendance_id=attendance_id,
+        kind=kind,
+        from_paragraph_id=from_paragraph_id,
+        at=at,
+    )
+    if kind is ChangeKind.ARRIVED:  # which also says that the person was away until then
+        attendance.seat_substitutes(session, meeting, {attendance_id})
+    else:
+        place = queries.load_minutes(session, meeting.id).by_id(from_paragraph_id).place
+        _seat_substitute(session, meeting, attendance_id, place + 1)
+
+
+def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, place: int) -> None:
+    """Fill an empty seat from a § on, after the person's presence has changed there."""
+    session.flush()
+    facts = queries.load_minutes(session, meeting.id)
+    if place not in facts.table.every:
+        return
+    person = or_404(facts.attendee(attendance_id))
+    if place == 1 or (person.substitute and not any(facts.table.presence[person.id][: place - 1])):
+        attendance.seat_substitutes(session, meeting, {attendance_id})  # no earlier § is affected
+        facts = queries.load_minutes(session, meeting.id)
+    pair = movements.match_substitute_at(facts.table, place, attendance_id)
+    if pair is None:
+        return
+    substitute, regular = pair
+    row = access.get_meeting_attendance(session, meeting, substitute.id)
+    # A setting for the whole meeting is preferred: it needs no cleaning up if the departure is undone.
+    if movements.can_replace_throughout(facts.table, place, substitute, regular):
+        row.replaces_id = regular.id
+    else:
+        service = changes.build_change(
+            session,
+            meeting,
+            kind=ChangeKind.SERVING,
+            from_paragraph_id=facts.at(place).id,
+            to_paragraph_id=None,
+            replaces_id=regular.id,
+        )
+        row.changes.append(service)
