@@ -65,6 +65,7 @@ class Body(Base):
     name: Mapped[str] = mapped_column(unique=True, info=holds.corrected("Namn på ett organ"))
     kind: Mapped[BodyKind]
     ended_on: Mapped[date | None]
+    attaches_packet: Mapped[bool] = mapped_column(default=False)  # the latest choice, offered at the next summons
 
 
 class Seat(Base):
