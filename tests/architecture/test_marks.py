@@ -64,4 +64,5 @@ def test_whatever_takes_a_signed_paper_keeps_what_was_compared() -> None:
     for package in packages - {"app/documents/files", "app/documents/signed_papers"}:
         code = "".join(text for name, text in sources.items() if name.startswith(package))
         assert "accept_scan(" in code, f"{package} takes a scan: pass it to signed_papers.services.accept_scan"
+        assert "flash(check.warning" in code, f"{package} takes a scan: flash check.warning once it is accepted"
         assert "compare_upload" in code, f"{package} takes a scan: call signed_papers.services.compare_upload"

@@ -50,7 +50,9 @@ UNLINKED_FILES = {
         year_document.audit_id year_document.final_id year_document.frozen_id year_sending.audit_id
         year_signature.paper_id
     """,
-    "a remark on a scan, which is secret through the row that it is the scan of": "paper_check.scan_id",
+    "a remark on a scan, which is secret through the row that it is the scan of": """
+        paper_check.scan_id paper_recheck.locked_id paper_recheck.scan_id
+    """,
     "made from no case": """
         goal_picture.file_id outside_attempt.evidence_id stationery.file_version_id year_picture.file_id
     """,

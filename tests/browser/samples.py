@@ -408,6 +408,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     **dict.fromkeys(
         ("sent_mail.index", "sent_mail.show", "sent_mail.attachment", "sent_mail.calendar"), lambda _session: []
     ),
+    "signed_papers.recheck": lambda _session: [],  # the demonstration has no unfinished comparison
     "review.open_field": lambda _session: [],  # only leads to another page
 }
 # Query strings that give other variants of the same page.

@@ -7,7 +7,7 @@ import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from io import BytesIO
 from itertools import pairwise
@@ -36,6 +36,7 @@ class PaperPage:
     lines: Sequence[Line] | None  # None: it could not be read
     is_exact: bool = False  # real text, not a reading of a picture
     struck: Sequence[str] = ()  # passages of real text that a line is drawn through
+    is_interrupted: bool = False  # the time ran out or Tesseract failed, so another try may read it
 
 
 def read_pages(content: bytes, *, seconds: float) -> list[PaperPage]:
@@ -47,12 +48,19 @@ def read_pages(content: bytes, *, seconds: float) -> list[PaperPage]:
         return pages
 
     def read(index: int) -> PaperPage:
-        if pages[index].is_exact or time.monotonic() > deadline:
-            return pages[index]
+        page = pages[index]
+        if page.is_exact:
+            return page
+        if time.monotonic() >= deadline:
+            return replace(page, is_interrupted=True)
         image = _render_page(content, index) if is_pdf else _open_picture(content)
-        with suppress(ocr.OcrError):
-            return PaperPage(_recognise(image, deadline)) if image else pages[index]
-        return pages[index]
+        if image is None:
+            return page
+        try:
+            lines = _recognise(image, deadline)
+        except ocr.OcrError:
+            return replace(page, is_interrupted=True)
+        return PaperPage(lines, is_interrupted=time.monotonic() >= deadline)  # no time was left to turn it upright
 
     with ThreadPoolExecutor(_THREADS) as pool:
         return list(pool.map(read, range(len(pages))))

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 class Outcome(StrEnum):
     SAME = "same"
-    DIFFERS = "differs"  # stored only when a person has confirmed it
+    DIFFERS = "differs"
     PARTLY = "partly"  # no difference in what could be read
     NOT_COMPARED = "not_compared"
 
@@ -32,11 +32,11 @@ class Comparison:
 def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirmed_by: str = "") -> str:
     """Say what was compared, and no more."""
     where = f" i {'§' if len(paragraphs) == 1 else '§§'} {', '.join(map(str, paragraphs))}" if paragraphs else ""
+    confirmation = f" {confirmed_by} har läst dem och registrerat underskriften ändå." if confirmed_by else ""
     return {
         Outcome.SAME: "Klubba har jämfört orden på papperet med den låsta texten och fann ingen skillnad i dem. "
         "Överstrykningar och ändringar för hand kan ändå finnas.",
-        Outcome.DIFFERS: f"Klubba fann skillnader mellan den skannade texten och den låsta{where}. "
-        f"{confirmed_by} har läst dem och registrerat underskriften ändå.",
+        Outcome.DIFFERS: f"Klubba fann skillnader mellan den skannade texten och den låsta{where}.{confirmation}",
         Outcome.PARTLY: "Klubba har bara kunnat jämföra en del av orden på papperet med den låsta texten, "
         "och fann ingen skillnad där. Övriga ord, belopp och tecken kan skilja sig.",
         Outcome.NOT_COMPARED: "Klubba har inte jämfört papperet med den låsta texten.",
@@ -46,5 +46,6 @@ def describe_outcome(outcome: Outcome, paragraphs: tuple[int, ...] = (), confirm
 SENTENCES = {
     "signed_paper.differs": "Filen skiljer sig från den låsta texten. Inget är registrerat. "
     "Välj en annan fil, eller bekräfta skillnaderna.",
+    "signed_paper.unfinished": "Klubba kunde inte läsa hela filen.",
     "signed_paper.changed": "Dokumentet ändrades medan filen jämfördes. Ladda om sidan och välj filen igen.",
 }

@@ -1,13 +1,15 @@
 """What may be said about a registered scan."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
-from sqlalchemy import select
+from sqlalchemy import exists, select
 from sqlalchemy.orm import Session, aliased
 
 from app.documents.files.models import FileVersion
 from app.documents.signed_papers.domain import Outcome, describe_outcome
-from app.documents.signed_papers.models import PaperCheck
+from app.documents.signed_papers.models import PaperCheck, PaperRecheck
+from app.kernel.core.state_machine import JobState
+from app.kernel.database import db
 
 
 def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str]:
@@ -16,12 +18,35 @@ def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str
         return {}
     version = aliased(FileVersion)
     rows = session.execute(
-        select(FileVersion.id, PaperCheck)
+        select(FileVersion.id, PaperCheck, PaperRecheck)
         .join(version, version.document_id == FileVersion.document_id)
         .outerjoin(PaperCheck, PaperCheck.scan_id == version.id)
+        .outerjoin(PaperRecheck, PaperRecheck.scan_id == version.id)
         .where(FileVersion.id.in_(scan_ids))
         .order_by(FileVersion.id, version.number)
     )
-    checks: dict[int, PaperCheck | None] = {row.id: row.PaperCheck for row in rows}
+    checks: dict[int, PaperRecheck | PaperCheck | None] = {row.id: row.PaperRecheck or row.PaperCheck for row in rows}
     unchecked = describe_outcome(Outcome.NOT_COMPARED)
     return {scan_id: unchecked if check is None else check.sentence for scan_id, check in checks.items()}
+
+
+def get_recheck(session: Session, recheck_id: int) -> PaperRecheck:
+    return db.or_404(session.get(PaperRecheck, recheck_id))
+
+
+def list_unsettled(session: Session) -> Sequence[PaperRecheck]:
+    """List the worker's comparisons that differed or failed, unless the scan has been accepted or replaced since."""
+    return db.execute(session, _select_unsettled()).scalars().all()
+
+
+@db.prepared
+def _select_unsettled() -> db.Statement:
+    later = aliased(FileVersion)
+    is_replaced = exists().where(later.document_id == FileVersion.document_id, later.number > FileVersion.number)
+    differs = (PaperRecheck.state == JobState.DONE) & (PaperRecheck.outcome == Outcome.DIFFERS)
+    return (
+        select(PaperRecheck)
+        .join(PaperRecheck.scan)
+        .where(differs | (PaperRecheck.state == JobState.FAILED), PaperRecheck.settled_by == "", ~is_replaced)
+        .order_by(PaperRecheck.id)
+    )

@@ -2,9 +2,15 @@
 
 from flask import Flask
 
+from app.documents.signed_papers import routes
 from app.documents.signed_papers.domain import SENTENCES
-from app.kernel.core import errors
+from app.documents.signed_papers.services import rechecks
+from app.kernel.core import errors, hooks
+from app.kernel.jobs import worker
 
 
-def init_app(_app: Flask) -> None:
+def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
+    app.register_blueprint(routes.pages)
+    worker.long_jobs.subscribe(rechecks.run_next_recheck)
+    hooks.tasks.subscribe(routes.list_tasks)

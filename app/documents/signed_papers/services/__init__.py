@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Mapping
-from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from typing import IO, TYPE_CHECKING, Protocol
 
 from sqlalchemy.orm import Session
@@ -14,13 +13,15 @@ from app.documents.files import services as files
 from app.documents.files.domain import CONVERTED_PICTURES, SCAN_TYPES
 from app.documents.pdf.paper_text import PaperPage, read_pages
 from app.documents.pdf.pictures import picture_to_pdf
-from app.documents.signed_papers.domain import Comparison, Outcome
-from app.documents.signed_papers.models import PaperCheck
+from app.documents.signed_papers.domain import Comparison, Outcome, describe_outcome
+from app.documents.signed_papers.models import PaperCheck, PaperRecheck
 from app.documents.signed_papers.services.comparing import compare
 from app.documents.signed_papers.services.locked_text import read_locked_text
 from app.documents.word import marks
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
 from app.kernel.database import audit_log
 
 if TYPE_CHECKING:
@@ -44,10 +45,23 @@ class CheckedScan:
     locked_sha256: str
     scan_sha256: str
     is_confirmed: bool = False
+    is_finished: bool = True
 
     @property
     def key(self) -> str:
         return hashlib.sha256(f"{self.locked_sha256} {self.scan_sha256}".encode()).hexdigest()
+
+    @property
+    def warning(self) -> str:
+        """The message to the uploader of a scan that was accepted without being compared to the end."""
+        if not self.is_finished:
+            return (
+                "Jämförelsen med den låsta texten är inte klar, så filen kan skilja sig från den. "
+                "Klubba fortsätter att läsa filen. Om något skiljer sig får kansliet en uppgift under Att göra."
+            )
+        if self.comparison.outcome is Outcome.NOT_COMPARED:
+            return f"{describe_outcome(Outcome.NOT_COMPARED)} Kontrollera själv att texten är densamma."
+        return ""
 
 
 def compare_upload(
@@ -71,24 +85,29 @@ def compare_upload(
     return replace(check, is_confirmed=posted.get(_CONFIRMATION) == check.key)
 
 
-def check_scan(docx: bytes, filename: str, content: bytes) -> CheckedScan:
-    """Compare an upload with a locked Word file. It may take most of a minute, so hold no transaction."""
-    pages = _read_upload(filename, content)
+def check_scan(docx: bytes, filename: str, content: bytes, *, seconds: float | None = None) -> CheckedScan:
+    """Compare an upload with a locked Word file, by default for as long as a request can wait. Hold no transaction."""
+    pages = _read_upload(filename, content, seconds)
     comparison = Comparison(Outcome.NOT_COMPARED)
     if any(page.lines for page in pages) and (locked := read_locked_text(docx)):
         comparison = compare(locked, marks.read_code(docx), pages)
-    return CheckedScan(comparison, hashlib.sha256(docx).hexdigest(), hashlib.sha256(content).hexdigest())
+    is_finished = not any(page.is_interrupted for page in pages)
+    return CheckedScan(
+        comparison, hashlib.sha256(docx).hexdigest(), hashlib.sha256(content).hexdigest(), is_finished=is_finished
+    )
 
 
-def _read_upload(filename: str, content: bytes) -> list[PaperPage]:
+def _read_upload(filename: str, content: bytes, seconds: float | None) -> list[PaperPage]:
     """A file that is no scan gives no pages; the service that stores it says what is wrong."""
-    with suppress(DomainError):
+    try:
         media_type = files.validate_upload(filename, content)
         if media_type in CONVERTED_PICTURES:
-            content = picture_to_pdf(content, timeout=_CONVERSION_SECONDS)
-        if media_type in SCAN_TYPES:
-            return read_pages(content, seconds=_READING_SECONDS)
-    return []
+            content = picture_to_pdf(content, timeout=seconds or _CONVERSION_SECONDS)
+    except (RetryableError, ServiceUnavailableError):
+        return [PaperPage(None, is_interrupted=True)]
+    except DomainError:
+        return []
+    return read_pages(content, seconds=seconds or _READING_SECONDS) if media_type in SCAN_TYPES else []
 
 
 def accept_scan(
@@ -111,4 +130,14 @@ def accept_scan(
         confirmed_by = actor.name if actor else audit_log.SYSTEM_NAME
     paragraphs = list(check.comparison.paragraphs)
     session.add(PaperCheck(scan_id=scan.id, outcome=outcome, paragraphs=paragraphs, confirmed_by=confirmed_by))
+    if not check.is_finished:
+        recheck = PaperRecheck(scan_id=scan.id, locked_id=locked.id, claimed_until=clock.now())
+        store_comparison(recheck, check.comparison)
+        session.add(recheck)
     session.flush()
+
+
+def store_comparison(recheck: PaperRecheck, comparison: Comparison) -> None:
+    recheck.outcome = comparison.outcome
+    recheck.paragraphs = list(comparison.paragraphs)
+    recheck.differences = [asdict(difference) for difference in comparison.differences]

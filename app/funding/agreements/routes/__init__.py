@@ -461,6 +461,8 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
     if is_valid and form.run_service(
         _sign_and_notify_owner, actor=require_actor(), application_id=application.id, check=check, **form.service_kwargs
     ):
+        if check and check.warning:
+            flash(check.warning, "warning")
         message = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if application.extends_id:
             message = "Överenskommelsen är undertecknad, och ändringen gäller."

@@ -334,6 +334,8 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
                 session, actor=require_actor(), version_id=version.id, check=check, **form.service_kwargs
             )
         if not form.summary_errors:
+            if check and check.warning:
+                flash(check.warning, "warning")
             if not minutes.get_version(db.session(), version.id).waiting:
                 message = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
                 return flash_and_redirect(f"{message}.", "after.index", day=day)
@@ -409,6 +411,8 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
         else None
     )
     if check and form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id, check=check):
+        if check.warning:
+            flash(check.warning, "warning")
         return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(
         "meetings/signing/replace_scan.html",

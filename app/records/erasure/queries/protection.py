@@ -32,6 +32,7 @@ _ALLOWING_TABLES = {
     "packet",
     "pdf_export",
     "paper_check",
+    "paper_recheck",
     "application_file",
     "request_file",
     "payment_request",

@@ -74,7 +74,7 @@ KINDS = (
             *("review_reading", "review_mark", "review_comment", "review_word_edit", "review_draft_request"),
             *("review_refusal", "review_reminder", "correction", "signed_ruling", "commission"),
             *("correction_proposal", "correction_signature", "exposure"),
-            *("office_election", "recusal_release", "left_mark", "note_confirmation", "paper_check"),
+            *("office_election", "recusal_release", "left_mark", "note_confirmation", "paper_check", "paper_recheck"),
             *("delegated_decision", "per_capsulam_voter", "per_capsulam_answer", "dispatch"),
             *("per_capsulam_decision", "earlier_minutes", "recorded_decision", "decision_finding", "waiting_matter"),
         ),

@@ -1,6 +1,6 @@
 """Pages for a document's workflow: freeze, adopt, sign, send, audit and ansvarsfrihet."""
 
-from flask import render_template, request, url_for
+from flask import flash, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
 from app.decisions.matters.routes import redirect_to_paragraph
@@ -150,6 +150,8 @@ def on_paper(year: int, name: str) -> ViewResponse:
         else None
     )
     if check and form.run_on_submit(signing.sign_on_paper, document_id=document.id, check=check):
+        if check.warning:
+            flash(check.warning, "warning")
         return _redirect_after_signing(document, "Underskrifterna är registrerade.")
     return form.render(
         "reporting/annual_report/on_paper.html", document=document, check=check, offers_pdf=can_convert()

@@ -263,6 +263,7 @@ PAGE_SECTIONS = {
     "saved_mail.show": "post#läs-ett-meddelande-och-använd-bilagorna",
     "sealing": "allmanheten#kontrollera-ett-dokument",
     "search": "diarium#sök-i-allt",
+    "signed_papers": "protokoll#justera-på-papper",
     "signing": "protokoll#följ-justeringen",
     "social_accounts": "mal#skriv-och-följ-upp-målen",
     "social_documents": "mal#skriv-och-följ-upp-målen",

@@ -115,6 +115,8 @@ def add_missing_objects(session):
     add("statement", paragraph_id=paragraph.id, position=1, kind="note", text="Till protokollet")
     late_file = {"number": 99, "title": "Presentation", "file_version_id": store_pdf(session, director).id}
     add("annex", meeting_id=paragraph.meeting_id, paragraph_id=paragraph.id, **late_file)
+    compared = {"state": "done", "outcome": "differs", "paragraphs": [], "differences": []}
+    add("paper_recheck", scan_id=1, locked_id=1, claimed_until=clock.now(), **compared)
     remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
     add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
@@ -402,6 +404,7 @@ BY_ENDPOINT = {
     "saved_mail.show": _SAVED_MAIL,
     "saved_mail.record_answer": _SAVED_MAIL,
     "messages.answer": _SAVED_MAIL,
+    "signed_papers.recheck": query("SELECT id AS recheck_id FROM paper_recheck"),
     "signing.accept_signed": _RETURNED,
     "signing.go_to_remote": _REQUESTS,
     "signing.signed_file": _RETURNED,

@@ -1,0 +1,52 @@
+"""The worker finishes a comparison that the upload had no time for, and the office settles its result."""
+
+from datetime import timedelta
+
+from sqlalchemy.orm import Session
+
+from app.documents.files import services as files
+from app.documents.signed_papers import queries
+from app.documents.signed_papers.models import PaperRecheck
+from app.documents.signed_papers.services import check_scan, store_comparison
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.state_machine import JobState, RetryableError
+from app.kernel.database import audit_log, db
+from app.kernel.jobs.job_queue import JobQueue, Lease
+
+_READING_SECONDS = 20 * 60
+_QUEUE = JobQueue(PaperRecheck)
+_QUEUE.lease_duration += timedelta(seconds=_READING_SECONDS)
+_record_audit = audit_log.Recorder("signed_paper")
+
+
+def run_next_recheck() -> bool:
+    return _QUEUE.run_next(_finish_comparison)
+
+
+def _finish_comparison(lease: Lease) -> None:
+    with db.new_session(read_only=True) as session:
+        recheck = queries.get_recheck(session, lease.row_id)
+        docx = files.read_content(recheck.locked)
+        filename = recheck.scan.filename
+        content = files.read_content(recheck.scan)
+    check = check_scan(docx, filename, content, seconds=_READING_SECONDS)
+    if not check.is_finished:
+        raise RetryableError("signed_paper.unfinished")
+    with _QUEUE.locked(lease) as (_, recheck):
+        confirmed = recheck.differences
+        store_comparison(recheck, check.comparison)
+        recheck.state = JobState.DONE
+        recheck.finished_at = clock.now()
+        if confirmed and recheck.differences == confirmed:  # the uploader has answered for these already
+            recheck.settled_by = recheck.check.confirmed_by
+            recheck.differences = []
+
+
+def settle_recheck(session: Session, *, actor: Actor, recheck_id: int) -> None:
+    """Record that the office has checked the paper and accepts it. A second click changes nothing."""
+    recheck = queries.get_recheck(session, recheck_id)
+    if recheck in queries.list_unsettled(session):
+        recheck.settled_by = actor.name
+        recheck.differences = []
+        _record_audit(session, actor, recheck.scan, "settled", "kontrollerade och godtog en skannad handling")
