@@ -8,10 +8,10 @@ from app.association.organisation.domain import Letterhead, build_letterhead, fo
 from app.documents.kinds.layout import describe_person
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
-from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, sittings
 from app.meetings.minutes.domain.endings import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
+from app.meetings.minutes.domain.proposals import list_printed_proposal
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
 from app.meetings.minutes.models import MinutesVersion
 
@@ -249,7 +249,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         "jav": list(roster.recusal_sentences(facts, paragraph.place)),
         "bakgrund": parse_prose(paragraph.background),
         "forslag_inledning": proposal_lead if proposal else "",
-        "forslag": proposal,
+        "forslag": list(proposal),
         **acts.build_deliberation_context(facts, paragraph),
         "beslut_inledning": _strip_colon(charter.decision_words) if paragraph.clauses else "",
         "beslut": list(paragraph.clauses),
@@ -296,18 +296,6 @@ def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 _DIFFERING_PART = "Förslaget löd, i den del som skiljer sig från beslutet"
-
-
-def list_printed_proposal(paragraph: ParagraphFacts) -> list[Value]:
-    """Return the proposed att-satser that the decision does not repeat word for word.
-
-    Standing items print none. A proposal that was changed after the summons is printed whole.
-    """
-    if paragraph.summoned_proposal is not None:
-        return [*paragraph.summoned_proposal]
-    if not paragraph.clauses or paragraph.standing is not StandingPart.NONE:
-        return []
-    return [clause for clause in paragraph.proposal if clause not in paragraph.clauses]
 
 
 def _strip_colon(lead_in: str) -> str:

@@ -139,6 +139,10 @@ class RuledMatter(Protocol):
     def accepts_ruling(self) -> bool: ...
 
     @property
+    def has_amendable_wording(self) -> bool:
+        """Whether it is a file that the office corrects afterwards, if the board changes its wording."""
+
+    @property
     def is_annulled(self) -> bool:
         """Whether a court has annulled its decision, so that the board may also postpone it."""
 

@@ -48,6 +48,8 @@ def _name_version(file: FileVersion) -> str:
 class GoverningMatter(Matter):
     """An adopted version is not ruled on again: a new one is proposed in the same case."""
 
+    has_amendable_wording = True
+
     def __init__(self, session: Session, document: GoverningDocument) -> None:
         super().__init__(session, document.case_id)
         self.document = document

@@ -38,6 +38,7 @@ class Matter(ABC):
     # A budget and the year's documents set the association's goals and scope, or are the board's
     # own by statute, so they cannot be delegated (rule F17/K16).
     needs_meeting = True
+    has_amendable_wording = False
 
     def __init__(self, session: Session, case_id: int) -> None:
         self.session, self.case_id = session, case_id

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from app.association.register.domain.amounts import describe_other_amounts
-from app.association.register.domain.rulings import CONDITIONS, MatterRuling
+from app.association.register.domain.rulings import CONDITIONS, MatterRuling, Verdict
 from app.kernel.text.sensitive import ERASED_TEXT
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.agenda.domain import StandingPart
@@ -45,6 +45,7 @@ class ConfirmationQuery:
     statement: str  # what confirming it says; the signers read this
     button: str  # the statement in short
     upholds: bool = False
+    wording_statement: str = ""  # the other answer, for a document whose wording the text may change
 
 
 def find_confirmation_query(
@@ -156,18 +157,33 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
 def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
     """Return whether the stored confirmation is of this very decision and query."""
     answer = paragraph.draft.confirmation
-    expected = (decision.digest, query.statement, query.upholds)
-    return answer is not None and (answer.digest, answer.statement, answer.upholds) == expected
+    if answer is None or (answer.digest, answer.upholds) != (decision.digest, query.upholds):
+        return False
+    return answer.statement in {query.statement, query.wording_statement}
 
 
-def confirmation_problems(
-    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False, advice: str = ""
-) -> Iterator[Problem]:
+def confirmation_problems(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Iterator[Problem]:
     """Yield a problem if the secretary has yet to confirm free text or an election."""
-    query = find_confirmation_query(paragraph, decision, matter, is_decided=is_decided, advice=advice)
+    query = find_confirmation_query(paragraph, decision, matter)
     if query and not is_confirmed(paragraph, decision, query):
-        sentence = f"en fråga om beslutet är obesvarad. {query.question}"
-        yield replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)
+        yield build_unconfirmed_problem(paragraph, query)
+
+
+def build_unconfirmed_problem(paragraph: ParagraphFacts, query: ConfirmationQuery) -> Problem:
+    sentence = f"en fråga om beslutet är obesvarad. {query.question}"
+    return replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)
+
+
+def with_wording_answer(query: ConfirmationQuery, decision: Decision, document: str) -> ConfirmationQuery:
+    """Ask about text beside an adopted document, whose wording no field can change."""
+    is_adopted = decision.ruling is not None and decision.ruling.verdict is Verdict.ADOPT
+    if not is_adopted or query.button != _CHANGES_NOTHING or any(ERASED_TEXT in text for text in decision.texts):
+        return query
+    return replace(
+        query,
+        question=f"Ändrar den fritt skrivna texten något i {document}? Utgången och dagen ändras bara i fälten.",
+        wording_statement=f"Den fritt skrivna texten ändrar lydelsen i {document}, men inte utgången eller dagen",
+    )
 
 
 def decision_problems(

@@ -63,6 +63,7 @@ class Draft:
     confirmation: Confirmation | None = None
     last_key: int = 0  # a key is never used again
     outcome_before: Outcome = Outcome.NONE  # what an untreated § gets back
+    is_reworded: bool = False  # the secretary has said that the decision is the proposal in other words
 
     @property
     def parts(self) -> dict[int, str]:
@@ -160,6 +161,7 @@ class Draft:
             | ({"upholds": True} if confirmed.upholds else {}),
             "last_key": self.last_key,
             **({} if self.outcome_before is Outcome.NONE else {"outcome_before": str(self.outcome_before)}),
+            **({"is_reworded": True} if self.is_reworded else {}),
         }
 
     @classmethod
@@ -179,6 +181,7 @@ class Draft:
             confirmation=Confirmation(**stored["confirmation"]) if stored["confirmation"] else None,
             last_key=int(stored["last_key"]),
             outcome_before=Outcome(stored.get("outcome_before", Outcome.NONE)),
+            is_reworded=bool(stored.get("is_reworded")),
         )
 
 

@@ -1,9 +1,13 @@
-"""When the choice of chair, secretary and attesters is no longer changed without a reason (rule ATT). Pure."""
+"""Changes of chair, secretary and attesters: when one needs a reason, or may be missing (rule ATT). Pure."""
 
 from collections.abc import Collection
 
+from app.association.organisation.domain.offices import Office
+from app.kernel.text.swedish import mentions_name
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.elections import read_elections
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.presence import Attendee
 
 
 def are_duties_settled(facts: MinutesFacts) -> bool:
@@ -26,3 +30,20 @@ def changes_settled_duties(
         or {person.id for person in facts.attesters} != set(attester_ids)
     )
     return is_changed and are_duties_settled(facts)
+
+
+def find_elected_chair_not_leading(facts: MinutesFacts, paragraph: ParagraphFacts) -> Attendee | None:
+    """Return a person whom the § elects as chair, who serves at the next § but leads none of the rest."""
+    later_places = facts.table.every[paragraph.place :]
+    if not later_places:
+        return None
+    for clause in paragraph.clauses:
+        for election in read_elections(clause):
+            begins_later = election.first_day is not None and election.first_day > facts.hours.last_day
+            if election.office is not Office.CHAIR or begins_later:
+                continue
+            leaders = [facts.table.chair(place) for place in later_places]
+            for person in facts.table.servers(later_places[0]):
+                if mentions_name(election.names, person.name) and person not in leaders:
+                    return person
+    return None

@@ -11,6 +11,7 @@ from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import HiddenInput
 
 from app.association.accounts.queries import PersonRow
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import (
     DateField,
     EnumRadioField,
@@ -29,7 +30,7 @@ from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Recusa
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, ModeMark, RosterMark
 
-_TO_THE_END = -1
+TO_THE_END = -1
 _VACANT = -1
 SLIP = "slip"
 REPLACEMENT = "replacement"
@@ -124,7 +125,7 @@ class SpanForm(Form):
         self.from_paragraph.choices = whole_meeting_choice | paragraph_choices
         self.to_paragraph.choices = {
             str(NOBODY): "Bara den paragrafen",
-            str(_TO_THE_END): "Till sammanträdets slut",
+            str(TO_THE_END): "Till sammanträdets slut",
         } | paragraph_choices
 
     def with_span(self, *left_out: str) -> dict[str, Any]:
@@ -133,7 +134,7 @@ class SpanForm(Form):
         return {
             **self.service_kwargs_except("from_paragraph", "to_paragraph", *left_out),
             "from_paragraph_id": first,
-            "to_paragraph_id": last or first if first and last != _TO_THE_END else None,
+            "to_paragraph_id": last or first if first and last != TO_THE_END else None,
         }
 
 
@@ -264,6 +265,7 @@ class DetailsForm(InlineConflictForm):
 class DutiesForm(InlineConflictForm):
     """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
 
+    added_fields = (AddedFields("closed_on"),)
     chair = SelectField("Ordförande", [Optional()], coerce=coerce_choice_id)
     secretary = SelectField("Sekreterare", [Optional()], coerce=coerce_choice_id)
     attesters = MultiCheckboxField("Justerare", coerce=coerce_choice_id)
@@ -349,6 +351,7 @@ class ModeRow(PlainForm):
 class DistanceForm(_RowsForm):
     """How each person attends, and the decision that allows remote attendance."""
 
+    added_fields = (AddedFields("is_remote"),)
     is_remote = BooleanField("Alla deltar på distans", description="Med ljud och bild, om du inte anger annat nedan.")
     basis = TextField(
         "Beslutet som tillåter distans",
@@ -444,8 +447,8 @@ class MovementForm(Form):
     at = TimeField("Klockslag")
 
     @classmethod
-    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts) -> MovementForm:
-        form = cls(paragraph=paragraph.id)
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, person_id: int | None = None) -> MovementForm:
+        form = cls(paragraph=paragraph.id, person=person_id)
         form.person.choices = {"": "Välj person"} | build_person_choices(facts.attendees)
         form.movement.choices = {
             "came": f"Kom före {paragraph.label}",

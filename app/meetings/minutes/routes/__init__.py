@@ -84,8 +84,8 @@ def may_read_meeting_pages(meeting: Meeting) -> bool:
 # The query arguments that links from meeting mode and from the chair's page add.
 FROM_ROOM: dict[str, Any] = {"fran": "motet"}
 FROM_LEADING: dict[str, Any] = {"fran": "led"}
-FROM_LOCK: dict[str, Any] = {"till": "las"}  # an answer to a note returns to the page that locks
-_ORIGIN_ENDPOINTS = {"motet": "minutes.room", "led": "minutes.lead"}
+FROM_LOCK: dict[str, Any] = {"fran": "las"}  # an answer to a note returns to the page that locks
+_ORIGIN_ENDPOINTS = {"motet": "minutes.room", "led": "minutes.lead", "las": "minutes.freeze"}
 
 
 def get_origin_args() -> dict[str, Any]:
@@ -95,7 +95,7 @@ def get_origin_args() -> dict[str, Any]:
 
 
 def is_from_lock() -> bool:
-    return bool(request.args.get("till") == FROM_LOCK["till"])
+    return get_origin_args() == FROM_LOCK or request.args.get("till") == "las"  # the latter up to 1.1.0
 
 
 def build_editor_url(day: date, place: int | None, anchor: str | None = None) -> str:
@@ -105,7 +105,7 @@ def build_editor_url(day: date, place: int | None, anchor: str | None = None) ->
 
 
 def build_return_url(day: date, place: int, anchor: str | None = None) -> str:
-    """Return the URL of the room page that the user came from, or else of the open §."""
+    """Return the URL of the room or lock page that the user came from, or else of the open §."""
     if origin_args := get_origin_args():
         return url_for(_ORIGIN_ENDPOINTS[origin_args["fran"]], day=day)
     return build_editor_url(day, place, anchor)

@@ -259,7 +259,10 @@ def exceptions(day: date, attendance_id: int) -> ViewResponse:
     person = db.or_404(facts.attendee(attendance_id))
     form = _build_exception_form(facts, person)
     if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
-        return _redirect_to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
+        message = f"Närvaron för {person.name} är ändrad."
+        if routes.is_from_lock():
+            return flash_and_redirect(message, "minutes.freeze", day=day)
+        return _redirect_to_person(message, day, attendance_id)
     return _render_person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
 
 

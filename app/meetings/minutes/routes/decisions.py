@@ -15,12 +15,14 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.proposals import list_printed_proposal, may_be_reworded
 from app.meetings.minutes.domain.shortcuts import is_untouched
 from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
 from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.routes import build_act_url
 from app.meetings.minutes.services import outcomes, rulings
 from app.meetings.minutes.services.between_warnings import warn_of_changed_proposal, warn_of_decisions_between
+from app.meetings.minutes.services.decisions import set_reworded
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 
 if TYPE_CHECKING:
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
 
 AS_PROPOSED, CONFIRM, RESTORE, ANNEX = "as_proposed", "confirm", "restore", "annex"
 DROP_VERDICTS = "drop_verdicts"
+CONFIRM_WORDING, REWORDED, PRINT_PROPOSAL = "confirm_wording", "reworded", "print_proposal"
 
 
 def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None) -> dict[str, Any]:
@@ -61,6 +64,8 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
         "query": query,
         "second_verdicts": [clause.text for clause in decision.second_verdicts] if query else [],
         "digest": decision.digest,
+        "may_be_reworded": may_be_reworded(facts, paragraph),
+        "is_reworded": paragraph.draft.is_reworded and not list_printed_proposal(paragraph),
         "answer": None if query else paragraph.draft.confirmation,
         "may_restore": bool(fields and proposed) and not decision.standing.rejected,
         "is_untouched": bool(paragraph.proposal)
@@ -93,13 +98,15 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
     """Do what the pressed button of the decision says; flash and False if refused."""
-    action = request.form.get("do")
+    action, digest = request.form.get("do"), request.form.get("digest", "")
     common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph.id}
     try:
-        if action == CONFIRM:
-            rulings.confirm_text(session, digest=request.form.get("digest", ""), **common_kwargs)
+        if action in {CONFIRM, CONFIRM_WORDING}:
+            rulings.confirm_text(session, digest=digest, changes_wording=action == CONFIRM_WORDING, **common_kwargs)
+        elif action in {REWORDED, PRINT_PROPOSAL}:
+            set_reworded(session, digest=digest, is_reworded=action == REWORDED, **common_kwargs)
         elif action == DROP_VERDICTS:
-            rulings.drop_second_verdicts(session, digest=request.form.get("digest", ""), **common_kwargs)
+            rulings.drop_second_verdicts(session, digest=digest, **common_kwargs)
         elif action == ANNEX:
             rulings.update_annex(session, **common_kwargs)
         elif action == AS_PROPOSED:
@@ -117,6 +124,6 @@ def autosave_parts(facts_before: MinutesFacts, row: Paragraph) -> dict[str, Any]
     view = build_decision_view(facts, paragraph, find_ruling_fields(facts, paragraph))
     parts = {
         name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(view))
-        for name in ("summary", "decision", "query", "confirm")
+        for name in ("summary", "decision", "query", "confirm", "proposal")
     }
     return {"parts": parts, "hidden": {"digest": view["digest"]}}

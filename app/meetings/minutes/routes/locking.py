@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
+from flask import request
+
 from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
@@ -20,8 +22,10 @@ from app.meetings.minutes.domain.freezing import SignerFacts, filter_blocking, f
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeForm
 from app.meetings.minutes.routes.notes import build_closing_note, build_subject, list_notes
+from app.meetings.minutes.routes.quick_actions import run_or_flash
 from app.meetings.minutes.services import access, freezing
 from app.meetings.minutes.services.closing import close_and_freeze, correct_opening
+from app.meetings.minutes.services.decisions import set_reworded
 from app.meetings.minutes.services.writing import dismiss_unsaved_text
 from app.meetings.review import queries as review
 
@@ -61,6 +65,16 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
     return flash_and_redirect("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
+
+
+@routes.pages.post("/<day:day>/las/omformulerat")
+@requires(policies.FREEZE_MINUTES)
+def mark_reworded(day: date) -> ViewResponse:
+    """Save the answer that a §'s decision only rewords its proposal."""
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    paragraph = db.or_404(routes.find_posted_paragraph(queries.load_minutes(db.session(), meeting.id)))
+    run_or_flash(set_reworded, meeting, paragraph_id=paragraph.id, digest=request.form.get("digest", ""))
+    return routes.see_other(routes.build_return_url(day, paragraph.place))
 
 
 def _build_freeze_form(meeting: Meeting) -> FreezeForm:

@@ -28,6 +28,7 @@ from app.meetings.minutes.domain.wall import is_unread
 from app.meetings.minutes.queries.frozen import list_items_left_out
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 from app.meetings.minutes.routes.problems import build_fix_url
+from app.meetings.minutes.routes.text_notes import list_text_notes
 
 _CONFIRM = "Det stämmer"
 _KEEP = "Låt det stå"
@@ -76,6 +77,7 @@ def list_notes(
             if open_hint.replaces_recused
         ]
         notes += _list_sentence_notes(facts, paragraph, accepted_sentences)
+        notes += list_text_notes(facts, paragraph)
         if assumed.notes_nothing(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)

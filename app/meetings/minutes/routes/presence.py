@@ -68,7 +68,7 @@ def movement(day: date, place: int) -> ViewResponse:
     """Record that somebody arrived or left at this §, and seat any free substitute."""
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
-    form = MovementForm.of(facts, paragraph)
+    form = MovementForm.of(facts, paragraph, request.args.get("person", type=int))
     if form.validate_on_submit():
         change = form.to_change(facts, paragraph)
         if form.run_service(movements.record_movement, actor=require_actor(), meeting=meeting, **change):

@@ -49,6 +49,7 @@ _CONFIRMING_ACTIONS = {
     "next",
     decisions.AS_PROPOSED,
     decisions.CONFIRM,
+    decisions.CONFIRM_WORDING,
     decisions.ANNEX,
 }  # somebody has read the decision and pressed the button
 

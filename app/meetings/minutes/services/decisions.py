@@ -13,13 +13,15 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.register.domain.rulings import ruling_to_json
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import Draft
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE, Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.proposals import may_be_reworded
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import DecisionClause, Paragraph
 from app.meetings.minutes.services.access import get_editable_paragraph, record_audit, require_writable
@@ -111,6 +113,8 @@ def store_decision(
     decision = compute_decision(facts, replace(stored, stored_draft=draft))
     if draft.confirmation and draft.confirmation.digest != decision.digest:
         draft = replace(draft, confirmation=None)
+    if set(decision.texts).symmetric_difference(stored.clauses) - {IMMEDIATE_CLAUSE}:
+        draft = replace(draft, is_reworded=False)  # it was said of other words
     ending = decision.ending
     before = (stored.draft, stored.clauses, stored.ruling, stored.outcome, stored.outcome_reason)
     after = (draft, decision.texts, decision.ruling, ending.outcome, ending.reason)
@@ -190,6 +194,24 @@ def remove_clause(
     removed = [("Att-sats", c.text) for c in paragraph.draft.clauses if c.key == key]
     store_decision(session, row, paragraph.draft.without_clause(key))
     record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed)
+
+
+def set_reworded(
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str, is_reworded: bool = True
+) -> None:
+    """Say whether the decision that was read only rewords the proposal, which is then not printed.
+
+    Raises:
+        DomainError: ``decision.changed``.
+    """
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    if paragraph.draft.is_reworded == is_reworded:
+        return
+    if is_reworded and (digest != compute_decision(facts, paragraph).digest or not may_be_reworded(facts, paragraph)):
+        raise DomainError("decision.changed")
+    store_decision(session, row, replace(paragraph.draft, is_reworded=is_reworded))
+    answer = "bara är omformulerat" if is_reworded else "ska stå med"
+    record_audit(session, actor, row, "confirmed", f"angav att förslaget i ”{row.heading}” {answer}")
 
 
 def make_ending(session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None) -> Ending:

@@ -111,6 +111,8 @@ def find_unconfirmed_query(
     if is_decided and decision.ruling:  # it must be removed first
         return None
     query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=is_decided, advice=advice)
+    if query and matter and matter.has_amendable_wording:
+        query = decision_checks.with_wording_answer(query, decision, title)
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
 
 
@@ -149,7 +151,13 @@ def _settles(matter: RuledMatter, ruling: MatterRuling) -> bool:
 
 
 def confirm_text(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str | None = None
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    paragraph_id: int,
+    digest: str | None = None,
+    changes_wording: bool = False,
 ) -> None:
     """Answer the question about free text; ``digest`` is that of the decision that was read.
 
@@ -161,9 +169,12 @@ def confirm_text(
     if digest not in {None, decision.digest}:
         raise DomainError("decision.changed")
     if query := find_unconfirmed_query(session, facts, paragraph, decision):
-        answer = Confirmation(decision.digest, actor.name, query.statement, query.upholds)
+        statement = query.wording_statement if changes_wording else query.statement
+        if not statement:
+            raise DomainError("decision.changed")
+        answer = Confirmation(decision.digest, actor.name, statement, query.upholds)
         store_decision(session, row, replace(paragraph.draft, confirmation=answer))
-        record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
+        record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {statement}")
 
 
 def drop_second_verdicts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str) -> None:
@@ -205,9 +216,8 @@ def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: Parag
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
     if problems:
         return problems
-    title, advice = _describe_subject(session, facts, paragraph, matter)
-    is_decided = keeps_earlier_decision(facts, paragraph, matter)
-    problems += decision_checks.confirmation_problems(paragraph, decision, title, is_decided=is_decided, advice=advice)
+    if query := find_unconfirmed_query(session, facts, paragraph, decision):
+        problems.append(decision_checks.build_unconfirmed_problem(paragraph, query))
     fault = ruling_annex.describe_fault(matter, paragraph, decision.ruling)
     if fault and not filter_blocking(list(decision_checks.decision_problems(facts, paragraph))):
         problems.append(replace(paragraph.problem("annex_outdated", fault), field=ANNEX_FIELD))

@@ -1,0 +1,40 @@
+"""When the minutes print the proposal above the decision. Pure."""
+
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+
+
+def list_printed_proposal(paragraph: ParagraphFacts) -> list[str]:
+    """Return the proposed att-satser that the decision does not repeat word for word.
+
+    Standing items print none, and neither does a § whose secretary has said that only the wording
+    differs. A proposal that was changed after the summons is printed whole.
+    """
+    if paragraph.draft.is_reworded and not _is_contested(paragraph):
+        return []
+    if paragraph.summoned_proposal is not None:
+        return [*paragraph.summoned_proposal]
+    if not paragraph.clauses or paragraph.standing is not StandingPart.NONE:
+        return []
+    return [clause for clause in paragraph.proposal if clause not in paragraph.clauses]
+
+
+def may_be_reworded(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Return whether a proposal is printed, and only a person can tell if the decision means the same."""
+    printed = list_printed_proposal(paragraph)
+    decision = compute_decision(facts, paragraph)
+    if not printed or _is_contested(paragraph) or decision.postponements or decision.replaces_all:
+        return False
+    summoned = paragraph.summoned_proposal or paragraph.proposal
+    rulings = filter(None, (paragraph.proposed_ruling, decision.ruling))
+    for ruling in rulings:  # another amount or outcome is never a rewording
+        if not all(text in summoned and text in decision.texts for text in ruling.clauses):
+            return False
+    return any(clause.text not in summoned for clause in decision.typed)
+
+
+def _is_contested(paragraph: ParagraphFacts) -> bool:
+    """Motions, votes and reservations refer to the proposal, so the reader must be able to see it."""
+    acts = paragraph.deliberation
+    return bool(acts.standing_motions or acts.ballots or any(dissent.is_for_proposal for dissent in acts.dissents))

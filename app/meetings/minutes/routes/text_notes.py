@@ -1,0 +1,127 @@
+"""The lock's questions about a §'s text: what it says of attendance, leftovers, and a reworded proposal."""
+
+from typing import Any
+
+from flask import url_for
+
+from app.kernel.text.notes import Answer, Note, NoteKind, digest_value
+from app.kernel.text.swedish import join_words
+from app.meetings.minutes.domain import typed_text
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.duties import find_elected_chair_not_leading
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.proposals import list_printed_proposal, may_be_reworded
+from app.meetings.minutes.domain.terms import ChangeKind, label_to_anchor
+from app.meetings.minutes.forms.attendance import TO_THE_END
+from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
+
+
+def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
+    notes = [
+        _build_event_note(facts, paragraph, event) for event in typed_text.list_unrecorded_events(facts, paragraph)
+    ]
+    if leftovers := typed_text.list_leftovers(paragraph):
+        notes.append(_build_leftover_note(facts, paragraph, leftovers))
+    if may_be_reworded(facts, paragraph):
+        notes.append(_build_proposal_note(facts, paragraph))
+    if elected := find_elected_chair_not_leading(facts, paragraph):
+        notes.append(_build_chair_note(facts, paragraph, elected))
+    return notes
+
+
+def _get_origin(paragraph: ParagraphFacts) -> dict[str, Any]:
+    """An answer leads back to the lock page. A § that is locked by itself is locked from the editor."""
+    return {} if paragraph.at_once else FROM_LOCK
+
+
+def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: typed_text.UnrecordedEvent) -> Note:
+    names = join_words(person.name for person in event.people)
+    first_id = event.people[0].id if event.people else None
+    if event.kind is ChangeKind.RECUSED:
+        title = f"Jäv står bara i texten i {paragraph.label}"
+        url = url_for(
+            "minutes.recusal", day=facts.held_on, person=first_id, paragraf=paragraph.id, **_get_origin(paragraph)
+        )
+        answer = Answer("Anteckna jäv", url)
+    else:
+        title = f"{'Kom' if event.kind is ChangeKind.ARRIVED else 'Gick'} {names} under mötet?"
+        url = url_for(
+            "minutes.movement", day=facts.held_on, place=paragraph.place, person=first_id, **_get_origin(paragraph)
+        )
+        answer = Answer("Anteckna närvaroändring", url)
+    return Note(
+        key=f"in_text:{paragraph.id}:{digest_value(event.sentence)[:8]}",
+        kind=NoteKind.WARNING,
+        title=title,
+        text=f"Det är inte antecknat i närvaron för {names or 'någon'}. Bara närvaron avgör vilka som beslutade.",
+        passages=(event.sentence,),
+        within=label_to_anchor(paragraph.label),
+        answers=(answer,),
+        confirm_label="Närvaron är rätt",
+        confirms_last=True,
+        value=event.sentence,
+        is_named_at_button=True,
+    )
+
+
+def _build_leftover_note(facts: MinutesFacts, paragraph: ParagraphFacts, leftovers: list[str]) -> Note:
+    return Note(
+        key=f"leftover:{paragraph.id}",
+        kind=NoteKind.WARNING,
+        title=f"Är texten i {paragraph.label} färdig?",
+        text="Det här ser ut som en arbetsanteckning, och kommer med i protokollet.",
+        passages=tuple(leftovers),
+        within=label_to_anchor(paragraph.label),
+        answers=(Answer("Ändra", build_editor_url(facts.held_on, paragraph.place)),),
+        confirm_label="Låt det stå",
+        confirms_last=True,
+        value=str(leftovers),
+        is_named_at_button=True,
+    )
+
+
+def _build_proposal_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:
+    url = url_for("minutes.mark_reworded", day=facts.held_on, **_get_origin(paragraph))
+    fields = {"paragraph": str(paragraph.id), "digest": compute_decision(facts, paragraph).digest}
+    proposal = list_printed_proposal(paragraph)
+    return Note(
+        key=f"reworded:{paragraph.id}",
+        kind=NoteKind.ASSUMED,
+        title="Är förslaget bara omformulerat?",
+        text="Kallelsens förslag står med, eftersom beslutet har andra ord. Det behövs bara om innehållet ändrades.",
+        passages=tuple(proposal),
+        within=label_to_anchor(paragraph.label),
+        answers=(Answer("Ta bara med beslutet", url, is_post=True, fields=fields),),
+        confirm_label="Ta med båda",
+        confirms_last=True,
+        value=str(proposal),
+    )
+
+
+def _build_chair_note(facts: MinutesFacts, paragraph: ParagraphFacts, elected: Attendee) -> Note:
+    following = facts.at(paragraph.place + 1)
+    url = url_for(
+        "minutes.exceptions",
+        day=facts.held_on,
+        attendance_id=elected.id,
+        vad=ChangeKind.CHAIRING,
+        **_get_origin(paragraph),
+    )
+    fields = {"kind": ChangeKind.CHAIRING.value, "from_paragraph": str(following.id), "to_paragraph": str(TO_THE_END)}
+    return Note(
+        key=f"elected_chair:{paragraph.id}",
+        kind=NoteKind.ASSUMED,
+        title="Vem ledde sammanträdet efter valet?",
+        text=f"{elected.name} valdes till ordförande. Den som har lett en paragraf undertecknar den.",
+        passages=(elected.name,),
+        within=label_to_anchor(paragraph.label),
+        answers=(
+            Answer(f"{elected.name} ledde från {following.label}", url, is_post=True, fields=fields),
+            Answer("Ange en annan paragraf", url),
+        ),
+        confirm_label="Samma person ledde hela mötet",
+        confirms_last=True,
+        value=str(elected.person_id),
+        is_named_at_button=True,
+    )

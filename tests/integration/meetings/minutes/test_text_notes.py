@@ -1,0 +1,144 @@
+"""The lock asks about typed text that the attendance lacks, that looks unfinished, or that rewords a proposal."""
+
+from dataclasses import replace
+
+import pytest
+
+from app.meetings.minutes.domain.freezing import list_signers
+from app.meetings.minutes.domain.terms import ChangeKind, SignerRole
+from app.meetings.minutes.domain.typed_text import list_leftovers, list_unrecorded_events
+from app.meetings.minutes.services import access
+from tests.integration.meetings.minutes.test_lock_notes import LOCK, press
+from tests.integration.meetings.minutes.test_page import BUDGET_PLACE, WRITE, mark_presence, pair
+from tests.integration.meetings.minutes.test_presence_ticks import recuse, tick
+from tests.support.paper import map_notes
+
+__all__ = ["pair"]
+
+URL = f"{WRITE}/{BUDGET_PLACE}"
+RECUSED, LEFT, ARRIVED = ChangeKind.RECUSED, ChangeKind.LEFT, ChangeKind.ARRIVED
+EVENTS = {
+    "Karin Wallmark och Göran Lidgren anmäler jäv och lämnar rummet.": (RECUSED, ["Göran", "Karin"]),
+    "På grund av jäv deltar inte Wallmark.": (RECUSED, ["Karin"]),
+    "Karin deltar inte pga jäv.": (RECUSED, ["Karin"]),
+    "Karin deltog inte i handläggningen.": (RECUSED, ["Karin"]),
+    "Ordföranden är jävig.": (RECUSED, ["Ingrid"]),
+    "Regionens ledamot anmäler jäv.": (RECUSED, []),
+    "Därefter lämnar Karin Wallmark mötet.": (LEFT, ["Karin"]),
+    "Göran gick kl. 11.15.": (LEFT, ["Göran"]),
+    "Göran lämnade sammanträdet före beslutet.": (LEFT, ["Göran"]),
+    "Anneli Nyhlén ansluter kl. 9.40.": (ARRIVED, ["Anneli"]),
+}
+HARMLESS = (
+    "Karin Wallmark lämnar en rapport från mötet med regionen.",
+    "Karin lämnar information om mötet.",
+    "Göran går igenom budgeten.",
+    "Anneli ansluter sig till förslaget.",
+    "Ordföranden frågar om någon är jävig. Ingen anmäler jäv.",
+    "Karin Wallmark informerar om reglerna för jäv.",
+    "Styrelsen konstaterar att Karin inte är jävig.",
+    "Helena Rosvall lämnar rummet.",
+    "Tre deltagare lämnade insatsen. Hur går vi vidare?",
+)
+
+
+def find_events(facts, text):
+    events = list_unrecorded_events(facts, replace(facts.at(BUDGET_PLACE), background=text))
+    return [(event.kind, sorted(person.name.split()[0] for person in event.people)) for event in events]
+
+
+def save(office, **values):
+    form = office.get(f"{WRITE}?oppen={BUDGET_PLACE}").form(URL)
+    assert office.post(URL, data=form | values).status_code == 303
+
+
+def find_note(office, name):
+    return next((note for key, note in map_notes(office.get(LOCK).text).items() if key.startswith(name)), None)
+
+
+def list_printed(opened):
+    return access.build_current_context(opened.session, opened.facts)["paragrafer"][BUDGET_PLACE - 1]["forslag"]
+
+
+@pytest.mark.usefixtures("pair")
+def test_events_and_leftovers_are_told_from_ordinary_sentences(opened):
+    facts = opened.facts
+    leftovers = ["För högt??", "KOLLA siffran", "Hyran är XX kr.", "Den [datum] börjar det.", "Tre (?) platser"]
+
+    assert {text: find_events(facts, text) for text in EVENTS} == {text: [event] for text, event in EVENTS.items()}
+    assert [text for text in HARMLESS if find_events(facts, text)] == []
+    assert list_leftovers(replace(facts.at(BUDGET_PLACE), notes="\n".join([*HARMLESS, *leftovers]))) == leftovers
+
+
+def test_nothing_is_asked_once_the_attendance_agrees(office, opened, pair):
+    member, substitute = pair
+    mark_presence(office, substitute, present=True)
+    recuse(opened, member, BUDGET_PLACE, substitute)
+    tick(office, BUDGET_PLACE + 1, opened.attendee("goran"))
+    facts = opened.facts
+
+    text = f"Karin anmäler jäv och {facts.attendee(substitute).name} tjänstgör. Göran lämnar mötet."
+    assert find_events(facts, text) == []
+    assert find_events(facts, f"Karin anmäler jäv i {facts.at(9).label}.") == [(RECUSED, ["Karin"])]
+
+
+def test_a_recusal_in_text_changes_nothing_until_the_question_is_followed(office, opened, pair):
+    before = opened.facts.attendees
+    save(office, background="Karin Wallmark anmäler jäv. Beloppet är för högt??")
+    assert opened.facts.attendees == before
+    assert find_note(office, "leftover").marked == ("Beloppet är för högt??",)
+
+    url = find_note(office, "in_text").links["Anteckna jäv"]
+    response = office.post(url, data=office.get(url).form())
+
+    assert response.location == LOCK
+    assert pair[0] not in [person.id for person in opened.facts.table.servers(BUDGET_PLACE)]
+    assert find_note(office, "in_text") is None
+
+
+def test_a_reworded_proposal_is_printed_once_until_the_decision_changes(office, opened):
+    proposed = opened.facts.at(BUDGET_PLACE).proposal[0]
+    assert find_note(office, "reworded") is None
+    save(office, **{"clauses-0": f"{proposed} i dess helhet"})
+    note = find_note(office, "reworded")
+    assert list_printed(opened) == [proposed]
+
+    assert note.key not in press(office, note, "Ta bara med beslutet")
+    save(office, background="Ny bakgrund.")
+    assert list_printed(opened) == []
+
+    save(office, **{"clauses-0": "avslå förslaget"})
+    press(office, note, "Ta bara med beslutet")  # from the page that showed the earlier words
+    assert list_printed(opened) == [proposed]
+    save(office, do="reworded")
+    assert list_printed(opened) == []
+    save(office, do="print_proposal")
+    assert list_printed(opened) == [proposed]
+
+
+def test_a_proposal_that_a_motion_refers_to_is_always_printed(office, opened):
+    save(office, **{"clauses-0": "anta budgeten med nya ord"})
+    save(office, do="reworded")
+    motion = {"movers": [opened.attendee("karin")], "kind": "rejection"}
+
+    office.post(f"{URL}/yrkande", data=office.get(f"{URL}/yrkande").form() | motion)
+
+    assert list_printed(opened) == [opened.facts.at(BUDGET_PLACE).proposal[0]]
+    assert find_note(office, "reworded") is None
+
+
+@pytest.mark.usefixtures("pair")
+def test_a_newly_elected_chair_takes_over_and_signs_after_one_answer(office, opened):
+    for clause in ("Ingrid Sandahl till ordförande", "Karin Wallmark till ordförande från och med 2017-01-01"):
+        save(office, **{"clauses-0": f"utse {clause}"})
+        assert find_note(office, "elected_chair") is None
+    save(office, **{"clauses-0": "utse Karin Wallmark till ordförande"})
+    note = find_note(office, "elected_chair")
+
+    after = press(office, note, f"Karin Wallmark ledde från {opened.facts.at(7).label}")
+
+    assert "attendance" in after
+    assert note.key not in after
+    chairs = {person.name: runs for person, runs in opened.facts.table.chairs}
+    assert chairs == {"Ingrid Sandahl": [(1, 6)], "Karin Wallmark": [(7, 14)]}
+    assert {signer.name for signer in list_signers(opened.facts) if signer.role is SignerRole.CHAIR} == set(chairs)
