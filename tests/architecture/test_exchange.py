@@ -31,6 +31,7 @@ ELSEWHERE = {
         "own_duty_done": "the duties are the office's own",
         "packet": "made anew from the papers",
         "planned_meeting": "the plan of the year is the association's own",
+        "notified_day": "a notice stays on the board where it was put up",
         "posting": "a notice stays on the board where it was put up",
         "private_note": "a person's own",
         "published_version": "published where the minutes were attested",

@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import Charter
-from app.decisions.notice_board.domain import LAST_DAY_PENDING, DisplayRecord, Pause, format_duration
+from app.decisions.notice_board.domain import LAST_DAY_PENDING, TAKE_DOWN_PENDING, DisplayRecord, Pause, format_duration
 from app.decisions.notice_board.models import Posting
 from app.kernel.database.audit_log import SYSTEM_NAME
 from app.kernel.text.swedish import format_datetime, format_day
@@ -27,6 +27,7 @@ def build_proof_context(
     signed_by: tuple[str, str],
     replaces_broken: bool,
     appeal_until: date | None,
+    take_down_on: date | None,
 ) -> Context:
     """Return the data of the proof that a notice was put up on one board.
 
@@ -38,7 +39,7 @@ def build_proof_context(
         "overklagande_sista_dag": _format_appeal_day(appeal_until),
         "inledning": _describe_attestation(posting, minutes),
         "justerare": "; ".join(minutes.signers),
-        "anslaget_tas_ned": posting.take_down_on.isoformat(),
+        "anslaget_tas_ned": take_down_on.isoformat() if take_down_on else TAKE_DOWN_PENDING,
         "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta." if replaces_broken else "",
         "overklagande": charter.how_to_appeal,
     }
@@ -120,7 +121,8 @@ def _describe_actor(name: str) -> str:
 
 
 def _describe_display_period(posting: Posting, down_on: date, appeal_until: date | None) -> str:
-    first, last = format_day(posting.posted_on), format_day(posting.last_day)
+    last_day = appeal_until if appeal_until and posting.reachable else posting.last_day
+    first, last = format_day(posting.posted_on), format_day(last_day)
     if posting.broken_at is not None:
         return (
             f"Anslaget sattes upp den {first} men visades inte hela tiden. Det togs ned den "
@@ -129,7 +131,7 @@ def _describe_display_period(posting: Posting, down_on: date, appeal_until: date
     span = f"Anslaget satt uppe från och med den {first} till och med den {last}"
     if not posting.reachable:
         return f"{span}. {_UNREACHABLE}"
-    if appeal_until == posting.last_day:
+    if appeal_until:
         return f"{span}, den sista dagen för överklagande."
     return f"{span}."
 

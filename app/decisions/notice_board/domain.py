@@ -11,6 +11,7 @@ from app.kernel.text.swedish import format_datetime, format_day
 BOARD_PATH = "/anslagstavla"
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
+REGISTRAR_WARNING = timedelta(days=5)  # long enough to include a working day at Easter
 NOTABLE_PAUSE = timedelta(minutes=15)  # pauses at least this long are listed individually
 
 SENTENCES = {
@@ -28,7 +29,15 @@ SENTENCES = {
         "Frågan om anslaget visades är redan besvarad, eller behövs inte längre. Läs på sidan vad som gäller."
     ),
     "posting.not_broken": "Anslaget har visats hela tiden och behöver inte sättas upp på nytt.",
-    "posting.down_too_early": ("Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter."),
+    "posting.down_too_early": (
+        "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter. "
+        "Är det redan nedtaget väljer du Anslaget har inte suttit uppe hela tiden, under Datum och bevis."
+    ),
+    "posting.no_last_day": (
+        "Sista dag för överklagande är inte bestämd, så anslaget ska sitta kvar. Registrera först de anslag som saknas."
+    ),
+    "posting.before_earlier": "Datumet hör till det tidigare anslaget. Ange den dag då det nya sattes upp.",
+    "posting.not_early": "Anslaget togs inte ned för tidigt, eller har redan ersatts.",
     "posting.already_down": "Anslaget är redan nedtaget.",
     "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
     "posting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),
@@ -36,6 +45,7 @@ SENTENCES = {
 
 # Stands in place of the last day to appeal while there is none.
 LAST_DAY_PENDING = "Bestäms när justeringen är anslagen hos varje kommun och region i förbundet"
+TAKE_DOWN_PENDING = "Dagen efter sista dag för överklagande"
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +65,9 @@ class NoticeFacts:
     reachable: bool = True
     broken: bool = False
     taken_down: bool = False
+    down_on: date | None = None  # as its closing proof states
+    at_member: bool = False
+    posting_id: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,6 +77,22 @@ class AppealPeriod:
     last_day: date | None = None
     restarts: bool = False  # a broken notice waits to be put up anew
     by_members: bool = False  # it is counted from the members' boards
+    early_ids: tuple[int, ...] = ()  # the postings that came down before the period was over
+
+    def last_day_up(self, own_last_day: date) -> date | None:
+        """Return the last day that a notice must be up; None means until further notice (rule K20).
+
+        All boards share the last day to appeal. Notices from before rule F7 keep their own.
+        """
+        if not self.by_members:
+            return own_last_day
+        if self.last_day is None:
+            return None
+        return max(self.last_day, own_last_day)  # an unreachable notice does not count, and may be the latest
+
+    def take_down_day(self, own_last_day: date) -> date | None:
+        last_day = self.last_day_up(own_last_day)
+        return last_day + timedelta(days=1) if last_day else None
 
     def day_on_notice(self, own_last_day: date, *, reachable: bool) -> date | None:
         """Return a notice's printed appeal deadline: its own, or the common one (F7).
@@ -165,6 +194,9 @@ def compute_appeal_period(
 
     Minutes that the members announce have no last day until all of them have, and then the latest.
     Of other minutes it is the first day that has not passed, which is in time by every count.
+
+    The period expires only if the notice is up throughout (KL 13:5), so there is no last day after a
+    member's notice has come down early. No statute requires the association's own, which is only reported.
     """
     counted = [notice for notice in notices if notice.reachable]
     last_days = sorted(notice.last_day for notice in counted if not notice.broken)
@@ -173,7 +205,31 @@ def compute_appeal_period(
     if running and not by_members:
         return AppealPeriod(running[0], restarts)
     complete = last_days and not restarts and not awaits_member
-    return AppealPeriod(last_days[-1] if complete else None, restarts, by_members)
+    last_day = last_days[-1] if complete else None
+    if not by_members:
+        return AppealPeriod(last_day, restarts)
+    early = [notice for notice in counted if _came_down_early(notice, last_day)]
+    if any(notice.at_member for notice in early):
+        last_day = None
+    return AppealPeriod(last_day, restarts, by_members, tuple(notice.posting_id for notice in early))
+
+
+def _came_down_early(notice: NoticeFacts, last_day: date | None) -> bool:
+    if notice.broken or notice.down_on is None:
+        return False
+    return last_day is None or notice.down_on <= last_day
+
+
+def must_notify_registrar(notified: date | None, last_day: date | None, today: date) -> bool:
+    """Say whether the day that a registrar was given must be replaced. None means until further notice.
+
+    A notice that stays up too long does no harm, so a day that moves earlier needs no e-mail.
+    """
+    if notified is None:
+        return last_day is not None
+    if last_day is None:
+        return abs(notified - today) <= REGISTRAR_WARNING
+    return notified < last_day and today <= last_day
 
 
 def compute_manual_take_down_day(take_down_on: date) -> date:

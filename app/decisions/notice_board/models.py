@@ -45,7 +45,7 @@ class Posting(Base):
     posted_on: Mapped[date]
     posted_at: Mapped[datetime]
     posted_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
-    # that it has to be up; ``domain.compute_appeal_period`` weighs all boards
+    # These two are counted from this notice alone. ``AppealPeriod.last_day_up`` gives the day that applies.
     last_day: Mapped[date]
     take_down_on: Mapped[date]
     # where the minutes are kept
@@ -78,6 +78,17 @@ class RequiredNotice(Base):
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
     attested_on: Mapped[date]
+
+
+class NotifiedDay(Base):
+    """The last day of a notice, as one e-mail gave it to a board's registrar. The newest row applies."""
+
+    __tablename__ = "notified_day"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
+    notice_board_id: Mapped[int] = mapped_column(ForeignKey("notice_board.id"))
+    last_day: Mapped[date | None]  # None: until further notice
 
 
 class BoardWatch(Base):

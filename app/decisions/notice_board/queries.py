@@ -17,7 +17,7 @@ from app.association.organisation.models import Body, MemberOrganisation, Notice
 from app.association.organisation.queries import has_board_duty
 from app.decisions.notice_board import domain
 from app.decisions.notice_board.domain import AppealPeriod, Span, format_notice_title
-from app.decisions.notice_board.models import BoardWatch, Posting, RequiredNotice
+from app.decisions.notice_board.models import BoardWatch, NotifiedDay, Posting, RequiredNotice
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -30,6 +30,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 
 VOUCHED = "publication.vouched"
+_IS_DISCARDED = and_(Posting.broken_at.is_not(None), Posting.taken_down_at.is_not(None))
 
 
 class MeetingNotice(NamedTuple):
@@ -86,8 +87,8 @@ class NoticeRow(NamedTuple):
     paragraphs: str
     attested_on: date
     posted_on: date
-    last_day: date  # that it has to be up
-    take_down_on: date
+    last_day: date | None  # that it has to be up; None until further notice
+    take_down_on: date | None
     kept_at: str
     broken_at: datetime | None
     posted_at: datetime
@@ -122,18 +123,15 @@ class VouchedPeriod(NamedTuple):
 
 
 @prepared
-def _select_active_notices(*, today: date) -> Statement:
-    """Select the digital notices that are up, a row per notice of the same minutes (K20).
+def _select_active_notices(*, midnight: datetime) -> Statement:
+    """Select the digital notices that may be up, a row per notice of the same minutes (K20).
 
     An unbroken notice is shown until midnight after its last day, even if a worker with a wrong
     clock took it down; a broken one until it has been replaced. The rows repeat because the appeal
     period depends on all the notices.
     """
     sibling = aliased(Posting)
-    is_up = or_(
-        and_(Posting.broken_at.is_(None), Posting.take_down_on > today),
-        and_(Posting.broken_at.is_not(None), Posting.taken_down_at.is_(None)),
-    )
+    is_up = Posting.taken_down_at.is_(None) | and_(Posting.broken_at.is_(None), Posting.taken_down_at >= midnight)
     return (
         select(
             Posting.id,
@@ -143,7 +141,7 @@ def _select_active_notices(*, today: date) -> Statement:
             Posting.attested_on,
             Posting.posted_on,
             Posting.last_day,
-            Posting.take_down_on,
+            Posting.broken_at.is_not(None).label("awaits_replacement"),
             Posting.kept_at,
             # The public is told only what a person has confirmed.
             case((_is_auto_marked_broken(), None), else_=Posting.broken_at).label("broken_at"),
@@ -192,11 +190,18 @@ def list_public_notices(session: Session, today: date) -> list[NoticeRow]:
 
 def _list_active_notices(session: Session, today: date) -> list[NoticeRow]:
     notices = []
-    for _, group in groupby(db.fetch_rows(session, _select_active_notices(today=today)), attrgetter("id")):
+    statement = _select_active_notices(midnight=domain.start_of_day(today + timedelta(days=1)))
+    for _, group in groupby(db.fetch_rows(session, statement), attrgetter("id")):
         rows = list(group)
         row, period = rows[0], _compute_period(rows, public=True)
         appeal_until = period.day_on_notice(row.last_day, reachable=row.reachable)
-        notices.append(db.from_row(NoticeRow, row, appeal_until=appeal_until))
+        last_day = period.last_day_up(row.last_day)
+        if last_day and last_day < today and not row.awaits_replacement:
+            continue
+        take_down_on = period.take_down_day(row.last_day)
+        notices.append(
+            db.from_row(NoticeRow, row, appeal_until=appeal_until, last_day=last_day, take_down_on=take_down_on)
+        )
     return notices
 
 
@@ -373,7 +378,14 @@ def is_announced(session: Session, version_id: int) -> bool:
 def _build_appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
     """Build the columns of a notice and its version that the appeal period needs."""
     unconfirmed = and_(posting.taken_down_at.is_(None), _is_auto_marked_broken(posting))
+    proof = aliased(FileVersion)
+    down_on = select(proof.data["anslaget_togs_ned"].as_string()).where(proof.id == posting.closing_proof_id)
+    board = aliased(NoticeBoard)
+    member_boards = select(board.id).where(board.member_organisation_id.is_not(None))
     return [
+        posting.id.label("notice_id"),
+        down_on.scalar_subquery().label("notice_down_on"),
+        posting.notice_board_id.in_(member_boards).label("notice_at_member"),
         _select_required_members().exists().label("by_members"),
         _select_awaited_members().exists().label("awaits_member"),
         posting.last_day.label("notice_last_day"),
@@ -395,6 +407,9 @@ def _compute_period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> A
             reachable=row.notice_reachable,
             broken=row.notice_broken and not (public and row.notice_unconfirmed),
             taken_down=row.notice_taken_down,
+            down_on=date.fromisoformat(row.notice_down_on) if row.notice_down_on else None,
+            at_member=row.notice_at_member,
+            posting_id=row.notice_id,
         )
         for row in rows
     ]
@@ -420,6 +435,45 @@ def get_appeal_period(session: Session, version_id: int) -> AppealPeriod:
     """Return the appeal period of one frozen version of the minutes."""
     rows = session.execute(_select_appeal_facts().where(MinutesVersion.id == version_id)).all()
     return _compute_period(rows, public=False)
+
+
+def map_appeal_periods(session: Session, *, only_active: bool = False) -> dict[int, AppealPeriod]:
+    """Map version ids to appeal periods, optionally only of the versions that have a notice up."""
+    statement = _select_appeal_facts().add_columns(Posting.minutes_version_id)
+    if only_active:
+        active = select(Posting.minutes_version_id).where(Posting.taken_down_at.is_(None))
+        statement = statement.where(MinutesVersion.id.in_(active.correlate(None)))
+    by_version = groupby(session.execute(statement), attrgetter("minutes_version_id"))
+    return {version_id: _compute_period(list(rows), public=False) for version_id, rows in by_version}
+
+
+def find_due_take_down_day(session: Session, posting: Posting) -> date | None:
+    """Return the day after a notice's last, once that day has come (rule K20)."""
+    today = clock.today()
+    if today < posting.take_down_on:  # the common day is never earlier, so no query is needed
+        return None
+    version_id = posting.minutes_version_id
+    period = db.memoize(session, f"appeal period {version_id}", lambda: get_appeal_period(session, version_id))
+    day = period.take_down_day(posting.last_day)
+    return day if day and day <= today else None
+
+
+def find_display_end(session: Session, posting: Posting) -> datetime:
+    """Return when a digital notice left the public board, or now if it is still there."""
+    if posting.closing_proof and posting.closing_proof.data and not posting.broken_at:
+        return domain.start_of_day(date.fromisoformat(posting.closing_proof.data["anslaget_togs_ned"]))
+    day = find_due_take_down_day(session, posting)
+    return domain.start_of_day(day) if day else clock.now()
+
+
+def map_notified_days(session: Session, version_id: int) -> dict[int, date | None]:
+    """Map board ids to the last day that the registrar was most recently given."""
+    rows = session.scalars(select(NotifiedDay).filter_by(minutes_version_id=version_id).order_by(NotifiedDay.id))
+    return {row.notice_board_id: row.last_day for row in rows}
+
+
+def count_broken_postings(session: Session) -> int:
+    return session.scalar(select(func.count(Posting.broken_at))) or 0
 
 
 def list_public_appeal_periods(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
@@ -505,7 +559,7 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     """
     owner_id = NoticeBoard.member_organisation_id
     posted = select(Posting.id).where(
-        Posting.minutes_version_id == MinutesVersion.id, Posting.notice_board_id == NoticeBoard.id
+        Posting.minutes_version_id == MinutesVersion.id, Posting.notice_board_id == NoticeBoard.id, ~_IS_DISCARDED
     )
     is_member = select(MemberOrganisation.id).where(MemberOrganisation.id == owner_id, has_board_duty(today))
     names_owner = _select_required_members().where(RequiredNotice.member_organisation_id == owner_id)
@@ -558,6 +612,14 @@ def _select_waiting_boards(*, today: date) -> Statement:
     immediate = and_(
         MinutesVersion.paragraph_id.is_not(None), Meeting.state != MeetingState.FINAL, ~_select_unsigned().exists()
     )
+    later = aliased(Posting)
+    replacement = select(later.id).where(
+        later.minutes_version_id == Posting.minutes_version_id,
+        later.notice_board_id == Posting.notice_board_id,
+        later.id > Posting.id,
+    )
+    # Minutes that are being posted again wait too, even if their meeting is final.
+    discarded = select(Posting.minutes_version_id).where(_IS_DISCARDED, ~replacement.exists())
     versions = (
         select(MinutesVersion.id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -579,7 +641,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
             # As a subquery, or SQLite looks for every notice on every board before it asks this.
-            MinutesVersion.id.in_(versions.correlate(None))
+            MinutesVersion.id.in_(versions.correlate(None).union(discarded))
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )

@@ -9,7 +9,7 @@ from app.association.organisation.services import board_used
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public
-from app.decisions.notice_board.services import proving
+from app.decisions.notice_board.services import last_day, proving
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
@@ -29,6 +29,7 @@ def init_app(app: Flask) -> None:
     notice_sentence.subscribe(services.describe_announcement)
     board_used.subscribe(queries.has_notices)
     worker.periodic_tasks.subscribe(services.take_down_due_notices)
+    worker.periodic_tasks.subscribe(last_day.notify_all_registrars)
     worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)

@@ -287,7 +287,7 @@ class Player:
         """Take down every notice whose appeal period is over, for any meeting."""
         notice_board.take_down_due_notices(self.session)
         for posting in notice_board_queries.list_active_postings(self.session):
-            if posting.take_down_on <= clock.today():
+            if notice_board_queries.find_due_take_down_day(self.session, posting):
                 notice_board.register_taken_down(
                     **self.cast.office,
                     meeting_id=posting.minutes_version.meeting_id,

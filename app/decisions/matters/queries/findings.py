@@ -1,6 +1,7 @@
 """The stored findings of the audit of decisions, and the facts that it reads from the log."""
 
 from collections.abc import Sequence
+from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import and_, exists, func, or_, select
@@ -135,3 +136,8 @@ def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any
     )
     rows = version.data["paragrafer"] if version else ()
     return next((row for row in rows if row["tal"] == paragraph.number), None)
+
+
+def find_meeting_day(session: Session, finding: DecisionFinding) -> date | None:
+    """Return the day of the meeting whose own case a finding is about."""
+    return session.scalar(select(Meeting.day).where(Meeting.case_id == finding.case_id))

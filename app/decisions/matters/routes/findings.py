@@ -16,6 +16,7 @@ from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import audit, stating, unruled
 from app.decisions.matters.services.matter import find_matter
+from app.decisions.notice_board.services import last_day
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
@@ -87,6 +88,7 @@ def review(key: str) -> ViewResponse:
         matter=matter,
         signed=signed,
         paragraph=paragraph,
+        notice_day=queries.find_meeting_day(session, first) if first.invariant == last_day.INVARIANT else None,
         frozen=queries.find_frozen_row(session, first.paragraph_id),
         corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
         paragraph_url=paragraph and _build_url(session, paragraph.meeting_id, paragraph.number, signed),

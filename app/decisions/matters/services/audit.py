@@ -19,6 +19,8 @@ from app.decisions.matters.services.legacy import Doubt, list_doubts
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
 from app.decisions.matters.services.rereading import list_unsettled
 from app.decisions.matters.services.unruled import list_caseless_of_meeting, list_unruled
+from app.decisions.notice_board.queries import count_broken_postings
+from app.decisions.notice_board.services import last_day
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -58,6 +60,8 @@ def list_findings(session: Session) -> list[Finding]:
         Doubt(FindingKind.VIOLATION, violation.invariant, violation.sentence, violation.case_id, violation.paragraph_id)
         for violation in list_violations(session)
     ]
+    for sentence, case_id in last_day.iter_early_notices(session):
+        violations.append(Doubt(FindingKind.VIOLATION, last_day.INVARIANT, sentence, case_id, None))
     blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
     doubts = [
         doubt
@@ -171,12 +175,12 @@ def recheck_case(case_id: int) -> None:
 
 
 def run_check_if_due() -> None:
-    """Check when the worker starts, each night, when a listed case gets a ruling, and when seats change."""
+    """Check when the worker starts, each night, and when something that findings rest on has changed."""
     now = clock.local_now()
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
         seating = (organisation.get_board_register(session), organisation.list_seat_days(session))
-        mark = (night, queries.count_rulings_in_listed_cases(session), seating)
+        mark = (night, queries.count_rulings_in_listed_cases(session), seating, count_broken_postings(session))
     worker.run_if_changed(run_check, mark)
 
 

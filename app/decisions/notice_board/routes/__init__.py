@@ -21,6 +21,7 @@ from app.decisions.notice_board import domain, notifications, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
+from app.decisions.notice_board.services.last_day import describe_early_notices
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Permission, has_meeting_seat, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
@@ -157,6 +158,15 @@ def put_up_anew(day: date, posting_id: int) -> ViewResponse:
     service = partial(services.repost_notice, posting_id=posting_id, posted_on=_get_day_or_today(form.posted_on))
     message = "Anslaget är uppsatt på nytt, med en ny överklagandetid."
     return _run_action(day, form, f"anslag-{posting_id}", service, message)
+
+
+@pages.post(f"{_ONE}/for-tidigt")
+@requires(POST_NOTICES)
+def announce_again(day: date, posting_id: int) -> ViewResponse:
+    """Announce the minutes again, after this notice came down early."""
+    service = partial(services.announce_again, posting_id=posting_id)
+    message = "Justeringen anslås på nytt. Den nya överklagandetiden räknas från det sista anslaget."
+    return _run_action(day, Form(), f"for-tidigt-{posting_id}", service, message)
 
 
 @pages.post(f"{_ONE}/visades")
@@ -307,8 +317,11 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
     due = domain.compute_posting_deadline(minutes.attested_on)
     meeting_id, paragraph_id = minutes.meeting_id, minutes.paragraph_id
     requests = notifications.get_latest_requests(session, minutes.version_id)
+    period = queries.get_appeal_period(session, minutes.version_id)
     return {
-        "period": queries.get_appeal_period(session, minutes.version_id),
+        "period": period,
+        "early": describe_early_notices(session, period),
+        "may_post": is_office_user,
         "without_board": queries.list_members_without_board(session, minutes.version_id),
         "notice_text": notifications.format_notice(session, minutes),
         "requests": {
@@ -318,7 +331,7 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
         "due": due,
         "late": clock.today() > due,
         "rows": [
-            _build_posting_row(posting, forms, office=is_office_user)
+            _build_posting_row(posting, period, forms, office=is_office_user)
             for posting in queries.list_postings_about(session, meeting_id, paragraph_id)
         ],
         "missing": [
@@ -328,22 +341,26 @@ def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) ->
     }
 
 
-def _build_posting_row(posting: Posting, forms: Mapping[str, Form], *, office: bool) -> dict[str, Any]:
+def _build_posting_row(
+    posting: Posting, period: domain.AppealPeriod, forms: Mapping[str, Form], *, office: bool
+) -> dict[str, Any]:
     is_down, is_broken = posting.taken_down_at is not None, posting.broken_at is not None
     is_physical = not posting.notice_board.digital
-    is_over = clock.today() >= posting.take_down_on
+    take_down_on = None if is_down else period.take_down_day(posting.last_day)
+    is_over = take_down_on is not None and clock.today() >= take_down_on
+    if take_down_on and is_physical:
+        take_down_on = domain.compute_manual_take_down_day(take_down_on)
     display = proving.load_display_record(db.session(), posting)
     gaps = services.map_unanswered_gaps(db.session(), [posting]).get(posting.id, ())
     can_repost = office and is_broken and not is_down and not gaps
     is_manual = office and is_physical and not is_down and not is_broken
     return {
         "posting": posting,
-        "appeal_until": proving.find_appeal_deadline(db.session(), posting),
-        "take_down_on": domain.compute_manual_take_down_day(posting.take_down_on)
-        if is_physical
-        else posting.take_down_on,
+        "appeal_until": period.day_on_notice(posting.last_day, reachable=posting.reachable),
+        "take_down_on": take_down_on,
+        "is_prolonged": is_manual and not is_over and period.last_day_up(posting.last_day) != posting.last_day,
         "kind": "late" if (is_broken or gaps) and not is_down else _get_state_mark(posting),
-        "word": "Visades anslaget hela tiden?" if gaps else _describe_state(posting),
+        "word": "Visades anslaget hela tiden?" if gaps else _describe_state(posting, period),
         "unseen": domain.describe_pauses(gaps),
         "was_shown": _get_or_create_form(forms, ShownForm, f"visades-{posting.id}") if gaps and office else None,
         "new_last_day": domain.last_day_to_appeal(clock.today()),
@@ -369,7 +386,7 @@ def _get_state_mark(posting: Posting) -> str:
     return "current" if posting.reachable else "warning"
 
 
-def _describe_state(posting: Posting) -> str:
+def _describe_state(posting: Posting, period: domain.AppealPeriod) -> str:
     if posting.broken_at is not None:
         return "Ersatt av ett nytt anslag" if posting.taken_down_at else "Måste sättas upp på nytt"
     if posting.taken_down_at is not None:
@@ -378,7 +395,7 @@ def _describe_state(posting: Posting) -> str:
         return f"Nedtaget {ui.short_date(day)}"
     if not posting.reachable:
         return "Allmänheten når inte anslaget"
-    return f"Anslaget till och med {ui.short_date(posting.last_day)}"
+    return public.describe_last_day(period.last_day_up(posting.last_day))
 
 
 def _build_missing_row(
@@ -405,7 +422,8 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     postings, periods = queries.load_postings_with_periods(session, meeting.id)
     waiting = _list_waiting_boards(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
     gaps_by_posting = services.map_unanswered_gaps(session, postings)
-    unstarted = any(not (period.last_day or period.restarts) for period in periods.values())
+    unstarted = any(not (period.last_day or period.restarts or period.early_ids) for period in periods.values())
+    is_cut_short = any(period.early_ids and not period.last_day for period in periods.values())
     no_board = PanelLack("Anslagstavla saknas, så överklagandetiden har inte börjat", href)
     lacks_board = unstarted and not waiting and actor.may(POST_NOTICES, meeting)
     return Panel(
@@ -421,6 +439,7 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
             if posting.id in gaps_by_posting or (posting.broken_at is not None and posting.taken_down_at is None)
         )
         + tuple(_build_lack(session, row, href) for row in waiting)
+        + ((PanelLack("Ett anslag togs ned för tidigt", href, "late"),) if is_cut_short else ())
         + ((no_board,) if lacks_board else ()),
         next_text=_describe_next_step(waiting),
     )
@@ -437,7 +456,8 @@ def _describe_next_step(waiting: Sequence[queries.WaitingBoard]) -> str:
 def _list_waiting_boards(session: Session, meeting: Meeting, postings: Sequence[Posting]) -> list[queries.WaitingBoard]:
     """Return the boards that the notice of this meeting's minutes is not on yet (rule F7)."""
     immediate = any(posting.minutes_version.paragraph_id is not None for posting in postings)
-    if meeting.state is not MeetingState.ATTESTED and not immediate:
+    has_broken = any(posting.broken_at for posting in postings)
+    if meeting.state is not MeetingState.ATTESTED and not immediate and not has_broken:
         return []
     rows = queries.list_waiting_boards(session, clock.today())
     return [row for row in rows if days.date_slug(row.held_on) == meeting.day.slug]
@@ -466,7 +486,7 @@ def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         *_iter_unreachable_tasks(),
         *(_build_put_up_task(session, row) for row in queries.list_waiting_boards(session, today)),
         *filter(
-            None, (_build_posting_task(posting, gaps_by_posting.get(posting.id, ()), today) for posting in postings)
+            None, (_build_posting_task(session, posting, gaps_by_posting.get(posting.id, ())) for posting in postings)
         ),
     ]
     # The members' boards share one task for the same minutes; keep the one due first.
@@ -476,7 +496,7 @@ def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     return list(unique.values())
 
 
-def _build_posting_task(posting: Posting, gaps: Sequence[domain.Pause], today: date) -> Task | None:
+def _build_posting_task(session: Session, posting: Posting, gaps: Sequence[domain.Pause]) -> Task | None:
     """Build the task that an active posting needs, if any."""
     day = posting.minutes_version.meeting.day
     href = url_for("after.index", day=day)
@@ -490,11 +510,11 @@ def _build_posting_task(posting: Posting, gaps: Sequence[domain.Pause], today: d
         return build_task(
             text, href, day, Topic.NOTICE, clock.local_date(posting.broken_at), "överklagandetiden är bruten"
         )
-    if not posting.notice_board.digital and posting.take_down_on <= today:
+    if not posting.notice_board.digital and (take_down_on := queries.find_due_take_down_day(session, posting)):
         text = f"Ta ned anslaget på {where}"
         if posting.notice_board.member_organisation_id is not None:
             text = f"Registrera nedtagna anslag för protokollet från den {ui.long_date(day)}"
-        return build_task(text, href, day, Topic.NOTICE, domain.compute_manual_take_down_day(posting.take_down_on))
+        return build_task(text, href, day, Topic.NOTICE, domain.compute_manual_take_down_day(take_down_on))
     return None
 
 

@@ -45,6 +45,10 @@ def describe_announcement(posting: queries.NoticeRow) -> str:
     return "Justeringen av protokollet har tillkännagetts på förbundets anslagstavla."
 
 
+def describe_last_day(last_day: date | None) -> str:
+    return f"Anslaget till och med {ui.short_date(last_day)}" if last_day else "Anslaget tills vidare"
+
+
 def list_notice_facts(posting: queries.NoticeRow) -> list[tuple[str, str]]:
     """List the (label, value) pairs that a notice must state (rule K19)."""
     days = [ui.full_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
@@ -56,7 +60,7 @@ def list_notice_facts(posting: queries.NoticeRow) -> list[tuple[str, str]]:
         ("Paragrafen justerad" if posting.immediate else "Protokollet justerat", ui.full_date(posting.attested_on)),
         ("Anslaget sätts upp", ui.full_date(posting.posted_on)),
         ("Sista dag för överklagande", ui.full_date(last_day) if last_day else domain.LAST_DAY_PENDING),
-        ("Anslaget tas ned", ui.full_date(posting.take_down_on)),
+        ("Anslaget tas ned", ui.full_date(posting.take_down_on) if posting.take_down_on else domain.TAKE_DOWN_PENDING),
         ("Protokollet förvaras hos", posting.kept_at),
     ]
 
@@ -252,6 +256,6 @@ def _build_notice_context(posting: queries.NoticeRow) -> dict[str, Any]:
         "by_members": posting.by_members,
         "href": url_for("notices.show", posting_id=posting.id),
         "broken": posting.broken_at is not None,
-        "state": f"Anslaget till och med {ui.short_date(posting.last_day)}",
+        "state": describe_last_day(posting.last_day),
         "facts": list_notice_facts(posting),
     }

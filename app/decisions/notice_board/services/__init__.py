@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
+from app.decisions.notice_board.services.last_day import notify_registrars
 from app.decisions.notice_board.services.proving import create_closing_proof, create_posting_proof, get_posted_minutes
 from app.documents import kinds
 from app.documents.files import services as files
@@ -100,7 +101,7 @@ def send_to_registrar(
 
 def _request_posting(session: Session, actor: Actor | None, minutes: AttestedMinutes, board: NoticeBoard) -> None:
     due = max(domain.compute_posting_deadline(minutes.attested_on), clock.today())
-    notifications.queue_request(session, minutes, board_name=board.name, recipient=board.registrar_email, due=due)
+    notifications.queue_request(session, minutes, board=board, due=due)
     sentence = f"begärde anslag om {minutes.paragraphs} på {board.name} hos {board.registrar_email}"
     _record_on_meeting(session, actor, minutes.meeting_id, "requested", sentence)
 
@@ -172,13 +173,18 @@ def register_postings(
     postings = []
     for board_id in board_ids:
         board = _get_active_board(session, board_id)
-        posted = queries.list_postings_about(session, meeting_id, paragraph_id)
-        if any(posting.notice_board_id == board.id for posting in posted):
+        earlier = [
+            row for row in queries.list_version_postings(session, minutes.version_id) if row.notice_board is board
+        ]
+        if any(not (posting.broken_at and posting.taken_down_at) for posting in earlier):
             raise DomainError("posting.already_up", board=board.name)
         _check_posting_day(minutes, board, posted_on)
-        postings.append(_add_posting(session, actor, minutes, board, posted_on))
+        if earlier and posted_on <= earlier[-1].last_day:
+            raise DomainError("posting.before_earlier", field="posted_on")
+        postings.append(_add_posting(session, actor, minutes, board, posted_on, is_repost=bool(earlier)))
     for posting in postings:
-        create_posting_proof(session, actor, posting, minutes, is_repost=False)
+        create_posting_proof(session, actor, posting, minutes)
+    notify_registrars(session, minutes.version_id)
     _advance_if_fully_posted(session, actor, minutes)
     return postings
 
@@ -200,8 +206,28 @@ def repost_notice(
     broken.taken_down_at = clock.now()
     create_closing_proof(session, actor, broken, minutes, down_on=clock.today())
     posting = _post_with_proof(session, actor, minutes, broken.notice_board, posted_on, is_repost=True)
+    notify_registrars(session, minutes.version_id)
     _advance_if_fully_posted(session, actor, minutes)
     return posting
+
+
+def announce_again(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
+    """Announce minutes again after a notice came down early (rule K20).
+
+    The new period needs every board, so all notices that are down are replaced. Those still up stay longer.
+    """
+    early = _lock_posting(session, meeting_id, posting_id)
+    if early.id not in queries.get_appeal_period(session, early.minutes_version_id).early_ids:
+        raise DomainError("posting.not_early")
+    minutes = get_posted_minutes(session, early)
+    for posting in queries.list_version_postings(session, minutes.version_id):
+        if posting.taken_down_at and not posting.broken_at:
+            posting.broken_at = clock.now()
+    sentence = f"anslog justeringen av {minutes.paragraphs} på nytt, eftersom ett anslag togs ned för tidigt"
+    _record_on_meeting(session, actor, meeting_id, "broken", sentence)
+    session.flush()
+    announce_minutes(session, actor, minutes)
+    notify_registrars(session, minutes.version_id)
 
 
 def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
@@ -284,7 +310,7 @@ def _post_with_proof(
     is_repost: bool = False,
 ) -> Posting:
     posting = _add_posting(session, actor, minutes, board, posted_on, is_repost=is_repost)
-    create_posting_proof(session, actor, posting, minutes, is_repost=is_repost)
+    create_posting_proof(session, actor, posting, minutes)
     return posting
 
 
@@ -318,7 +344,7 @@ def _add_posting(
     repost_text = "på nytt " if is_repost else ""
     sentence = (
         f"anslog justeringen {paragraph_text}{repost_text}på {board.name}, där anslaget ska "
-        "vara uppe till och "
+        "vara uppe minst till och "
         f"med {period.last_day.isoformat()}"
     )
     _record_on_meeting(session, actor, minutes.meeting_id, "posted", sentence, posting=posting.id)
@@ -368,7 +394,7 @@ def _map_display_gaps(session: Session, postings: Sequence[Posting]) -> dict[int
     spans, vouched = queries.list_watch_spans(session, since), list[domain.Pause]()
 
     def find_gaps(candidate: Posting) -> Pauses:
-        until = min(clock.now(), domain.start_of_day(candidate.take_down_on))
+        until = queries.find_display_end(session, candidate)
         return domain.find_display_gaps(spans, vouched, posted_at=candidate.posted_at, until=until, tolerance=tolerance)
 
     if any(find_gaps(posting) for posting in postings):  # rare, so the audit log is only queried then
@@ -423,11 +449,12 @@ def take_down_due_notices(session: Session) -> None:
     One that may not have been displayed waits until somebody has answered; nothing is done right
     after a clock jump.
     """
-    today = clock.today()
     due = [
         posting
         for posting in queries.list_active_postings(session)
-        if posting.notice_board.digital and posting.broken_at is None and posting.take_down_on <= today
+        if posting.notice_board.digital
+        and posting.broken_at is None
+        and queries.find_due_take_down_day(session, posting)
     ]
     if not due or not clock_jumps.is_steady():
         return
@@ -443,7 +470,8 @@ def take_down_due_notices(session: Session) -> None:
         sentence = f"tog ned anslaget på {posting.notice_board.name}"
         _record_on_meeting(session, None, meeting_id, "taken_down", sentence, posting=posting.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
-        create_closing_proof(session, None, posting, minutes, down_on=posting.take_down_on)
+        down_on = db.require(queries.find_due_take_down_day(session, posting))
+        create_closing_proof(session, None, posting, minutes, down_on=down_on)
         finish_when_all_are_down(session, None, meeting_id)
         if write_lock.is_batch_over(session):
             return  # the next round continues
@@ -463,9 +491,11 @@ def register_taken_down(
         raise DomainError("posting.is_digital")
     if posting.taken_down_at is not None:
         raise DomainError("posting.already_down")
-    if taken_down_on < posting.take_down_on:
-        last_day = posting.last_day.isoformat()
-        raise DomainError("posting.down_too_early", field="taken_down_on", day=last_day)
+    last_day = queries.get_appeal_period(session, posting.minutes_version_id).last_day_up(posting.last_day)
+    if last_day is None:
+        raise DomainError("posting.no_last_day")
+    if taken_down_on <= last_day:
+        raise DomainError("posting.down_too_early", field="taken_down_on", day=last_day.isoformat())
     if taken_down_on > clock.today():
         raise DomainError("posting.in_future", field="taken_down_on")
     posting.taken_down_at = clock.now()
@@ -502,10 +532,15 @@ def verify_postings(session: Session) -> list[Verification]:
     """Verify that every notice still has the dates it was posted with (rules K19, K20)."""
     logged = queries.map_logged_postings(session)
     postings = queries.list_all_postings(session)
+    days_by_version: dict[int, set[date]] = {}
+    for posting in postings:
+        days_by_version.setdefault(posting.minutes_version_id, set()).add(posting.take_down_on)
     findings = [
         Finding(f"posting {posting.id}", f"Anslaget om {posting.paragraphs} från {posting.meeting_on}: {problem}")
         for posting in postings
-        for problem in _iter_posting_problems(posting, logged.get(posting.id))
+        for problem in _iter_posting_problems(
+            posting, logged.get(posting.id), days_by_version[posting.minutes_version_id]
+        )
     ]
     missing_ids = sorted(set(logged) - {posting.id for posting in postings})
     findings += [
@@ -514,7 +549,7 @@ def verify_postings(session: Session) -> list[Verification]:
     return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
 
-def _iter_posting_problems(posting: Posting, log_sentence: str | None) -> Iterator[str]:
+def _iter_posting_problems(posting: Posting, log_sentence: str | None, take_down_days: set[date]) -> Iterator[str]:
     period = domain.compute_period(posting.posted_on)
     if (posting.last_day, posting.take_down_on) != (period.last_day, period.take_down_on):
         yield (
@@ -534,8 +569,10 @@ def _iter_posting_problems(posting: Posting, log_sentence: str | None) -> Iterat
     proof: dict[str, Any] = (posting.proof.data if posting.proof else None) or {}
     if "anslaget_tas_ned" not in proof:
         return
-    # The proof's last day to appeal weighs all boards; this one's own is the day before it is down.
-    take_down_on = date.fromisoformat(proof["anslaget_tas_ned"])
+    # A proof states the common day, which is that of one of the version's notices, or that it is pending.
+    stated = proof["anslaget_tas_ned"]
+    is_common = stated == domain.TAKE_DOWN_PENDING or date.fromisoformat(stated) in take_down_days
+    take_down_on = posting.take_down_on if is_common else date.fromisoformat(stated)
     for proved, stored in (
         (date.fromisoformat(proof["anslaget_satts_upp"]), posting.posted_on),
         (take_down_on - timedelta(days=1), posting.last_day),

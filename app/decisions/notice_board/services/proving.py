@@ -60,7 +60,7 @@ def load_display_record(session: Session, posting: Posting) -> domain.DisplayRec
     """Return how a digital notice has been displayed so far; None for other boards."""
     if not posting.notice_board.digital or not posting.reachable:
         return None
-    until = min(posting.broken_at or clock.now(), clock.now(), domain.start_of_day(posting.take_down_on))
+    until = min(posting.broken_at or clock.now(), clock.now(), queries.find_display_end(session, posting))
     spans = queries.list_watch_spans(session, posting.posted_at)
     return domain.compute_display_record(spans, posted_at=posting.posted_at, until=until)
 
@@ -71,18 +71,19 @@ def find_appeal_deadline(session: Session, posting: Posting) -> date | None:
     return period.day_on_notice(posting.last_day, reachable=posting.reachable)
 
 
-def create_posting_proof(
-    session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes, *, is_repost: bool
-) -> None:
+def create_posting_proof(session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes) -> None:
     """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
+    period = queries.get_appeal_period(session, posting.minutes_version_id)
+    postings = queries.list_version_postings(session, posting.minutes_version_id)
     context = build_proof_context(
         posting,
         minutes,
         charter=organisation.get_charter(session),
         address=get_board_url(),
         signed_by=_resolve_certifier(session, actor),
-        replaces_broken=is_repost,
-        appeal_until=find_appeal_deadline(session, posting),
+        replaces_broken=any(row.notice_board_id == posting.notice_board_id and row.broken_at for row in postings),
+        appeal_until=period.day_on_notice(posting.last_day, reachable=posting.reachable),
+        take_down_on=period.take_down_day(posting.last_day),
     )
     posting.proof_id = register.register_document(
         session,
@@ -136,7 +137,7 @@ def _describe_vouches(session: Session, posting: Posting) -> list[str]:
         f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
         f"anslaget visades {domain.describe_pauses([domain.Pause(row.begins, row.ends)])}."
         for row in queries.list_vouched_periods(session, posting.posted_at)
-        if row.begins < domain.start_of_day(posting.take_down_on)
+        if row.begins < queries.find_display_end(session, posting)
     ]
 
 

@@ -375,19 +375,21 @@ def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper
 
 
 def _list_posting_proof_papers(session: Session, version: MinutesVersion) -> Iterator[Paper]:
+    period = notice_board.get_appeal_period(session, version.id)
     for posting in notice_board.list_version_postings(session, version.id):
+        last_day = None if posting.broken_at else period.last_day_up(posting.last_day)
         for file in (posting.proof, posting.closing_proof):
             if file is not None:
-                yield _build_posting_proof_paper(posting, file)
+                yield _build_posting_proof_paper(posting, file, last_day or posting.last_day)
 
 
-def _build_posting_proof_paper(posting: Posting, file: FileVersion) -> Paper:
+def _build_posting_proof_paper(posting: Posting, file: FileVersion, last_day: date) -> Paper:
     period = domain.ActFacts(
         text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
         + (". Anslaget visades inte hela tiden." if posting.broken_at else "")
         + ("" if posting.reachable else ". Allmänheten nådde inte anslaget, så det räknas inte."),
         kind="anslag",
-        days=(("start", posting.posted_on), ("end", posting.last_day)),
+        days=(("start", posting.posted_on), ("end", last_day)),
     )
     return Paper(
         key=f"posting {posting.id} file {file.id}",
