@@ -152,6 +152,7 @@ def _is_first_day_known(stored: _Row) -> bool:
 def _select_clauses(*, since: date) -> db.Statement:
     """Select all in one statement, since Översikt asks on every visit."""
     waits = exists().where(CorrectionProposal.paragraph_id == Paragraph.id, CorrectionProposal.closed_at.is_(None))
+    waits = waits.where(CorrectionProposal.first_page.is_(None))
     return (
         select(
             Paragraph.id.label("paragraph_id"),
@@ -177,7 +178,7 @@ def _select_clauses(*, since: date) -> db.Statement:
         .select_from(Meeting)
         .join(Body, Body.id == Meeting.body_id)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
-        .outerjoin(Correction, Correction.paragraph_id == Paragraph.id)
+        .outerjoin(Correction, (Correction.paragraph_id == Paragraph.id) & Correction.first_page.is_(None))
         .join(DecisionClause, DecisionClause.paragraph_id == Paragraph.id)
         .outerjoin(OfficeElection, OfficeElection.paragraph_id == Paragraph.id)
         .outerjoin(Attendance, Attendance.id == OfficeElection.attendance_id)

@@ -100,7 +100,9 @@ def _is_outdated() -> ColumnElement[bool]:
         .join(dispatch, dispatch.extract_id == extract.id)
         .join(file, file.id == extract.file_version_id)
         .where(Correction.meeting_id == DispatchRecipient.meeting_id, dispatch.id == DispatchRecipient.dispatch_id)
-        .where(secrecy.json_list_has(file.data, "paragrafer", "tal", corrected.number))
+        .where(
+            Correction.first_page.is_not(None) | secrecy.json_list_has(file.data, "paragrafer", "tal", corrected.number)
+        )
         .correlate(DispatchRecipient)
         .exists()
     )

@@ -10,7 +10,7 @@ from app.kernel.text.table_writer import Row
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.attendance_list.domain import HEADER, iter_rows
-from app.meetings.corrections.queries import list_meeting_corrections
+from app.meetings.corrections.queries import apply_first_page_corrections, list_meeting_corrections
 from app.meetings.minutes.domain.terms import ATTESTED, CAPACITY_WORDS
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import load_minutes
@@ -31,7 +31,10 @@ def list_rows(session: Session, meetings: Sequence[Meeting]) -> list[Row]:
     for meeting in meetings:
         if meeting.state in ATTESTED:
             is_corrected = bool(list_meeting_corrections(session, meeting.id))
-            rows += iter_rows(load_minutes(session, meeting.id), is_corrected=is_corrected)
+            facts = load_minutes(session, meeting.id)
+            if is_corrected:
+                facts = apply_first_page_corrections(session, facts)
+            rows += iter_rows(facts, is_corrected=is_corrected)
         elif meeting.not_held_cause:
             rows += (_build_not_held_row(meeting, comer) for comer in list_attendances(session, meeting.id))
     return rows

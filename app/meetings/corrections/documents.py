@@ -11,6 +11,7 @@ from app.kernel.core import clock
 from app.kernel.text.swedish import join_words
 from app.meetings.corrections.domain import (
     APPROVED,
+    FIRST_PAGE_UNCHANGED,
     LAW,
     UNCHANGED,
     CorrectionRequest,
@@ -55,7 +56,7 @@ def build_correction_context(
         "ska_vara": correction.should_be,
         "skal": correction.reason,
         "lagrum": LAW,
-        "oforandrat": UNCHANGED,
+        "oforandrat": FIRST_PAGE_UNCHANGED if correction.first_page else UNCHANGED,
         "fingeravtryck": version.sha256,
         "underskrift": {"namn": name, "roll": role, "dag": made_on.isoformat(), "hur": APPROVED},
     }

@@ -1,18 +1,91 @@
 """Forms that write a rättelse, and sign it."""
 
 from dataclasses import replace
+from typing import Any
 
-from wtforms import BooleanField, HiddenField
+from wtforms import BooleanField, HiddenField, SelectField
 
-from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField
+from app.kernel.core.errors import DomainError
+from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField, TimeField
 from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
+from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.forms.rulings import RulingFields
+
+PAGE_PREFIX = "page_"
+_PRESENT, _ABSENT = "present", "absent"
+
+
+class FirstPageFields:
+    """The fields for a rättelse of the first page, filled with what it says now."""
+
+    def __init__(self, facts: MinutesFacts) -> None:
+        self.facts = facts
+        self.data: dict[str, Any] = {
+            "page_place": facts.place,
+            "page_opened_at": facts.hours.starts_at,
+            "page_closed_at": facts.hours.ends_at,
+        }
+        self.fields: dict[str, Any] = {
+            "first_page": self,
+            "page_place": TextField("Plats", "Ange platsen."),
+            "page_opened_at": TimeField("Öppnat kl.", "Ange när sammanträdet öppnades."),
+            "page_closed_at": TimeField("Avslutat kl.", "Ange när sammanträdet avslutades."),
+            "page_guest_name": TextField("Namn"),
+            "page_guest_title": TextField("Titel och organisation"),
+        }
+        places = {paragraph.place: paragraph.label for paragraph in facts.paragraphs}
+        seats = {
+            str(index): f"Tjänstgjorde för {each.name}" for index, each in enumerate(facts.attendees) if each.seated
+        }
+        for index, person in enumerate(facts.attendees):
+            choices = {"": "Som i protokollet", _ABSENT: "Frånvarande", _PRESENT: "Närvarande"}
+            if person.substitute:
+                choices |= {_PRESENT: "Närvarande utan att tjänstgöra", **seats}
+            self.data[f"page_{index}_name"] = person.name
+            self.fields |= {
+                f"page_{index}_name": TextField("Namn", "Ange namnet."),
+                f"page_{index}_presence": SelectField("Närvaro", choices=choices, default=""),
+                f"page_{index}_first": SelectField("Från och med", choices=places, coerce=int, default=1),
+                f"page_{index}_last": SelectField("Till och med", choices=places, coerce=int, default=len(places)),
+            }
+
+    def read(self, form: Form) -> FirstPageChange:
+        people = [self._read_person(form, index) for index in range(len(self.facts.attendees))]
+        return FirstPageChange(
+            people=tuple(person for person in people if person.name or person.is_present is not None),
+            guest_name=self._read_changed(form, "page_guest_name"),
+            guest_title=self._read_changed(form, "page_guest_title"),
+            place=self._read_changed(form, "page_place"),
+            opened_at=self._read_changed(form, "page_opened_at"),
+            closed_at=self._read_changed(form, "page_closed_at"),
+        )
+
+    def _read_changed(self, form: Form, name: str) -> str:
+        value = form[name].data
+        return "" if value in {None, self.data.get(name)} else str(value)
+
+    def _read_person(self, form: Form, index: int) -> PersonChange:
+        fields = [form[f"page_{index}_{name}"] for name in ("presence", "first", "last")]
+        presence, first, last = (field.data for field in fields)
+        has_range_only = not presence and (first, last) != (1, self.facts.table.places)
+        if has_range_only or any(field.errors for field in fields):
+            raise DomainError("correction.no_presence", field=f"page_{index}_presence")
+        return PersonChange(
+            index,
+            name=self._read_changed(form, f"page_{index}_name"),
+            is_present=presence != _ABSENT if presence else None,
+            first=first,
+            last=last,
+            serves_for=int(presence) if presence.isdecimal() else None,
+        )
 
 
 class CorrectionForm(Form):
     """What is wrong in a §, what it should be, and why."""
 
     ruling: RulingFields | None = None
+    first_page: FirstPageFields | None = None
 
     was = LongTextField(
         "Vad är fel i paragrafen?",
@@ -33,6 +106,7 @@ class SignCorrectionForm(ReauthForm):
     """Signs the exact document that the page shows, after re-authentication."""
 
     ruling: RulingFields | None = None
+    first_page: FirstPageFields | None = None
 
     was = HiddenField()
     should_be = HiddenField()
@@ -54,6 +128,8 @@ def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> Correc
         DomainError: on the field of a corrected ruling that is wrong.
     """
     correction = CorrectionRequest.of(form.was.data or "", form.should_be.data or "", form.reason.data or "")
+    if form.first_page:
+        return replace(correction, first_page=form.first_page.read(form))
     ruling = form.ruling.read(form) if form.ruling and form.ruling.is_answered else None
     if form.ruling and ruling and not ruling.has_same_effect(form.ruling.initial):
         form.ruling.check(form, ruling)

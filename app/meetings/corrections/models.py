@@ -15,6 +15,7 @@ from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.domain import FIRST_PAGE
 from app.meetings.minutes.models import WORDS_OF_PARAGRAPH, MinutesVersion, Paragraph
 
 
@@ -22,6 +23,7 @@ class Correction(Base):
     """A rättelse of one § (rule UNL, FL 36 §): what it said, what it should say, and why.
 
     ``minutes_version_id`` is the attested version that contains the §; it stays unchanged.
+    A rättelse of the first page is filed under the first §, and has a ``FirstPageChange`` in ``first_page``.
     """
 
     __tablename__ = "correction"
@@ -48,6 +50,9 @@ class Correction(Base):
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the bytes that were signed
     assurance: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # how the signer authenticated
+    first_page: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True), info=holds.kept("Närvaro, plats och tid i en rättelse", Stays.MINUTES)
+    )
 
     meeting: Mapped[Meeting] = relationship()
     paragraph: Mapped[Paragraph] = relationship()
@@ -76,9 +81,17 @@ class CorrectionProposal(Base):
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the wording, which every signature is bound to
     closed_at: Mapped[datetime | None]
     correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
+    first_page: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True), info=holds.kept("Närvaro, plats och tid i en föreslagen rättelse", Stays.MINUTES)
+    )
 
     paragraph: Mapped[Paragraph] = relationship()
     signatures: Mapped[list["CorrectionSignature"]] = relationship(order_by="CorrectionSignature.id")
+
+    @property
+    def target(self) -> int:
+        """The number of the corrected §, or ``FIRST_PAGE``."""
+        return FIRST_PAGE if self.first_page else self.paragraph.number or 0
 
 
 class CorrectionSignature(Base):

@@ -10,7 +10,9 @@ from sqlalchemy.orm import Session, joinedload
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.domain.first_page import FirstPageChange, apply_change
 from app.meetings.corrections.models import Correction, CorrectionProposal
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import Paragraph
 
 
@@ -33,10 +35,11 @@ class CorrectionRow(NamedTuple):
     held_on: date
     heading: str
     body_id: int
+    is_first_page: bool
 
 
 def _select_correction_rows(condition: ColumnElement[bool]) -> Select[*tuple[object, ...]]:
-    correction_fields = CorrectionRow._fields[:-4]
+    correction_fields = CorrectionRow._fields[:-5]
     return (
         select(
             *(getattr(Correction, name) for name in correction_fields),
@@ -44,6 +47,7 @@ def _select_correction_rows(condition: ColumnElement[bool]) -> Select[*tuple[obj
             Meeting.day.label("held_on"),
             Paragraph.heading,
             Meeting.body_id,
+            Correction.first_page.is_not(None).label("is_first_page"),
         )
         .join(Paragraph, Paragraph.id == Correction.paragraph_id)
         .join(Meeting, Meeting.id == Correction.meeting_id)
@@ -58,7 +62,8 @@ def map_corrections_by_paragraph(session: Session, paragraph_ids: Iterable[int])
     rows_by_paragraph: dict[int, list[CorrectionRow]] = {}
     if not unique_ids:
         return rows_by_paragraph
-    for row in db.fetch_all(session, CorrectionRow, _select_correction_rows(Correction.paragraph_id.in_(unique_ids))):
+    condition = Correction.paragraph_id.in_(unique_ids) & Correction.first_page.is_(None)
+    for row in db.fetch_all(session, CorrectionRow, _select_correction_rows(condition)):
         rows_by_paragraph.setdefault(row.paragraph_id, []).append(row)
     return rows_by_paragraph
 
@@ -96,9 +101,23 @@ def list_all_corrections(session: Session) -> Sequence[Correction]:
     ).all()
 
 
-def find_open_proposal(session: Session, paragraph_id: int) -> CorrectionProposal | None:
-    """Return the rättelse of a § that waits for signatures."""
-    return session.scalar(select(CorrectionProposal).filter_by(paragraph_id=paragraph_id, closed_at=None))
+def apply_first_page_corrections(session: Session, facts: MinutesFacts) -> MinutesFacts:
+    """Return minutes with the attendance, place and time that their signed rättelser give."""
+    statement = select(Correction.first_page).filter_by(meeting_id=facts.meeting_id).order_by(Correction.number)
+    for stored in session.scalars(statement):
+        if stored:
+            facts = apply_change(facts, FirstPageChange.from_json(stored))
+    return facts
+
+
+def count_first_page_corrections(session: Session) -> int:
+    return session.scalar(select(func.count(Correction.first_page))) or 0
+
+
+def find_open_proposal(session: Session, paragraph_id: int, number: int | None = None) -> CorrectionProposal | None:
+    """Return the rättelse of a § that waits for signatures. ``number`` tells the first page from the first §."""
+    proposals = session.scalars(select(CorrectionProposal).filter_by(paragraph_id=paragraph_id, closed_at=None)).all()
+    return next((proposal for proposal in proposals if number in {None, proposal.target}), None)
 
 
 def list_open_proposals(session: Session) -> Sequence[CorrectionProposal]:

@@ -28,11 +28,21 @@ from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import (
     CORRECTOR_WORDS,
-    CorrectionRequest,
+    FIRST_PAGE,
+    FIRST_PAGE_LABEL,
     describe_awaited,
+    first_page,
     format_correction_title,
+    format_target,
 )
-from app.meetings.corrections.forms import CorrectionForm, CountersignForm, SignCorrectionForm, read_correction_request
+from app.meetings.corrections.forms import (
+    PAGE_PREFIX,
+    CorrectionForm,
+    CountersignForm,
+    FirstPageFields,
+    SignCorrectionForm,
+    read_correction_request,
+)
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
@@ -73,7 +83,7 @@ def _list_attested_numbers(session: Session, meeting: Meeting) -> set[int]:
     """Return the numbers of the fully signed §§, whether in the minutes or attested alone."""
     if meeting.state in ATTESTED:
         rows = minutes.list_paragraphs(session, meeting.id)
-        return {row.number for row in rows if row.number is not None}
+        return {FIRST_PAGE} | {row.number for row in rows if row.number is not None}
     immediate_versions = minutes.list_immediate_versions(session, meeting.id)
     return {version.paragraph_number or 0 for version in immediate_versions if not version.waiting}
 
@@ -88,6 +98,8 @@ def index(day: date) -> ViewResponse:
     pattern = charter.get_paragraph_pattern(meeting.body_id, day.year)
     attested_numbers = _list_attested_numbers(session, meeting)
     rows = [row for row in minutes.list_paragraphs(session, meeting.id) if row.number in attested_numbers]
+    labels = {number: format_label(pattern, number, day.year) for number in attested_numbers}
+    labels[FIRST_PAGE] = FIRST_PAGE_LABEL
     return render_template(
         "meetings/corrections/index.html",
         meeting=meeting,
@@ -109,13 +121,14 @@ def index(day: date) -> ViewResponse:
         ],
         waiting=[
             {
-                "href": url_for("correction.waiting", day=day, number=proposal.paragraph.number),
-                "text": f"Rättelse av {format_label(pattern, proposal.paragraph.number or 0, day.year)}",
+                "href": url_for("correction.waiting", day=day, number=proposal.target),
+                "text": f"Rättelse av {labels[proposal.target]}",
                 "note": f"Väntar på {describe_awaited(services.list_awaited_roles(proposal))}",
             }
             for proposal in queries.list_open_proposals(session)
             if proposal.paragraph.meeting_id == meeting.id
         ],
+        first_page_url=url_for("correction.new", day=day, number=FIRST_PAGE) if meeting.state in ATTESTED else "",
         may_make=require_actor().may(MAKE_CORRECTIONS, meeting),
     )
 
@@ -238,11 +251,11 @@ def _get_meeting_with_paragraph(day: date, number: int) -> Meeting:
 def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
     paragraph, version, row = services.get_attested_paragraph(session, meeting, number)
-    proposal = queries.find_open_proposal(session, paragraph.id)
+    proposal = queries.find_open_proposal(session, paragraph.id, number)
     if proposal is None:
         return form.render("meetings/corrections/waiting.html", meeting=meeting, row=row, proposal=None)
     form.sha256.data = proposal.sha256
-    wording = CorrectionRequest(proposal.was, proposal.should_be, proposal.reason)
+    wording = services.read_proposal(proposal)
     return form.render(
         "meetings/corrections/waiting.html",
         meeting=meeting,
@@ -252,6 +265,7 @@ def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -
         proposal=proposal,
         d=services.build_unsigned_context(session, meeting, number, wording),
         difference=diff_words(proposal.was, proposal.should_be),
+        quorum_warning=services.warn_of_quorum(session, meeting, wording),
         role_words=CORRECTOR_WORDS,
         awaited=describe_awaited(services.list_awaited_roles(proposal)),
         may_sign=services.find_awaited_role(session, actor, meeting, proposal) is not None,
@@ -264,15 +278,18 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the rättelser that wait for this person's signature."""
     tasks = []
     for proposal in queries.list_open_proposals(session) if has_meeting_seat(actor, None) else ():
-        meeting, number = agenda_queries.get_meeting(session, proposal.paragraph.meeting_id), proposal.paragraph.number
+        meeting, number = agenda_queries.get_meeting(session, proposal.paragraph.meeting_id), proposal.target
         if services.find_awaited_role(session, actor, meeting, proposal):
-            text = f"Underteckna rättelsen av § {number} den {ui.long_date(meeting.held_on)}"
+            text = f"Underteckna rättelsen av {format_target(number)} den {ui.long_date(meeting.held_on)}"
             tasks.append(Task(text, url_for("correction.waiting", day=meeting.day, number=number), mine=True))
     return tasks
 
 
 def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
-    """Return a form, with the fields of the §'s ruling if that is in effect."""
+    """Return a form, with the fields of the first page, or of the §'s ruling if that is in effect."""
+    if number == FIRST_PAGE:
+        page = FirstPageFields(services.load_first_page(db.session(), meeting.id))
+        return form_class.with_fields(page.fields, data=page.data, **form_kwargs)
     paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
     matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
     if matter is None or in_effect is None or not matter.accepts_ruling:
@@ -290,6 +307,10 @@ def _get_correctable_meeting(day: date, number: int) -> Meeting:
 
 
 def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
+    if form.first_page:
+        form.reason.description = "Till exempel: Närvarolistan från sammanträdet visar något annat."
+        lines = first_page.list_lines(form.first_page.facts)
+        return form.render("meetings/corrections/first_page.html", meeting=meeting, number=number, lines=lines)
     paragraph, version, row = services.get_attested_paragraph(db.session(), meeting, number)
     form.was.flags.optional = form.should_be.flags.optional = False  # unless the ruling is corrected
     return form.render(
@@ -313,9 +334,10 @@ def _render_review_page(
         d=prepared.context,
         difference=diff_words(prepared.request.was, prepared.request.should_be),
         sha256=prepared.sha256,
+        quorum_warning=services.warn_of_quorum(session, meeting, prepared.request),
         awaited=describe_awaited(prepared.needs),
-        replaces=bool(prepared.needs and queries.find_open_proposal(session, prepared.paragraph.id)),
-        terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
+        replaces=bool(prepared.needs and queries.find_open_proposal(session, prepared.paragraph.id, number)),
+        terms=[pair for pair in request.form.items() if pair[0].startswith((FIELD_PREFIX, PAGE_PREFIX))],
         factors=accounts.load_second_factors(session, require_actor().user_id),
     )
 
@@ -345,6 +367,8 @@ def correction(day: date, number: int) -> ViewResponse:
 def _build_paragraph_url(signed_correction: Correction) -> str:
     """Return the URL of the corrected §: in the minutes, or alone until they are attested."""
     day, number = signed_correction.meeting.day, signed_correction.paragraph.number or 0
+    if signed_correction.first_page:
+        return url_for("minutes.read", day=day)
     if signed_correction.meeting.state not in ATTESTED:
         return url_for("minutes.immediate", day=day, number=number)
     return url_for(

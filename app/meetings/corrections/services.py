@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
@@ -39,10 +40,14 @@ from app.meetings.corrections.documents import (
 )
 from app.meetings.corrections.domain import (
     CORRECTOR_WORDS,
+    FIRST_PAGE,
+    FIRST_PAGE_LABEL,
     CorrectionRequest,
     build_ruling_correction,
     describe_correction,
+    first_page,
     format_correction_title,
+    format_target,
     hash_wording,
     require_results_unaffected,
     require_ruling_unaffected,
@@ -51,6 +56,7 @@ from app.meetings.corrections.domain import (
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import list_appointed_signers
 from app.meetings.minutes.domain.presence import is_recused_in_any_part
 from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label, format_signer_title
@@ -89,10 +95,15 @@ def get_attested_paragraph(
 ) -> tuple[Paragraph, MinutesVersion, Mapping[str, Any]]:
     """Return a fully signed §, the minutes version that contains it, and its frozen data.
 
+    ``FIRST_PAGE`` gives the first §, which such a rättelse is filed under, with the page's own label.
+
     Raises:
         DomainError: ``correction.not_attested``. NotFound: when there is no such §.
     """
     rows = minutes.list_paragraphs(session, meeting.id)
+    if number == FIRST_PAGE and meeting.state in ATTESTED:
+        page = {"nummer": FIRST_PAGE_LABEL, "rubrik": "Närvaro, plats och tid", "dnr": ""}
+        return rows[0], db.require(minutes.find_current_version(session, meeting.id)), page
     paragraph = db.or_404(next((row for row in rows if row.number == number), None))
     version = minutes.find_current_version(session, meeting.id)
     if version is None or meeting.state not in ATTESTED:
@@ -101,6 +112,26 @@ def get_attested_paragraph(
         raise DomainError("correction.not_attested")
     frozen_paragraphs = version.data["paragrafer"]
     return paragraph, version, next(row for row in frozen_paragraphs if row["tal"] == number)
+
+
+def load_first_page(session: Session, meeting_id: int) -> MinutesFacts:
+    """Load signed minutes as their first page reads, with earlier rättelser."""
+    frozen = db.require(minutes.find_current_version(session, meeting_id)).data
+    as_signed = first_page.restore_signed_names(minutes.load_minutes(session, meeting_id), frozen)
+    return queries.apply_first_page_corrections(session, as_signed)
+
+
+def warn_of_quorum(session: Session, meeting: Meeting, request: CorrectionRequest) -> str:
+    """Name the §§ that lack a quorum once a rättelse of the first page applies."""
+    if request.first_page is None:
+        return ""
+    corrected = first_page.apply_change(load_first_page(session, meeting.id), request.first_page)
+    return first_page.describe_missing_quorum(corrected)
+
+
+def read_proposal(proposal: CorrectionProposal) -> CorrectionRequest:
+    change = first_page.FirstPageChange.from_json(proposal.first_page) if proposal.first_page else None
+    return CorrectionRequest(proposal.was, proposal.should_be, proposal.reason, leaves_ruling=True, first_page=change)
 
 
 def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, MatterRuling] | None:
@@ -122,7 +153,12 @@ def list_correctable_verdicts(session: Session, paragraph: Paragraph, in_effect:
 def _validate_correction(
     session: Session, correction: CorrectionRequest, paragraph: Paragraph, row: Mapping[str, Any]
 ) -> tuple[CorrectionRequest, list[CorrectorRole]]:
-    """Validate a correction of the text or of the ruling; return it as worded, and who must sign."""
+    """Validate a correction of a text, a ruling or the first page; return it as worded, and who must sign."""
+    if correction.first_page:
+        was, should_be = first_page.word_change(load_first_page(session, paragraph.meeting_id), correction.first_page)
+        if not correction.reason:
+            raise DomainError("correction.no_reason", field="reason")
+        return replace(correction, was=was, should_be=should_be), list_missing_correctors()
     matter, in_effect = find_ruling(session, paragraph) or (None, None)
     if correction.ruling is not None:
         if matter is None or in_effect is None or not matter.accepts_ruling:
@@ -158,7 +194,7 @@ def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[orga
     if any(signer.replaced_name for signer in version.signers):  # one who could not sign then may be back
         appointed = list_appointed_signers(minutes.load_minutes(session, meeting.id))
         signer_roles = {signer.person_id: signer.role for signer in appointed} | signer_roles
-    recused_ids = _list_recused_ids(session, meeting, paragraph)
+    recused_ids = set() if number == FIRST_PAGE else _list_recused_ids(session, meeting, paragraph)
     correctors = {}
     for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
         signed_as = signer_roles.get(seat.person_id)
@@ -181,7 +217,7 @@ def prepare_correction(
 ) -> PreparedCorrection:
     """Validate and render a rättelse as it would be signed now; nothing is stored."""
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
-    if actor.person_id in _list_recused_ids(session, meeting, paragraph):
+    if number != FIRST_PAGE and actor.person_id in _list_recused_ids(session, meeting, paragraph):
         raise DomainError("correction.recused")
     request, needs = _validate_correction(session, request, paragraph, row)
     if not needs:
@@ -232,7 +268,7 @@ def _name_roles(version: MinutesVersion, signers: Sequence[tuple[str, CorrectorR
 def _confirm(
     session: Session, actor: Actor, meeting: Meeting, number: int, sha256: str, credentials: Mapping[str, str]
 ) -> str:
-    statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
+    statement = f"Jag undertecknar rättelsen av {format_target(number)} från den {format_day(meeting.held_on)}"
     return confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
 
 
@@ -269,7 +305,7 @@ def _propose(
     session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection, assurance: str
 ) -> CorrectionProposal:
     """Store a rättelse with its first signature, and ask for the others. It replaces one that waits."""
-    if earlier := queries.find_open_proposal(session, prepared.paragraph.id):
+    if earlier := queries.find_open_proposal(session, prepared.paragraph.id, number):
         if earlier.sha256 == prepared.sha256:
             return earlier
         _close_unmade(session, actor, meeting, earlier, is_replaced=True)
@@ -283,6 +319,7 @@ def _propose(
         should_be=request.should_be,
         reason=request.reason,
         sha256=prepared.sha256,
+        first_page=request.first_page.to_json() if request.first_page else None,
     )
     session.add(proposal)
     _add_signature(session, actor, meeting, proposal, role or CorrectorRole.DIRECTOR, assurance)
@@ -303,7 +340,7 @@ def _add_signature(
         )
     )
     session.flush()
-    sentence = f"undertecknade en rättelse av § {proposal.paragraph.number} som {CORRECTOR_WORDS[role]}"
+    sentence = f"undertecknade en rättelse av {format_target(proposal.target)} som {CORRECTOR_WORDS[role]}"
     _record_audit(session, actor, meeting, "signed", sentence, sha256=proposal.sha256, assurance=assurance)
 
 
@@ -317,7 +354,7 @@ def find_awaited_role(
     """Return the role in which a proposed rättelse waits for this person."""
     if any(signature.person_id == actor.person_id for signature in proposal.signatures):
         return None
-    correctors = map_correctors(session, meeting, proposal.paragraph.number or 0)
+    correctors = map_correctors(session, meeting, proposal.target)
     own_roles = (role for seat, role in correctors.items() if seat.person_id == actor.person_id)
     return next((role for role in own_roles if role in list_awaited_roles(proposal)), None)
 
@@ -325,7 +362,7 @@ def find_awaited_role(
 def _lock_proposal(session: Session, meeting: Meeting, number: int, sha256: str) -> CorrectionProposal:
     """Return the rättelse that waits at a §, if it is the one that was read."""
     agenda_queries.lock_meeting(session, meeting.id)
-    proposal = queries.find_open_proposal(session, get_attested_paragraph(session, meeting, number)[0].id)
+    proposal = queries.find_open_proposal(session, get_attested_paragraph(session, meeting, number)[0].id, number)
     if proposal is None:
         raise DomainError("correction.not_waiting")
     if proposal.sha256 != sha256:
@@ -345,7 +382,7 @@ def countersign_correction(
     if proposal.ruling:
         request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
     else:
-        request = CorrectionRequest(proposal.was, proposal.should_be, proposal.reason, leaves_ruling=True)
+        request = read_proposal(proposal)
     prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if prepared.sha256 != sha256:
         raise DomainError("correction.overtaken")
@@ -388,7 +425,9 @@ def call_off_correction(session: Session, *, actor: Actor, meeting: Meeting, num
     if not may_call_off(session, actor, meeting, proposal):
         raise DomainError("correction.not_yours")
     _close_unmade(session, actor, meeting, proposal, is_replaced=False)
-    _record_audit(session, actor, meeting, "called_off", f"avbröt en rättelse av § {number}", sha256=sha256)
+    _record_audit(
+        session, actor, meeting, "called_off", f"avbröt en rättelse av {format_target(number)}", sha256=sha256
+    )
 
 
 def _close_unmade(
@@ -399,7 +438,7 @@ def _close_unmade(
     Those who were only asked hear of a replacement by being asked again.
     """
     proposal.closed_at = clock.now()
-    number = proposal.paragraph.number or 0
+    number = proposal.target
     awaited = [] if is_replaced else list_awaited_roles(proposal)
     person_ids = {signature.person_id for signature in proposal.signatures}
     person_ids |= {seat.person_id for seat, role in map_correctors(session, meeting, number).items() if role in awaited}
@@ -455,6 +494,7 @@ def _make_correction(
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         assurance=assurance,
+        first_page=request.first_page.to_json() if request.first_page else None,
     )
     session.add(correction)
     session.flush()
@@ -488,7 +528,26 @@ def _register_correction(
 def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
     """Return the rättelser of §§ as the minutes, their extracts and lists show them."""
     rows_by_paragraph = queries.map_corrections_by_paragraph(session, paragraph_ids)
-    if not rows_by_paragraph:
+    return _build_notes(session, [row for rows in rows_by_paragraph.values() for row in rows])
+
+
+def map_meeting_notes(session: Session, meeting_id: int) -> dict[int, list[ParagraphNote]]:
+    """Return a meeting's rättelser by the number of their §, or under ``FIRST_PAGE``."""
+    rows = queries.list_meeting_corrections(session, meeting_id)
+    notes: dict[int, list[ParagraphNote]] = {}
+    for row, note in zip(rows, _build_notes(session, rows), strict=True):
+        notes.setdefault(FIRST_PAGE if row.is_first_page else row.paragraph_number, []).append(note)
+    return notes
+
+
+def list_extract_texts(session: Session, meeting_id: int, numbers: Sequence[int]) -> list[str]:
+    """Return the rättelser of some §§, and of the first page, which every extract repeats."""
+    notes = map_meeting_notes(session, meeting_id)
+    return [note.text for number in sorted({FIRST_PAGE, *numbers}) for note in notes.get(number, ())]
+
+
+def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> list[ParagraphNote]:
+    if not rows:
         return []
     charter = organisation.get_charter(session)
     return [
@@ -498,7 +557,6 @@ def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list
             title=format_correction_title(row.number),
             text=_describe_row(row, paragraph_label(charter, row)),
         )
-        for rows in rows_by_paragraph.values()
         for row in rows
     ]
 
@@ -510,6 +568,8 @@ def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
     """Return the label of the § that a rättelse corrects."""
+    if row.is_first_page:
+        return FIRST_PAGE_LABEL
     year = row.held_on.year
     return format_label(charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year)
 
@@ -529,4 +589,5 @@ def name_waiting_matter(session: Session, matter: WaitingMatter) -> str:
     if matter.correction_id is None:
         return ""
     correction = session.get_one(Correction, matter.correction_id)
-    return f"Rättelse av § {correction.paragraph.number} den {correction.meeting.held_on.isoformat()}"
+    label = FIRST_PAGE_LABEL if correction.first_page else f"§ {correction.paragraph.number}"
+    return f"Rättelse av {label} den {correction.meeting.held_on.isoformat()}"

@@ -37,4 +37,5 @@ def _register_export_part() -> None:
         ),
         since=2,
     )
+    MEETING.later["correction.first_page"] = 6
     matter_names.subscribe(services.name_waiting_matter)

@@ -32,6 +32,7 @@ from app.kernel.text.json_files import JsonProblem
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Invitee, Meeting, ProposalClause, Summons, SummonsRecipient
+from app.meetings.corrections.domain import first_page
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import terms
@@ -326,6 +327,18 @@ def _check_recusal(path: str, attendee: Json, change: Json) -> Iterator[JsonProb
         yield JsonProblem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
 
 
+def _check_first_pages(document: Json) -> Iterator[JsonProblem]:
+    attendee_count = len(document["attendance"])
+    for index, correction in enumerate(document.get("corrections", ())):
+        change = correction.get("first_page")
+        if change is None:
+            continue
+        if not first_page.is_valid_json(change, attendee_count):
+            yield JsonProblem(f"$.corrections[{index}].first_page", "väntade en rättelse av närvaro, plats eller tid.")
+        elif change.get("guest_name"):
+            attendee_count += 1
+
+
 def _check_outcomes(document: Json) -> Iterator[JsonProblem]:
     """Report a § that has a tabled-until day without being tabled."""
     for index, paragraph in enumerate(document["paragraphs"]):
@@ -445,6 +458,7 @@ RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
     _check_summonses,
     _check_attendance,
     _check_outcomes,
+    _check_first_pages,
     _check_decisions,
     _check_rich_texts,
     _check_ballots,

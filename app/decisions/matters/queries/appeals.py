@@ -214,6 +214,7 @@ def _find_waiting_corrections(session: Session, record_id: int, reference: str) 
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
         .join(CorrectionProposal, CorrectionProposal.paragraph_id == Paragraph.id)
         .where(Paragraph.record_id == record_id, CorrectionProposal.closed_at.is_(None))
+        .where(CorrectionProposal.first_page.is_(None))
     )
     for day, number in session.execute(statement):
         yield Doubt(DoubtKind.CORRECTION, reference, "correction.waiting", {"day": day, "number": number})

@@ -29,6 +29,7 @@ from app.kernel.database.audit_chain import NIGHTLY_CHECK_HOUR
 from app.kernel.jobs import worker
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.corrections.queries import count_first_page_corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
 
@@ -180,7 +181,8 @@ def run_check_if_due() -> None:
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
         seating = (organisation.get_board_register(session), organisation.list_seat_days(session))
-        mark = (night, queries.count_rulings_in_listed_cases(session), seating, count_broken_postings(session))
+        corrected = (count_broken_postings(session), count_first_page_corrections(session))
+        mark = (night, queries.count_rulings_in_listed_cases(session), seating, corrected)
     worker.run_if_changed(run_check, mark)
 
 

@@ -21,6 +21,7 @@ from app.decisions.matters.services.recount import Recount, has_same_figures, ha
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import agenda as agenda_domain
+from app.meetings.corrections.queries import apply_first_page_corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.endings import RETURNS
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -176,11 +177,12 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
     """Yield the violations (I4–I7, I20) in locked §§: quorum, decisions, assignments and requeueing."""
     commissions = assignments.list_for_meeting(session, facts.meeting_id)
     seats = list_body_seats(session, body_id=facts.body_id)
+    corrected = apply_first_page_corrections(session, facts)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:
             continue
         where = (paragraph.case_id, paragraph.id)
-        if lack := quorum.describe_missing_quorum(session, facts, paragraph, seats):
+        if lack := quorum.describe_missing_quorum(session, corrected, paragraph, seats):
             yield Violation(quorum.INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:

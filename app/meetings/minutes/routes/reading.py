@@ -22,6 +22,7 @@ from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.text.clauses import format_clause
 from app.meetings.agenda.policies import READ_MEETINGS
+from app.meetings.corrections import services as corrections
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import Context, build_signed_context
@@ -66,7 +67,7 @@ def read(day: date) -> ViewResponse:
         may_return=version is None
         or (bool(version.waiting) and (is_office(actor, None) or version.is_signer(actor.person_id))),
         signs=version is not None and version.waits_for(actor.person_id),
-        notes=_map_notes_by_number(meeting) if version else {},
+        notes=corrections.map_meeting_notes(session, meeting.id) if version else {},
         immediate=_list_immediate_numbers(meeting, context),
         earlier=queries.list_voided_versions(session, meeting.id)
         if actor.may(policies.FREEZE_MINUTES, meeting)
@@ -78,16 +79,6 @@ def confirmations_to_sign(version: MinutesVersion | None) -> dict[int, str]:
     """Return the confirmations about free text by § number, until everybody has signed."""
     is_waiting = version is not None and version.voided_at is None and version.waiting
     return list_confirmations(db.session(), version.meeting_id) if version and is_waiting else {}
-
-
-def _map_notes_by_number(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
-    """Return the corrections made after attestation, by § number (UNL)."""
-    session = db.session()
-    numbers = {row.id: row.number or 0 for row in queries.list_paragraphs(session, meeting.id)}
-    return {
-        numbers[paragraph_id]: notes
-        for paragraph_id, notes in access.map_notes_by_paragraph(session, list(numbers)).items()
-    }
 
 
 def _list_immediate_numbers(meeting: Meeting, context: Context) -> list[int]:

@@ -16,7 +16,6 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterStage
 from app.documents import kinds
 from app.documents.files import services as files
-from app.documents.word import Value
 from app.documents.word.marks import Mark
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor, Role
@@ -28,6 +27,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
+from app.meetings.corrections import services as corrections
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import Context, build_extract_context
 from app.meetings.minutes.domain.decision import compute_decision
@@ -42,12 +42,7 @@ from app.meetings.minutes.queries.frozen import (
     list_redacted_version_ids,
 )
 from app.meetings.minutes.services import added_files, returning, rulings
-from app.meetings.minutes.services.access import (
-    build_secrecy_marks,
-    lock_and_refresh_meeting,
-    map_notes_by_paragraph,
-    record_audit,
-)
+from app.meetings.minutes.services.access import build_secrecy_marks, lock_and_refresh_meeting, record_audit
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -324,16 +319,10 @@ def prepare_extract(
     labels = {row["tal"]: row["nummer"] for row in frozen["paragrafer"] if row["tal"] in numbers}
     rows = queries.list_paragraphs(session, meeting.id)
     context |= build_secrecy_marks(session, {row.id: labels[row.number] for row in rows if row.number in labels})
-    context["rattelser"] = _list_correction_texts(session, meeting_row, numbers)
+    context["rattelser"] = list(corrections.list_extract_texts(session, meeting_row.id, numbers))
     if version.paragraph_id is not None:
         context["justerat"] = f"Paragrafen justerades omedelbart den {format_day(max(signature_days))}."
     return version, context
-
-
-def _list_correction_texts(session: Session, meeting: Meeting, numbers: Sequence[int]) -> list[Value]:
-    """Return the rättelser of the §§ in one sentence each (rule UNL)."""
-    paragraph_ids = [row.id for row in queries.list_paragraphs(session, meeting.id) if row.number in set(numbers)]
-    return [note.text for notes in map_notes_by_paragraph(session, paragraph_ids).values() for note in notes]
 
 
 def list_extractable_versions(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:

@@ -13,11 +13,15 @@ from app.association.register.domain.wording import word_as_release_4
 from app.kernel.core.errors import DomainError
 from app.kernel.text.clauses import join_clauses
 from app.kernel.text.swedish import format_day, join_words
+from app.meetings.corrections.domain.first_page import FirstPageChange
 
 # Only a model: 2 § of that law may exclude 36 § where decisions are appealed by laglighetsprövning.
 LAW = "Jämför 36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
 UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
+FIRST_PAGE = 0  # in place of the number of a §
+FIRST_PAGE_LABEL = "protokollets första sida"
+FIRST_PAGE_UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen ska läsas tillsammans med det."
 MAX_TEXT_LENGTH = 500
 CORRECTOR_WORDS = {
     CorrectorRole.DIRECTOR: "förbundschef",
@@ -56,6 +60,18 @@ SENTENCES = {
         "Skapa en rättelse för beslutets fält och en annan för texten. Lämna textfälten tomma här."
     ),
     "correction.no_reason": "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
+    "correction.nothing_changed": "Första sidan blir oförändrad. Ändra den uppgift som är fel.",
+    "correction.ends_before_start": "Sluttiden ligger före starttiden. Kontrollera klockslagen.",
+    "correction.backwards": "Den sista paragrafen för {name} ligger före den första.",
+    "correction.no_presence": "Välj vilken närvaro som gäller vid de valda paragraferna.",
+    "correction.signer_absent": (
+        "{name} har undertecknat protokollet för de paragraferna och kan inte rättas till frånvarande. "
+        "Ta upp felet på nästa sammanträde."
+    ),
+    "correction.seat_taken": (
+        "{name} kan inte tjänstgöra för {regular}, eftersom någon annan står som beslutande på den platsen. "
+        "Rätta också den personens närvaro."
+    ),
     "correction.not_waiting": "Rättelsen väntar inte på underskrifter längre.",
     "correction.overtaken": "Beslutet har ändrats sedan rättelsen skrevs. Avbryt den, och skriv en ny om det behövs.",
     "correction.not_yours": "Rättelsen väntar inte på din underskrift.",
@@ -77,6 +93,7 @@ class CorrectionRequest:
     reason: str
     ruling: MatterRuling | None = None  # replaces the ruling in effect and gives the wording
     leaves_ruling: bool = False  # the answer that corrected text does not change the ruling
+    first_page: FirstPageChange | None = None  # gives the wording, as a ruling does
 
     @classmethod
     def of(cls, was: str, should_be: str, reason: str) -> Self:
@@ -187,6 +204,10 @@ def _iter_strings(node: object) -> Iterator[str]:
 
 def _normalize_space(text: str) -> str:
     return " ".join(text.split())
+
+
+def format_target(number: int) -> str:
+    return FIRST_PAGE_LABEL if number == FIRST_PAGE else f"§ {number}"
 
 
 def format_correction_title(number: int) -> str:
