@@ -102,9 +102,9 @@ def edit_duty(session: Session, *, actor: Actor, duty: OwnDuty, facts: DutyFacts
     _sync_queue(session, duty)
 
 
-def set_ended(session: Session, *, actor: Actor, duty: OwnDuty, is_ended: bool) -> None:
+def set_ended(session: Session, *, actor: Actor, duty: OwnDuty, is_ended: bool, day: date | None = None) -> None:
     _lock(session, duty)
-    duty.ended_on = (duty.ended_on or clock.today()) if is_ended else None
+    duty.ended_on = (day or duty.ended_on or clock.today()) if is_ended else None
     action, verb = ("ended", "avslutade") if is_ended else ("resumed", "återupptog")
     _record_audit(session, actor, duty, action, f"{verb} uppgiften")
     _sync_queue(session, duty)

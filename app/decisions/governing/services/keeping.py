@@ -18,6 +18,7 @@ from app.decisions.governing.services.matter import GoverningMatter, record_audi
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import list_deciding
 from app.decisions.own_duties import services as own_duties
+from app.decisions.own_duties.queries import list_for_case
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -80,6 +81,8 @@ def edit_document(session: Session, *, actor: Actor, document: GoverningDocument
         raise DomainError("governing.by_members", field="kind")
     if facts.repealed_on and not facts.repeal_reference:
         raise DomainError("governing.no_reference", field="repeal_reference")
+    if facts.repealed_on != document.repealed_on:
+        _end_or_resume_reviews(session, actor, document, facts.repealed_on)
     document.name = facts.name
     document.kind = facts.kind
     document.is_public = facts.is_public
@@ -88,6 +91,16 @@ def edit_document(session: Session, *, actor: Actor, document: GoverningDocument
     repeal = f", upphävt från {facts.repealed_on}" if facts.repealed_on else ""
     sentence = f"ändrade uppgifterna: {'publikt' if facts.is_public else 'inte publikt'}{repeal}"
     record_audit(session, actor, document, "changed", sentence)
+
+
+def _end_or_resume_reviews(
+    session: Session, actor: Actor, document: GoverningDocument, repealed_on: date | None
+) -> None:
+    """End the reviews with a repeal. They carry its day, so that they can be resumed if it is taken back."""
+    wording_check_ids = {version.wording_check_id for version in document.versions}
+    for duty in list_for_case(session, document.case_id):
+        if duty.ended_on == document.repealed_on and duty.id not in wording_check_ids:
+            own_duties.set_ended(session, actor=actor, duty=duty, is_ended=repealed_on is not None, day=repealed_on)
 
 
 def _require_day(day: date | None, field: str) -> date:

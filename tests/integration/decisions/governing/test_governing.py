@@ -19,6 +19,7 @@ from app.decisions.matters.queries.appeals import list_signed_paragraphs
 from app.decisions.matters.services import appeals, audit, find_matter, stating
 from app.decisions.matters.services.signed import check_correction, on_corrected
 from app.decisions.own_duties.models import OwnDuty
+from app.decisions.own_duties.queries import list_active
 from app.decisions.own_duties.services import DutyFacts, add_duty
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
@@ -217,6 +218,23 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
     (check,) = find_links(office, path, "lydelsen kontrolleras")
     send(office, f"{check}/gjord/1", note="Filen stämmer.")
     assert read_as_others() == [NEW, NEW]
+
+
+def test_the_signers_are_told_that_an_added_clause_changes_the_wording(db_session, world, office, as_user, clock):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
+    propose(office, add(office).location, meeting)
+    row = db_session.get_one(Paragraph, open_at(db_session, world, clock, meeting, NAME)["paragraph_id"])
+    office, editor = as_user(world.director), "/sammantraden/2017-03-23/protokoll/skriv"
+
+    for values in ({"clauses-0": "beloppsgränsen i punkt 3 ska vara 100 000 kr"}, {"do": "confirm_wording"}):
+        url = f"{editor}/{row.position}"
+        office.post(url, data=office.get(f"{editor}?oppen={row.position}").form(url) | values)
+    db_session.expire_all()
+    finish(db_session, world, meeting)
+
+    statement = f"Den fritt skrivna texten ändrar lydelsen i {NAME}, men inte utgången eller dagen"
+    assert row.draft["confirmation"]["statement"] == statement
+    assert sum(bool(version.wording_check) for version in get_document(db_session).versions) == 1
 
 
 @pytest.mark.parametrize("is_swapped", [False, True])
@@ -522,3 +540,13 @@ def test_a_reinstated_review_does_not_take_up_a_waiting_proposal(db_session, wor
 
     assert get_document(db_session).meeting_on is None
     assert (item.heading, item.ruling, list_annexes(db_session, meeting)) == ("Översyn", None, [])
+
+
+def test_a_repeal_ends_the_review_until_it_is_taken_back(db_session, office):
+    path = add(office, review_on="2017-04-01").location
+
+    def list_due_days(repealed_on):
+        assert send(office, f"{path}/andra", repealed_on=repealed_on, repeal_reference="§ 9").status_code == 303
+        return [duty.due_on for duty in list_active(db_session)]
+
+    assert [list_due_days(day) for day in ("2017-02-15", "2017-03-01", "")] == [[], [], [date(2017, 4, 1)]]
