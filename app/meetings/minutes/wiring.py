@@ -27,6 +27,7 @@ from app.meetings.minutes.routes import (  # they bring the others along
     presence,
     reading,
     room,
+    rough_notes,
     stand_ins,
     steps,
     ways_out,

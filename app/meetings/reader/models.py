@@ -34,6 +34,8 @@ class PrivateNote(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), info=points.OWN)
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id", ondelete="SET NULL"), index=True)
+    # of a § that was added at the meeting, and so has no item
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id", ondelete="SET NULL"), index=True)
     # the item's, as it was when the note was written
     heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en egen anteckning", personal=True, private=True))
     text: Mapped[str] = mapped_column(info=holds.typed("Egen anteckning", personal=True, private=True))

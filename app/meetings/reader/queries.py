@@ -21,7 +21,7 @@ from app.meetings.reader.models import PrivateNote, ReadMark
 
 
 class NoteRow(NamedTuple):
-    """One note; ``item_id`` is None when its item has been taken off the agenda."""
+    """One note; ``item_id`` is None when its item has been taken off the agenda, or its § never had one."""
 
     item_id: int | None
     heading: str
@@ -29,17 +29,12 @@ class NoteRow(NamedTuple):
     written_at: datetime | None
     version: int
     id: int
+    paragraph_id: int | None
 
 
 def list_notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
     """Return a person's own notes on a meeting, in the order they were begun."""
     return tuple(db.fetch_all(session, NoteRow, _select_notes(meeting_id=meeting_id, person_id=person_id)))
-
-
-def list_note_texts(session: Session, meeting_id: int, person_id: int) -> list[tuple[int | None, str]]:
-    """Return a person's own notes on a meeting, as (the agenda item's id, the text)."""
-    note_rows = list_notes(session, meeting_id=meeting_id, person_id=person_id)
-    return [(note.item_id, note.text) for note in note_rows]
 
 
 @prepared
@@ -52,6 +47,7 @@ def _select_notes(*, meeting_id: int, person_id: int) -> Statement:
             PrivateNote.written_at,
             PrivateNote.version_id.label("version"),
             PrivateNote.id,
+            PrivateNote.paragraph_id,
         )
         .where(PrivateNote.meeting_id == meeting_id, PrivateNote.person_id == person_id)
         .order_by(PrivateNote.id)

@@ -13,6 +13,12 @@ export const formOf = (sheet) => autosaveFormOf(sheet) ?? sheet.querySelector("f
 /** @param {HTMLElement} sheet */
 const autosaveFormOf = (sheet) => query(sheet, "[data-autosave]", HTMLFormElement);
 
+/**
+ * Returns whether the §'s text or the private note beside it is unsaved.
+ * @param {HTMLElement} sheet
+ */
+export const isUnsaved = (sheet) => query(sheet, "form[data-unsaved]") !== null;
+
 /** @param {HTMLElement} sheet */
 const versionOf = (sheet) => parseInt(fieldOf(formOf(sheet), "version").value, 10);
 
@@ -35,7 +41,7 @@ export function parseSheet(html) {
  */
 export function refreshSheet(old, fresh) {
   const hasFrozenChanged = !autosaveFormOf(fresh) !== !autosaveFormOf(old);
-  if ((hasFrozenChanged || versionOf(fresh) > versionOf(old)) && !formOf(old).hasAttribute("data-unsaved")) {
+  if ((hasFrozenChanged || versionOf(fresh) > versionOf(old)) && !isUnsaved(old)) {
     old.replaceWith(fresh);
     return fresh;
   }

@@ -8,7 +8,7 @@ import { flush } from "../autosave/autosave.js";
 import { hasDraft } from "../autosave/drafts.js";
 import { closestTo, csrfTokenOf, query, queryAll } from "../core/dom.js";
 import { startModules } from "../core/loader.js";
-import { formOf, markAsRead, parseSheet, refreshSheet } from "./meeting-mode-sheets.js";
+import { formOf, isUnsaved, markAsRead, parseSheet, refreshSheet } from "./meeting-mode-sheets.js";
 import { restartTimer, updateTimer } from "./paragraph-timer.js";
 
 const RETRY_MS = 5000;
@@ -30,7 +30,7 @@ export function start(room) {
   function markUnsaved() {
     for (const [id, sheet] of sheets) {
       const note = query(list, `[data-room-unsent="${id}"]`);
-      if (note) note.hidden = !formOf(sheet).hasAttribute("data-unsaved");
+      if (note) note.hidden = !isUnsaved(sheet);
     }
   }
 
@@ -48,7 +48,8 @@ export function start(room) {
       const old = sheets.get(id);
       const sheet = old ? refreshSheet(old, parseSheet(html)) : parseSheet(html);
       sheets.set(id, sheet);
-      if (sheet.isConnected || hasDraft(formOf(sheet))) startSheet(sheet); // sends any draft left on this device
+      const forms = queryAll(sheet, "[data-autosave]", HTMLFormElement);
+      if (sheet.isConnected || forms.some(hasDraft)) startSheet(sheet); // sends any draft left on this device
     }
     if (rows) list.innerHTML = rows;
     markUnsaved();
@@ -122,6 +123,15 @@ export function start(room) {
     showSheet(id);
     unreportedId = id;
     saved.then(reportPosition);
+  });
+  // Moving a note changes the §'s text, so what has been typed there is saved first.
+  room.addEventListener("submit", async (event) => {
+    const note = closestTo(event, ".rough-note", HTMLFormElement);
+    const text = formOf(currentSheet());
+    if (!note || event.defaultPrevented || !text.hasAttribute("data-unsaved")) return;
+    event.preventDefault();
+    await flush(text);
+    if (!text.hasAttribute("data-unsaved")) note.requestSubmit(event.submitter);
   });
   document.addEventListener("keydown", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);

@@ -78,6 +78,20 @@ def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, a
         expect(opened).to_be_in_viewport()
 
 
+@pytest.mark.parametrize("url", [f"{WRITE}/1", f"{PAGE}/motet"])
+def test_a_note_is_moved_after_the_text_that_was_just_typed(writing: Any, app: Any, url: str) -> None:
+    page = writing()
+    page.goto(url)
+    expect(page.locator("html.js-ready")).to_be_attached()
+    page.get_by_label("Min anteckning").fill("Alla hälsas välkomna.")
+    page.get_by_label("Bakgrund").fill("Mötet öppnas.")
+
+    page.get_by_role("button", name="Flytta till texten").click()
+
+    expect(page.get_by_label("Min anteckning")).to_have_value("")
+    assert get_stored_paragraph(app, 1).background.words == "Mötet öppnas.\n\nAlla hälsas välkomna."
+
+
 def test_what_is_typed_while_the_next_paragraph_opens_goes_into_it(writing: Any, app: Any) -> None:
     page = writing()
     page.goto(f"{WRITE}/13")

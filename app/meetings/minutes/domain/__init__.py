@@ -114,6 +114,7 @@ SENTENCES = {
         "{name} är inte närvarande vid sammanträdet. Ändra närvaron eller välj en annan justerare."
     ),
     "minutes.attested_before": "Dagen ligger före sammanträdet. Ange samma dag eller en senare.",
+    "minutes.note_empty": "Anteckningen är tom, så det finns inget att flytta.",
     "minutes.heading_missing": "Skriv en rubrik för paragrafen.",
     "minutes.numbered": (
         "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer läggs efter de numrerade."

@@ -32,11 +32,11 @@ from app.meetings.minutes.queries import whole
 from app.meetings.minutes.queries.writing import find_room, get_wall_stamp, map_planned_minutes
 from app.meetings.minutes.routes import decisions, editor, immediate
 from app.meetings.minutes.routes.problems import list_problem_links
-from app.meetings.minutes.services import access, outcomes
+from app.meetings.minutes.services import access, outcomes, rough_notes
 from app.meetings.minutes.services.between_warnings import warn_of_decisions_between
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 from app.meetings.minutes.services.rulings import list_fallen_problems
-from app.meetings.reader import queries as reader_queries
+from app.meetings.reader.forms import NoteForm
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -62,6 +62,7 @@ class RoomView:
         self.facts: MinutesFacts = queries.load_minutes(db.session(), meeting.id)
         self.at = find_room(db.session(), meeting.id)
         self.planned = map_planned_minutes(db.session(), meeting.id)
+        self.notes = rough_notes.map_notes(db.session(), self.facts, require_actor())
 
     @property
     def paragraph(self) -> ParagraphFacts:
@@ -78,6 +79,7 @@ class RoomView:
             "meeting": self.meeting,
             "facts": facts,
             "form": form,
+            "note_form": NoteForm.of(self.notes.get(paragraph.id), formdata=None),
             "decision": decisions.build_decision_view(facts, paragraph, form.ruling),
             "paragraph": paragraph,
             "room": self.at,
@@ -267,9 +269,9 @@ def lead_state(day: date) -> Response:
 
 
 def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
-    view, actor = RoomView(meeting), require_actor()
+    view = RoomView(meeting)
     facts, paragraph = view.facts, view.paragraph
-    notes = reader_queries.list_note_texts(db.session(), meeting.id, actor.person_id)
+    note = view.notes.get(paragraph.id)
     not_put_codes = {"freeze.motion_not_put", "freeze.proposal_lost"}  # the page asks those itself
     problems = [
         *check_deliberation(facts, paragraph),
@@ -297,7 +299,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
         "chair_prompt": build_chair_prompt(facts, paragraph.place)
         if paragraph.draft.parts or paragraph.deliberation.standing_motions
         else None,
-        "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
+        "notes": [note.text] if note and note.text else [],
         "others": [other for other in facts.paragraphs if other.id != paragraph.id],
         "previous": facts.beside(paragraph, -1),
         "following": facts.beside(paragraph, 1),

@@ -24,8 +24,9 @@ from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from app.meetings.minutes.forms import NewParagraphForm
 from app.meetings.minutes.policies import FREEZE_MINUTES
 from app.meetings.minutes.routes.problems import list_problem_links
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services import freezing, rough_notes
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
+from app.meetings.reader.forms import NoteForm
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
@@ -80,7 +81,10 @@ def render_sheet(
         hints_by_case = load_hints(facts)
     hints = {other.id: list_open_hints(facts, other, hints_by_case) for other in with_shortcut}
     hinted_places = [other.place for other in with_shortcut if hints[other.id]]
+    notes = rough_notes.map_notes(db.session(), facts, require_actor())
     sheet = {
+        "notes": {paragraph_id: note.text for paragraph_id, note in notes.items() if note.text},
+        "note_form": paragraph and NoteForm.of(notes.get(paragraph.id), formdata=None),
         "hints": hints,
         "hinted_span": facts.spans(hinted_places) if hinted_places else "",
         "rows": rows,

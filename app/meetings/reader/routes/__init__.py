@@ -19,7 +19,6 @@ from app.kernel.database import db
 from app.kernel.database.wordings import Owner, list_wordings
 from app.kernel.http import web
 from app.kernel.http.authz import authorize, current_actor, require_actor, requires
-from app.kernel.http.forms import Form, LongTextField, VersionField
 from app.kernel.http.web import ViewResponse
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
@@ -28,6 +27,7 @@ from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGE
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
+from app.meetings.reader.forms import NoteForm
 from app.meetings.reader.queries import NoteRow
 from app.meetings.reader.routes import annexes
 from app.meetings.reader.services import saved_copies
@@ -37,15 +37,6 @@ if TYPE_CHECKING:
 
 
 pages = Blueprint("reading", __name__, url_prefix="/sammantraden")
-
-
-class NoteForm(Form):
-    """A note and the version that it builds on."""
-
-    text_owner = "private_note"
-    text = LongTextField("Min anteckning", plain="message")
-    version = VersionField()
-
 
 log = logging.getLogger(__name__)
 _PAPERS = "/<day:day>/las-handlingar"
@@ -110,7 +101,7 @@ def papers(day: date) -> ViewResponse:
         images=annexes.IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
-        left=[note for note in notes if note.item_id is None],
+        left=[note for note in notes if note.item_id is None and note.text],
         size=_get_text_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
@@ -220,11 +211,13 @@ def note(day: date, item_id: int) -> ViewResponse:
     items = _load_papers_for_user(db.session(), meeting).items
     notes = queries.list_notes(db.session(), meeting_id=meeting.id, person_id=require_actor().person_id)
     stored = next((row for row in _reattach_orphan_notes(notes, items) if row.item_id == item_id), None)
-    form = NoteForm(text=stored.text, owner_id=stored.id) if stored else NoteForm()
+    form = NoteForm.of(stored)
     if not form.validate_on_submit():
         if web.wants_json():
             return web.autosave_failed(form)
-        return form.render("meetings/reader/note.html", day=day, item_id=item_id)
+        return form.render(
+            "meetings/reader/note.html", back=url_for("reading.papers", day=day), back_label="Handlingar"
+        )
     with form.keeping_wordings(), db.transaction() as session:
         version = services.save_note(
             session,

@@ -65,6 +65,24 @@ def save_note(
         row = queries.find_note(session, **owner_filter, agenda_item_id=None, heading=sent[item_id])
     if row is None:
         return _create_note(session, owner_filter, item_id, text, sent.get(item_id))
+    return _update_note(session, row, text, version)
+
+
+def save_paragraph_note(
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, heading: str, text: str, version: int
+) -> int:
+    """Save a private note on a § that has no agenda item, as :func:`save_note` does."""
+    queries.lock_person(session, actor.person_id)
+    owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id, "paragraph_id": paragraph_id}
+    row = queries.find_note(session, **owner_filter)
+    if row is None:
+        row = PrivateNote(**owner_filter, heading=heading, text=text.strip(), written_at=clock.now())
+        session.add(row)
+        session.flush()
+    return _update_note(session, row, text.strip(), version)
+
+
+def _update_note(session: Session, row: PrivateNote, text: str, version: int) -> int:
     if row.text == text:
         return row.version_id
     if row.version_id != version:

@@ -15,7 +15,7 @@ from tests.support.html_client import HtmlClient, Page, get_version_number
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
-STATEMENT_BUDGET = 21
+STATEMENT_BUDGET = 22
 
 
 def list_unsaved_texts(session: Session) -> list[UnsavedText]:

@@ -18,7 +18,7 @@ from tests.support.html_client import HtmlClient, get_version_number
 PAGE = "/sammantraden/2016-11-18/motet"
 WALL = f"{PAGE}/vagg"
 JSON = {"Accept": "application/json"}
-ROOM_STATEMENTS = 17
+ROOM_STATEMENTS = 18
 POLL_STATEMENTS = 4  # who asks (two), the meeting, whether there is something new
 
 

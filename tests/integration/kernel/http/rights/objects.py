@@ -79,6 +79,12 @@ def add_mail_saved_as_file(session):
     copy_row(session, "outbox_message", invitation_id, **saved)
 
 
+def add_finished_jobs(session):
+    session.execute(text("UPDATE pdf_export SET state = 'done', file_version_id = source_id"))
+    compared = {"state": "done", "outcome": "differs", "paragraphs": [], "differences": []}
+    insert_row(session, "paper_recheck", scan_id=1, locked_id=1, claimed_until=clock.now(), **compared)
+
+
 def add_missing_objects(session):
     director, owner = (actor_of(session, find_user(session, key)) for key in ("helena", "fatima"))
     file = {"filename": "Underlag.pdf", "content": one_page_pdf("Underlag")}
@@ -101,7 +107,7 @@ def add_missing_objects(session):
     frozen = session.scalar(select(Meeting).filter_by(state=MeetingState.FROZEN))
     freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
     freezing.freeze_minutes(session, actor=director, meeting=frozen)
-    session.execute(text("UPDATE pdf_export SET state = 'done', file_version_id = source_id"))
+    add_finished_jobs(session)
     add_year_documents(session, director)
     add = partial(insert_row, session)
     paragraph = session.execute(
@@ -115,8 +121,6 @@ def add_missing_objects(session):
     add("statement", paragraph_id=paragraph.id, position=1, kind="note", text="Till protokollet")
     late_file = {"number": 99, "title": "Presentation", "file_version_id": store_pdf(session, director).id}
     add("annex", meeting_id=paragraph.meeting_id, paragraph_id=paragraph.id, **late_file)
-    compared = {"state": "done", "outcome": "differs", "paragraphs": [], "differences": []}
-    add("paper_recheck", scan_id=1, locked_id=1, claimed_until=clock.now(), **compared)
     remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
     add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
@@ -355,6 +359,9 @@ BY_ENDPOINT = {
     "meetings.put_back": query(
         "SELECT held_on AS day, e.id AS entry_id FROM audit_entry e "
         "JOIN meeting m ON m.id = e.subject_id WHERE action = 'agenda.item_removed'"
+    ),
+    "minutes.save_rough_note": query(
+        f"SELECT held_on AS day, min(x.id) AS paragraph_id FROM paragraph x {_IN_MEETING} GROUP BY held_on"
     ),
     "minutes.move_act": _ACTS,
     "minutes.remove_act": _ACTS,
