@@ -6,6 +6,8 @@ from io import BytesIO
 from pathlib import Path
 
 import docx
+from docx.opc.packuri import PackURI
+from docx.opc.part import Part
 from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.text.paragraph import Paragraph
@@ -52,6 +54,11 @@ class WordFile:
 
     def comment(self, text: str, *, at: str, author: str) -> "WordFile":
         self.document.add_comment(self.find(at).runs, text=text, author=author)
+        return self
+
+    def add_part(self, name: str, xml: str) -> "WordFile":
+        part = Part(PackURI(f"/word/{name}.xml"), "application/xml", xml.encode(), self.document.part.package)
+        self.document.part.relate_to(part, f"urn:{name}")
         return self
 
     def save(self) -> bytes:

@@ -9,14 +9,16 @@ from dataclasses import dataclass, replace
 from lxml import etree
 
 from app.documents.word.ooxml import Element, NotWordError
+from app.documents.word.remarks import read_footnotes, read_threads
 from app.documents.word.stamps import Origin, read_origin
 from app.kernel.text import unread, word_reader
-from app.kernel.text.cleaning import clean_inline, clean_line, clean_text
-from app.kernel.text.office_archive import open_archive, parse_part
+from app.kernel.text.cleaning import clean_inline, clean_line
+from app.kernel.text.office_archive import open_archive
 from app.kernel.text.word_lines import Line, Remark
 from app.kernel.text.word_styles import W
 
-_MARK = re.compile("\ue0fd([^\ue0fe]*)\ue0fe")  # private characters around a comment's id
+# The reader returns plain text, so comments, notes and authors travel in it between private characters.
+_MARK = re.compile("\ue0fd([a-z]+) ([^\ue0fe]*)\ue0fe")
 _OPPOSITES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins", "delText": "t"}
 _DAMAGE = (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError)
 
@@ -45,59 +47,72 @@ def read_returned(content: bytes) -> ReturnedFile:
 
 def _read(archive: zipfile.ZipFile) -> ReturnedFile:
     is_tracked = False
+    threads: dict[str, list[Remark]] = {}
 
     def prepare(root: Element) -> None:
         nonlocal is_tracked
         is_tracked = next(root.iter(*(W + name for name in _OPPOSITES)), None) is not None
-        _mark_comments(root)
+        threads.update(read_threads(archive, root))
+        _mark_authors(root)
+        _mark_references(root)
 
     document = word_reader.read_document(archive, prepare=prepare)
     if document is None:
         raise NotWordError("filen är inget Word-dokument (.docx)")
     earlier = word_reader.read_document(archive, prepare=_reject_changes) if is_tracked else None
-    remarks = _read_remarks(archive)
-    return ReturnedFile(
-        read_origin(archive), _list_lines(document, remarks), _list_lines(earlier, {}) if earlier else ()
-    )
+    lines = _list_lines(document, threads, read_footnotes(archive))
+    return ReturnedFile(read_origin(archive), lines, _list_lines(earlier, {}, {}) if earlier else ())
 
 
-def _mark_comments(root: Element) -> None:
-    """Put each comment's id into the text of its paragraph, also where the text around it is deleted."""
+def _format_mark(kind: str, value: str) -> str:
+    return f"\ue0fd{kind} {clean_line(value)}\ue0fe"
+
+
+def _mark_authors(root: Element) -> None:
+    for insertion in root.iter(f"{W}ins", f"{W}moveTo"):
+        for text in insertion.iter(f"{W}t"):
+            text.text = (text.text or "") + _format_mark("author", insertion.get(f"{W}author", ""))
+
+
+def _mark_references(root: Element) -> None:
+    """Put the id of each note and comment into its paragraph; a comment's also where its words are deleted."""
+    for kind in ("footnote", "endnote"):
+        for reference in list(root.iter(f"{W}{kind}Reference")):
+            reference.tag = f"{W}t"
+            reference.text = _format_mark(kind, reference.get(f"{W}id", ""))
     for reference in list(root.iter(f"{W}commentReference")):
         paragraph = next(reference.iterancestors(f"{W}p"), None)
         if paragraph is not None:
             run = etree.SubElement(paragraph, f"{W}r")
-            etree.SubElement(run, f"{W}t").text = f"\ue0fd{reference.get(f'{W}id')}\ue0fe"
+            etree.SubElement(run, f"{W}t").text = _format_mark("comment", reference.get(f"{W}id", ""))
 
 
 def _reject_changes(root: Element) -> None:
     for element in list(root.iter(*(W + name for name in _OPPOSITES))):
         element.tag = W + _OPPOSITES[etree.QName(element).localname]
+    _mark_authors(root)  # of the deletions, which are now insertions
 
 
-def _read_remarks(archive: zipfile.ZipFile) -> dict[str, Remark]:
-    remarks = {}
-    for comment in parse_part(archive, "word/comments.xml").iter(f"{W}comment"):
-        paragraphs = (
-            "".join(piece.text or " " for piece in paragraph.iter(f"{W}t", f"{W}br", f"{W}tab"))
-            for paragraph in comment.iter(f"{W}p")
-        )
-        if text := clean_text("\n".join(paragraphs)):
-            remarks[comment.get(f"{W}id", "")] = Remark(clean_line(comment.get(f"{W}author", "")), text)
-    return remarks
-
-
-def _list_lines(document: word_reader.Document, remarks: Mapping[str, Remark]) -> list[Line]:
-    unplaced = dict(remarks)
-    lines = [Line(" ".join([f"{unread.HEADING}:", *(document.unread or ["inget."])]))]
+def _list_lines(
+    document: word_reader.Document, threads: Mapping[str, Sequence[Remark]], notes: Mapping[tuple[str, str], str]
+) -> list[Line]:
+    unplaced = dict(threads)
+    others = [each for each in document.unread if not each.startswith(word_reader.NOTES_LABEL)]
+    lines = [Line(" ".join([f"{unread.HEADING}:", *(others or ["inget."])]))]
     for line in _iter_lines(document.body):
-        own = tuple(unplaced.pop(key) for key in _MARK.findall(line.text) if key in unplaced)
+        marks = _MARK.findall(line.text)
         text = clean_inline(_MARK.sub("", line.text)).strip(" ")
         if text.strip():
-            lines.append(replace(line, text=text))
-        if own:
-            lines[-1] = replace(lines[-1], remarks=(*lines[-1].remarks, *own))
-    lines[0] = replace(lines[0], remarks=(*lines[0].remarks, *unplaced.values()))
+            authors = tuple(value for kind, value in marks if kind == "author" and value)
+            lines.append(replace(line, text=text, authors=authors))
+        for kind, value in marks:
+            last = lines[-1]
+            if kind == "comment":
+                lines[-1] = replace(last, remarks=(*last.remarks, *unplaced.pop(value, ())))
+            elif (kind, value) in notes:
+                lines[-1] = replace(last, footnotes=(*last.footnotes, notes[kind, value]))
+    for thread in unplaced.values():
+        lines[0] = replace(lines[0], remarks=(*lines[0].remarks, *thread))
     return lines
 
 

@@ -9,6 +9,9 @@ class Remark:
 
     author: str
     text: str
+    marked: tuple[str, ...] = ()  # the words that it is about, paragraph by paragraph
+    replies_to: str | None = None  # the author of the comment that it answers
+    is_resolved: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,3 +23,5 @@ class Line:
     is_heading: bool = False
     label: str = ""  # what automatic numbering puts in front
     remarks: tuple[Remark, ...] = ()
+    authors: tuple[str, ...] = ()  # of its tracked changes
+    footnotes: tuple[str, ...] = ()  # and endnotes

@@ -20,6 +20,7 @@ from app.kernel.text.swedish import pluralize
 from app.kernel.text.word_styles import Numbering, Styles, W, get_value
 
 PAGE_MARK = "\ue0ff"  # a private character
+NOTES_LABEL = "Fotnoter och slutkommentarer"
 _SKIPPED_TAGS = {
     f"{W}del",
     f"{W}moveFrom",
@@ -130,7 +131,7 @@ def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str
     Also strips the skipped elements from ``root``.
     """
     if quotes := unread.quote_all(paragraph.text for paragraph in iter_paragraphs(notes)):
-        yield f"Fotnoter och slutkommentarer: {quotes}."
+        yield f"{NOTES_LABEL}: {quotes}."
     etree.strip_elements(root, *_SKIPPED_TAGS)
 
     def count(*tags: str) -> int:

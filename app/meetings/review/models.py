@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -38,6 +38,10 @@ class WordEdit(Base):
     author: Mapped[str] = mapped_column(info=holds.typed("Namn vid en kommentar från Word"))  # as the file says
     fingerprint: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the same at every upload of the change
     applied_at: Mapped[datetime | None]
+    # The whole field when the file was read, which later changes are merged against. Cleared once applied.
+    field_text: Mapped[str | None] = mapped_column(info=holds.typed("Tidigare lydelse i en ändring från Word"))
+    replies_to: Mapped[str | None] = mapped_column(info=holds.typed("Namn vid en kommentar från Word"))
+    is_resolved_in_word: Mapped[bool] = mapped_column(default=False, server_default=false())
 
     @property
     def is_remark(self) -> bool:
@@ -88,6 +92,11 @@ class ReviewComment(Base):
         """Whether it is an open change from Word that can be put into its §."""
         edit = self.edit
         return bool(edit and edit.target in FIELD_LABELS and not edit.applied_at and self.paragraph_id and self.open)
+
+    @property
+    def author(self) -> str:
+        """The name in the Word file, or else that of the user who wrote or uploaded it."""
+        return self.edit.author if self.edit and self.edit.author else self.written_by
 
     @property
     def version_label(self) -> str:

@@ -75,15 +75,10 @@ def _list_comments_where(session: Session, condition: ColumnElement[bool]) -> Se
     ).all()
 
 
-def list_edit_fingerprints(session: Session, meeting_id: int) -> set[str]:
-    """Return the fingerprints of the changes from Word that a meeting's minutes have got."""
-    statement = select(models.WordEdit.fingerprint).join_from(models.WordEdit, models.ReviewComment)
-    return set(session.scalars(statement.where(models.ReviewComment.meeting_id == meeting_id)))
-
-
-def has_election(session: Session, paragraph_id: int) -> bool:
-    """Return whether a § has an att-sats that gives somebody a seat as chair or vice chair."""
-    return bool(session.scalar(select(exists().where(OfficeElection.paragraph_id == paragraph_id))))
+def list_election_digests(session: Session, meeting_id: int) -> set[str]:
+    """Return the digests of a meeting's att-satser that give somebody a seat as chair or vice chair."""
+    statement = select(OfficeElection.clause_digest).join_from(OfficeElection, Paragraph)
+    return set(session.scalars(statement.where(Paragraph.meeting_id == meeting_id)))
 
 
 def list_draft_requests(session: Session, meeting_id: int) -> Sequence[models.DraftRequest]:

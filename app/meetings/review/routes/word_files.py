@@ -76,6 +76,8 @@ def read_word(day: date) -> ViewResponse:
 
 
 def _describe(meeting: Meeting, reading: word_files.Reading) -> str:
+    if reading.resolved and not reading.added:
+        return "Kommentarer som är lösta i Word har avslutats. Allt annat i filen är redan inläst."
     if not reading.added:
         return (
             "Allt i filen är redan inläst." if reading.repeated else "Filen har inga nya ändringar eller kommentarer."
@@ -109,6 +111,22 @@ def apply(day: date, comment_id: int) -> ViewResponse:
         return redirect_to("minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}")
     anchor = f"granska-{paragraph.number if paragraph else domain.FRONT}"
     return redirect_to("review.draft" if facts.writable else "review.newest", day=day, _anchor=anchor)
+
+
+@pages.post("/for-in-alla")
+@requires(WRITE_MINUTES)
+def apply_all(day: date) -> ViewResponse:
+    """Put every applicable change from Word into its §."""
+    meeting, form = get_meeting_for_minutes(day, WRITE_MINUTES), Form()
+    last_id = request.form.get("last_id", 0, type=int)
+    result = form.run_for_result(word_files.apply_edits, actor=require_actor(), meeting=meeting, last_id=last_id)
+    form.flash_errors()
+    if result and result.applied:
+        flash(pluralize(result.applied, "En ändring är införd.", "ändringar är införda."), "success")
+    if result and result.skipped:
+        count = pluralize(result.skipped, "En ändring", "ändringar")
+        flash(f"{count} fördes inte in, eftersom texten redan har ändrats. Se de öppna kommentarerna.", "warning")
+    return redirect_to("review.draft", day=day)
 
 
 @pages.get("/kommentar/<int:comment_id>/falt")

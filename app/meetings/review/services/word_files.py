@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -23,17 +23,16 @@ from app.kernel.database import audit_log, secrecy
 from app.kernel.text.notation import Notation
 from app.kernel.text.rewording import list_lines, reword
 from app.kernel.text.rich_text import RichText
-from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain import sentences
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
-from app.meetings.minutes.domain.terms import ClauseSource
+from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries.frozen import list_versions
 from app.meetings.minutes.services import access, writing
-from app.meetings.minutes.services.decisions import lock_decision_for_edit
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.review import domain, queries, services
-from app.meetings.review.domain import word_edits, word_layout
+from app.meetings.review.domain import merging, word_clauses, word_edits, word_layout
 from app.meetings.review.domain.word_edits import Edit, Present, Target
 from app.meetings.review.domain.word_layout import COVER, Heading, Keys, Layout, Section
 from app.meetings.review.models import ReviewComment, WordEdit
@@ -74,6 +73,7 @@ class Reading:
 
     added: Sequence[ReviewComment]
     repeated: int
+    resolved: int  # of the repeated ones, since they have now been resolved in Word
 
 
 def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, filename: str, content: bytes) -> Reading:
@@ -94,9 +94,13 @@ def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, fil
         raise DomainError("review.attested")
     facts = minutes.load_minutes(session, meeting.id)
     edits = list(word_edits.list_edits(_compare(session, meeting, facts, returned), returned.lines))
-    earlier, added = queries.list_edit_fingerprints(session, meeting.id), []
+    earlier = {row.edit.fingerprint: row for row in queries.list_meeting_comments(session, meeting.id) if row.edit}
+    added = []
+    resolved = 0
     for fingerprint, edit in _pair_with_fingerprints(meeting, edits):
-        if fingerprint in earlier:
+        if comment := earlier.get(fingerprint):
+            if comment.person_id == actor.person_id or actor.may(WRITE_MINUTES, meeting):
+                resolved += _resolve_as_in_word(session, actor, comment, edit)
             continue
         values: dict[str, Any] = {"actor": actor, "text": edit.text}
         values["paragraph_id"] = edit.paragraph_id if facts.paragraph(edit.paragraph_id) else None
@@ -105,10 +109,26 @@ def read_edited_minutes(session: Session, *, actor: Actor, meeting: Meeting, fil
         else:
             comment = services.add_comment(session, version_id=version.id, **values)
         comment.edit = WordEdit(
-            target=edit.target, old_text=edit.old, new_text=edit.new, author=edit.author, fingerprint=fingerprint
+            target=edit.target,
+            old_text=edit.old,
+            new_text=edit.new,
+            author=edit.author,
+            fingerprint=fingerprint,
+            field_text=edit.field_text,
+            replies_to=edit.remark.replies_to if edit.remark else None,
         )
+        _resolve_as_in_word(session, actor, comment, edit)
         added.append(comment)
-    return Reading(added, len(edits) - len(added))
+    return Reading(added, len(edits) - len(added), resolved)
+
+
+def _resolve_as_in_word(session: Session, actor: Actor, comment: ReviewComment, edit: Edit) -> bool:
+    """Resolve a comment that is resolved in the file, but only once: the secretary may have reopened it."""
+    if not (edit.remark and edit.remark.is_resolved and comment.edit) or comment.edit.is_resolved_in_word:
+        return False
+    comment.edit.is_resolved_in_word = True
+    services.resolve_comment(session, actor=actor, comment_id=comment.id)
+    return True
 
 
 def _pair_with_fingerprints(meeting: Meeting, edits: Sequence[Edit]) -> Iterator[tuple[str, Edit]]:
@@ -129,14 +149,30 @@ def _compare(session: Session, meeting: Meeting, facts: MinutesFacts, returned: 
     printed = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
     parts = domain.map_parts_by_place(context)
     present = {COVER: Present(printed[COVER], {}, domain.extract_texts(domain.FRONT, context))}
+    elections = queries.list_election_digests(session, meeting.id)
     for paragraph in facts.paragraphs:
-        texts = domain.extract_texts(paragraph.number, parts[paragraph.number])
-        fields = _map_fields(session, facts, paragraph)
-        present[paragraph.id] = Present(printed.get(paragraph.id, ()), fields, texts, _is_attested(paragraph))
+        part = parts[paragraph.number]
+        present[paragraph.id] = Present(
+            lines=printed.get(paragraph.id, ()),
+            fields=_map_fields(facts, paragraph, elections),
+            parts=domain.extract_texts(paragraph.number, part),
+            is_attested=_is_attested(paragraph),
+            has_ruling=word_clauses.has_ruling(paragraph, compute_decision(facts, paragraph)),
+            proposal=[part["forslag_inledning"], *part["forslag"]],
+        )
     lines = [*returned.lines, *returned.untracked, *(source.lines if source else ()), *today.lines]
     secret_ids = secrecy.map_grounds(session, "paragraph", [paragraph.id for paragraph in facts.paragraphs])
     known = {keys.of(line): line for line in lines}
-    return word_edits.Comparison(layout, keys, known, present, secret_ids, _list_generated_sentences(facts))
+    return word_edits.Comparison(
+        layout,
+        keys,
+        known,
+        present,
+        secret_ids,
+        _list_generated_sentences(facts),
+        returned.untracked,
+        facts.charter.decision_words,
+    )
 
 
 def _find_source(session: Session, meeting: Meeting, returned: ReturnedFile) -> tuple[Layout, ReturnedFile | None]:
@@ -174,27 +210,53 @@ def _list_generated_sentences(facts: MinutesFacts) -> list[str]:
     return [*closings, *filter(None, [attestation])]
 
 
-def _map_fields(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[Target, list[str]]:
-    """Return the lines of each field that a change in Word may be put into. Reading and applying both ask here.
-
-    An att-sats is among them only if it is free text in a § where nothing else depends on its words (rule DEC).
-    """
+def _map_fields(facts: MinutesFacts, paragraph: ParagraphFacts, elections: Collection[str]) -> dict[Target, list[str]]:
+    """Return the lines of each field that a change in Word may be put into. Reading and applying both ask here."""
     if _is_attested(paragraph):
         return {}
-    decision = compute_decision(facts, paragraph)
-    has_effect = (
-        any((decision.ruling, paragraph.draft.ruling, paragraph.proposed_ruling))
-        or any((paragraph.deliberation.motions, paragraph.deliberation.ballots))
-        or paragraph.standing is not StandingPart.NONE
-        or queries.has_election(session, paragraph.id)
-    )
-    return {
+    fields = {
         Target.HEADING: [paragraph.heading],
         Target.BACKGROUND: list_lines(RichText.from_text(paragraph.background, Notation.SIMPLE)),
         Target.NOTES: list_lines(RichText.from_text(paragraph.notes, Notation.NONE)),
         Target.DISPATCH: list(split_nonblank_lines(paragraph.dispatch_to)),
-        Target.CLAUSE: [] if has_effect else [each.text for each in decision.typed if each.source is ClauseSource.FREE],
     }
+    clauses = word_clauses.list_editable(paragraph, compute_decision(facts, paragraph), elections)
+    if clauses is not None:
+        fields[Target.CLAUSE] = [clause.text for clause in clauses]
+    return fields
+
+
+def _merge_into_field(edit: WordEdit, today: Sequence[str]) -> list[str] | None:
+    original = today if edit.field_text is None else edit.field_text.splitlines()  # earlier releases kept none
+    edited = word_edits.replace_lines(original, edit.old_text.splitlines(), edit.new_text.splitlines())
+    return None if edited is None else merging.merge_lines(original, today, edited)
+
+
+@dataclass(frozen=True, slots=True)
+class AppliedEdits:
+    applied: int
+    skipped: int
+
+
+def apply_edits(session: Session, *, actor: Actor, meeting: Meeting, last_id: int) -> AppliedEdits:
+    """Apply the open changes up to the last one that the page showed. One that conflicts stays open."""
+    _require_unlocked(session, access.lock_and_refresh_meeting(session, meeting.id))
+    applied = skipped = 0
+    for comment in queries.list_meeting_comments(session, meeting.id):
+        if not comment.is_applicable or comment.id > last_id:
+            continue
+        try:
+            with session.begin_nested():
+                apply_edit(session, actor=actor, meeting=meeting, comment_id=comment.id)
+            applied += 1
+        except DomainError:
+            skipped += 1
+    return AppliedEdits(applied, skipped)
+
+
+def _require_unlocked(session: Session, meeting: Meeting) -> None:
+    if version := minutes.find_current_version(session, meeting.id):
+        raise DomainError("review.locked" if services.is_open(version) else "review.attested")
 
 
 def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: int) -> ReviewComment:
@@ -211,19 +273,22 @@ def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: 
         return comment
     if edit is None or comment.paragraph_id is None or not comment.is_applicable:
         raise DomainError("review.not_applicable")
-    if version := minutes.find_current_version(session, meeting.id):
-        raise DomainError("review.locked" if services.is_open(version) else "review.attested")
+    _require_unlocked(session, meeting)
     row, facts, paragraph = lock_decision_for_edit(session, meeting, comment.paragraph_id)
-    own = _map_fields(session, facts, paragraph).get(edit.target, [])
-    lines = word_edits.replace_lines(own, edit.old_text.splitlines(), edit.new_text.splitlines())
+    own = _map_fields(facts, paragraph, queries.list_election_digests(session, meeting.id)).get(edit.target)
+    if own is None:
+        raise DomainError("review.not_applicable")
+    lines = _merge_into_field(edit, own)
     if lines is None:
         raise DomainError("review.text_changed")
-    typed = compute_decision(facts, paragraph).typed
+    decision = compute_decision(facts, paragraph)
     values: dict[str, Any] = {name: getattr(row, name) for name in ("heading", "background", "notes", "dispatch_to")}
-    clauses = [clause.text for clause in typed]
+    clauses = [(clause.key, clause.text) for clause in decision.typed]
     if edit.target is Target.CLAUSE:
-        new_by_old = dict(zip(own, lines, strict=True))
-        clauses = [new_by_old.get(text, text) for text in clauses]
+        if word_clauses.has_ruling(paragraph, decision) and any(map(word_clauses.reads_as_ruling, lines)):
+            raise DomainError("review.not_applicable")  # the § has got its ruling since the file was read
+        decision = store_decision(session, row, word_clauses.with_typed_outcome(paragraph, decision), facts=facts)
+        clauses = word_clauses.replace_clauses(decision.typed, own, lines)
     elif edit.target in {Target.BACKGROUND, Target.NOTES}:
         values[edit.target.value] = reword(values[edit.target.value], lines)
     else:
@@ -234,11 +299,12 @@ def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: 
         meeting=meeting,
         paragraph_id=row.id,
         version=row.version_id,
-        clauses=clauses,
-        keys=[clause.key for clause in typed],
+        clauses=[text for _, text in clauses],
+        keys=[key for key, _ in clauses],
         **values,
     )
     edit.applied_at = comment.resolved_at = clock.now()
+    edit.field_text = None
     comment.resolved_by = actor.name
     _record_audit(session, actor, comment, "applied", f"förde in en ändring från Word i {paragraph.label}")
     return comment

@@ -75,11 +75,36 @@ def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> I
     for place, thread in threads.items():
         if not any(comment.open for comment in thread):
             continue
-        has_written = any(comment.person_id == actor.person_id for comment in thread)
+        has_written = any(_is_own(comment, actor) for comment in thread)
         title = f"{'Din kommentar' if has_written else 'Kommentar'} om {_format_place(version, place)}"
-        lines = [f"{'Du' if row.person_id == actor.person_id else row.written_by}: ”{row.text}”" for row in thread]
+        lines = [_describe_comment(row, actor) for row in thread if row.open or not row.edit]
         lines.append("Inte avslutad. Justerar du nu gäller texten som den står.")
         yield _build_note(version, "comments", place, title, "\n".join(lines), "Svara på kommentaren")
+
+
+def _is_own(comment: ReviewComment, actor: Actor) -> bool:
+    if comment.edit and comment.edit.author:
+        return comment.edit.author == actor.name
+    return comment.person_id == actor.person_id
+
+
+def _describe_comment(comment: ReviewComment, actor: Actor) -> str:
+    who = "Du" if _is_own(comment, actor) else comment.author
+    edit = comment.edit
+    if edit is None or not (edit.old_text or edit.new_text):
+        return f"{who}: ”{comment.text}”"
+    if edit.is_remark:
+        return f"{who}, om ”{edit.old_text}”: ”{comment.text}”"
+    # An addition carries the line beside it, which has not changed.
+    before, after = edit.old_text.splitlines(), edit.new_text.splitlines()
+    old = " ".join(line for line in before if line not in after)
+    new = " ".join(line for line in after if line not in before)
+    source = who if edit.author else f"En Word-fil som {comment.written_by} har läst in"
+    if old and new:
+        return f"{source} föreslår att ”{old}” ändras till ”{new}”."
+    if old:
+        return f"{source} föreslår att ”{old}” stryks."
+    return f"{source} föreslår tillägget ”{new or edit.new_text}”."
 
 
 def _list_confirmed_wordings(session: Session, version: MinutesVersion) -> Iterator[Note]:

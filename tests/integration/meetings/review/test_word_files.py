@@ -175,7 +175,7 @@ def test_what_the_secretary_has_changed_since_is_never_reverted(db_session, worl
 
 
 @pytest.mark.parametrize("is_moved", [False, True])
-def test_a_line_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db_session, meeting, office, is_moved):
+def test_a_figure_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db_session, meeting, office, is_moved):
     lines = ["Revisorn kommer i mars.", "Hyran höjs med 3,5 procent.", "Sista stycket."]
     get_paragraph(db_session, "Webbplatsen").background = "\n".join(lines)
     file = fetch(office).add("Hon granskar lönerna.", after="Revisorn kommer")
@@ -183,7 +183,7 @@ def test_a_line_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db
         file = file.delete("Hyran höjs").add("Hyran höjs med 4,5 procent.", after="Sista stycket")
     else:
         file = file.replace("3,5", "4,5")
-    today = "\n".join(lines).replace("procent", "procent från april")
+    today = "\n".join(lines).replace("3,5 procent", "3,8 procent från april")
     get_paragraph(db_session, "Webbplatsen").background = today
 
     upload(office, file.save())
@@ -191,7 +191,7 @@ def test_a_line_that_both_have_changed_is_a_conflict_also_beside_an_added_one(db
 
     conflict = list_comments(db_session, meeting)[-1]
     assert "har ändrats i Klubba sedan filen hämtades" in conflict.text
-    assert (conflict.open, conflict.edit.old_text) == (True, "Hyran höjs med 3,5 procent från april.")
+    assert (conflict.open, conflict.edit.old_text) == (True, "Hyran höjs med 3,8 procent från april.")
     assert conflict.edit.new_text.endswith("Hyran höjs med 4,5 procent.")
     assert get_paragraph(db_session, "Webbplatsen").background == today
 
@@ -290,7 +290,7 @@ def test_computed_text_leads_to_its_field_and_is_never_applied(db_session, meeti
         premises,
         replace(cycle.load_minutes_facts(db_session, meeting).by_id(premises.id).draft, ruling=ruling),
     )
-    file = fetch(office).replace("till flytten", "till möbler").replace("säga upp", "behålla")
+    file = fetch(office).replace("till flytten", "till möbler").replace("säga upp", "avslå")
     file.replace("justera protokollet", "skriva under").replace("avslutar sammanträdet", "avbryter sammanträdet")
     before = freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting))
 

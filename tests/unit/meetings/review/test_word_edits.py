@@ -62,10 +62,10 @@ def test_another_presenter_leads_to_the_paragraph_and_not_to_the_attendance():
     assert (edit.target, edit.text) == (Target.PARAGRAPH, "Ändring i Word: Föredragande. Den görs för hand i fältet.")
 
 
-def test_an_att_sats_that_is_struck_out_is_left_to_the_secretary():
+def test_an_att_sats_that_is_struck_out_is_removed_from_its_field():
     (edit,) = compare(*LEASE[:-1], *TRIP)
 
-    assert (edit.target, edit.old, edit.new) == (Target.PARAGRAPH, CLAUSE.text, "")
+    assert (edit.target, edit.old, edit.new) == (Target.CLAUSE, "säga upp avtalet", "")
 
 
 def test_the_templates_own_words_are_never_put_into_an_att_sats():

@@ -1,0 +1,94 @@
+"""Combine two people's changes to the same text. Pure.
+
+This is a three-way merge. Each side is compared with the original, first line by line and then word by word.
+Changes conflict unless they are the same or an unchanged word or sign separates them.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from difflib import SequenceMatcher
+from itertools import compress, pairwise, product
+from typing import NamedTuple
+
+from app.kernel.text.rewording import fold_line, pair_lines
+
+# A word or a sign, with the space before it. "150 000", "3,5" and a date are one word, so no new figure can arise.
+_TOKEN = re.compile(r"\s*(?:\d+(?:[-.,: \u00a0\u202f\u2011]\d+)+|\w+|\S)")
+_MAX_TOKENS = 2_000  # a longer line takes too long to compare, and counts as changed in full
+_MAX_GUESSED_CHANGES = 8
+
+
+class _Change(NamedTuple):
+    start: int
+    end: int
+    text: str
+
+
+class Alignment(NamedTuple):
+    """``kept[i]`` is line i as reworded, empty if deleted. ``added[i]`` comes before it; the last, at the end."""
+
+    kept: list[str]
+    added: list[list[str]]
+
+
+def align(old: Sequence[str], new: Sequence[str]) -> Alignment:
+    alignment = Alignment([], [[]])
+    for i, j in pair_lines([*map(fold_line, old)], [*map(fold_line, new)], old, new):
+        line = "" if j is None else new[j]
+        if i is None:
+            alignment.added[-1].append(line)
+        else:
+            alignment.kept.append(line)
+            alignment.added.append([])
+    return alignment
+
+
+def merge_lines(original: Sequence[str], one: Sequence[str], other: Sequence[str]) -> list[str] | None:
+    """Return the lines with the changes of both sides, or None if they conflict."""
+    ours, theirs = align(original, one), align(original, other)
+    merged = [*ours.added[0], *(line for line in theirs.added[0] if line not in ours.added[0])]
+    for index, line in enumerate(original):
+        wording = merge_words(line, ours.kept[index], theirs.kept[index])
+        our_added, their_added = ours.added[index + 1], theirs.added[index + 1]
+        # A line that is rewritten beyond recognition looks deleted, with new lines after it.
+        is_rewritten_twice = not (ours.kept[index] or theirs.kept[index]) and our_added != their_added
+        if wording is None or is_rewritten_twice:
+            return None
+        merged += [wording, *our_added, *(each for each in their_added if each not in our_added)]
+    return [line for line in merged if line]
+
+
+def merge_words(original: str, one: str, other: str) -> str | None:
+    """Return a line with the changes of both sides, or None if they conflict."""
+    changes = sorted({*_list_changes(original, one), *_list_changes(original, other)})
+    if any(first.end >= second.start for first, second in pairwise(changes)):
+        return None
+    return _apply_changes(original, changes)
+
+
+def iter_possible_originals(one: str, other: str) -> Iterator[str]:
+    """Yield each text that two lines can have come from without a conflict: it has one side of every difference."""
+    changes = _list_changes(one, other)
+    if len(changes) <= _MAX_GUESSED_CHANGES:
+        for chosen in product((False, True), repeat=len(changes)):
+            yield _apply_changes(one, list(compress(changes, chosen)))
+
+
+def _list_changes(before: str, after: str) -> list[_Change]:
+    if before == after:
+        return []
+    old, new = _TOKEN.findall(f" {before}"), _TOKEN.findall(f" {after}")
+    if len(old) + len(new) > _MAX_TOKENS:
+        return [_Change(0, len(old), after)]
+    # The bar keeps the leading space from being folded away.
+    old_keys = [fold_line(f"|{token}") for token in old]
+    new_keys = [fold_line(f"|{token}") for token in new]
+    opcodes = SequenceMatcher(None, old_keys, new_keys, autojunk=False).get_opcodes()
+    return [_Change(start, end, "".join(new[first:last])) for tag, start, end, first, last in opcodes if tag != "equal"]
+
+
+def _apply_changes(text: str, changes: Sequence[_Change]) -> str:
+    tokens = _TOKEN.findall(f" {text}")
+    for change in reversed(changes):
+        tokens[change.start : change.end] = [change.text]
+    return "".join(tokens).strip(" ")
