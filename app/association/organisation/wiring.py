@@ -7,7 +7,7 @@ from app.association.organisation import queries, routes, services
 from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
 from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
-from app.association.organisation.routes import board_size, features, leaving, numbers, papers, parts, terms
+from app.association.organisation.routes import board_size, court, features, leaving, numbers, papers, parts, terms
 from app.association.organisation.services import rescue
 from app.association.organisation.services.leaving import carry_out_departures
 from app.documents.sealing.services import certificate_name

@@ -119,7 +119,7 @@ def _list_unfilled_links(
         lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
     if Feature.MEETINGS not in queries.get_hidden_features(session):
         if not queries.get_charter(session).appeal_court:
-            court = f"{url_for('association.settings')}#appeal_court"
+            court = url_for("association.court")
             lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
         if not has_boards:
             lines.append(("Ingen anslagstavla är registrerad.", "#anslagstavlor"))

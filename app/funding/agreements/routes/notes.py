@@ -43,7 +43,8 @@ def list_letter_notes(session: Session, decision: ApplicationDecision, context: 
     """List what an unsent letter lacks. It assumes nothing: it prints the ruling, the application and the settings."""
     notes = []
     if context["overklagande"] and not get_charter(session).appeal_court:
-        answer = Answer("Ange förvaltningsrätten", url_for("association.settings", _anchor="appeal_court"))
+        back = request.path if request.method == "GET" else None  # the address of a refused post may have no page
+        answer = Answer("Ange förvaltningsrätten", url_for("association.court", next=back))
         text = "Den som vill överklaga får inte veta vart överklagandet ska skickas."
         title = "Brevet anger ingen domstol"
         notes.append(Note("appeal_court", NoteKind.WARNING, title, text, ("Hur man överklagar",), answers=(answer,)))

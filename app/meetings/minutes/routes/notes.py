@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from flask import url_for
+from flask import request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.wording import is_whole_sentence
@@ -13,6 +13,7 @@ from app.documents.confirmations.queries import list_with_answers
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.http.authz import url_if_allowed
 from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import capfirst, format_day, format_time
@@ -70,6 +71,7 @@ def list_notes(
     hints_by_case = map_recusal_hints(session, case_ids)
     accepted_sentences = _collect_accepted_sentences(session, facts, editable)
     notes = [*_list_problem_notes(facts, problems), _build_roster_note(facts)]
+    notes += _list_court_notes(facts)
     for paragraph in editable:
         notes += [
             _build_recusal_note(facts, paragraph, open_hint)
@@ -164,6 +166,25 @@ def _build_roster_note(facts: MinutesFacts) -> Note:
         confirm_label=_CONFIRM,
         value=assumed.summarize_roster(facts),
     )
+
+
+def _list_court_notes(facts: MinutesFacts) -> list[Note]:
+    """Ask now, since the last signature e-mails the anslag without the office seeing it."""
+    url = None if facts.charter.appeal_court else url_if_allowed("association.court", next=request.path)
+    if not url:
+        return []
+    text = "Anslaget skickas när protokollet är justerat, och ska ange vart ett överklagande skickas."
+    answer = Answer("Ange förvaltningsrätten", url)
+    return [
+        Note(
+            "appeal_court",
+            NoteKind.WARNING,
+            "Förvaltningsrätt saknas",
+            text,
+            answers=(answer,),
+            is_named_at_button=True,
+        )
+    ]
 
 
 def _build_recusal_note(facts: MinutesFacts, paragraph: ParagraphFacts, open_hint: OpenHint) -> Note:

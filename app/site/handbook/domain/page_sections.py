@@ -85,6 +85,7 @@ PAGE_SECTIONS = {
     "association": "kom-igang#lägg-till-styrelsen",
     "association.edit_notice_board": "kom-igang#ange-anslagstavlorna",
     "attendance_list": "protokoll#hämta-närvaron-för-arvoden",
+    "association.court": "kom-igang#kontrollera-inställningarna",
     "association.features": "kom-igang#kontrollera-inställningarna",
     "association.hand_over": "andringar#någon-slutar",
     "association.last_day": "andringar#någon-slutar",

@@ -145,7 +145,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
 def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, client, sign_in):
     cycle.create_attested_minutes(db_session, world)
     sign_in(client, world.director)
-    link = ".//main//a[@href='/forbundet/installningar#appeal_court']"
+    link = f".//main//a[@href='/forbundet/forvaltningsratt?next={PAGE}']"
 
     def warns(court):
         charter = replace(get_charter(db_session), appeal_court=court)
@@ -153,6 +153,22 @@ def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, clie
         return client.get(PAGE).tree.find(link) is not None
 
     assert (warns(""), warns("Förvaltningsrätten i Umeå")) == (True, False)
+
+
+def test_the_court_is_asked_for_at_the_lock_and_reaches_the_registrars(db_session, world, as_user, outbox):
+    organisation.change_settings(db_session, actor=None, charter=replace(get_charter(db_session), appeal_court=""))
+    create_member_boards(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
+    office = as_user(world.director)
+    lock = "/sammantraden/2016-11-18/las"
+    question = f"/forbundet/forvaltningsratt?next={lock}"
+    assert question in office.get(lock).text
+
+    assert office.post(question, data={"appeal_court": "Förvaltningsrätten i Luleå"}).location == lock
+
+    assert question not in office.get(lock).text
+    cycle.freeze_and_sign(db_session, world, meeting)
+    assert ["Förvaltningsrätten i Luleå" in mail.body for mail in list_posting_requests(outbox)] == [True] * 3
 
 
 def test_the_members_boards_share_one_task(app, db_session, world):

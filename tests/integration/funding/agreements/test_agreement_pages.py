@@ -301,7 +301,7 @@ def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(
 def test_decision_letter_page_warns_until_appeal_court_is_set(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     url = f"/ansokningar/{application.id}/beslutsmeddelande"
-    link = ".//main//a[@href='/forbundet/installningar#appeal_court']"
+    link = f".//main//a[@href='/forbundet/forvaltningsratt?next={url}']"
 
     def warns(court):
         charter = replace(get_charter(db_session), appeal_court=court)

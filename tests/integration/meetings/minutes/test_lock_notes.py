@@ -9,6 +9,7 @@ from flask import get_template_attribute
 from lxml import html
 from sqlalchemy import update
 
+from app.association.organisation.models import Setting
 from app.association.register.domain import RecusalHint
 from app.documents.confirmations.services import confirm
 from app.documents.files import services as files
@@ -39,6 +40,7 @@ def press(office, note, label):
 
 def test_an_ordinary_meeting_is_asked_about_attendance_and_closing_time(db_session, world, as_user, clock):
     meeting = cycle.create_summoned_meeting(db_session, world)
+    db_session.add(Setting(name="appeal_court", value="Förvaltningsrätten i Umeå", changed_at=cycle.AFTERNOON))
     cycle.open_with_duties(db_session, world, meeting)
     cycle.read_every_decision(db_session, world, meeting)
     clock.stop(f"2016-11-18T{meeting.starts_at:%H}:50")

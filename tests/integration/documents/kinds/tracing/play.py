@@ -168,6 +168,10 @@ class Play:
         assert "får texten ”Inga övriga frågor anmäls.”" in director.page.words
         director.press("Besluta enligt förslagen")
         director.follow("Lås protokollet")
+        if "Förvaltningsrätt saknas" in director.page.words:
+            self.questions.append("appeal_court")
+            director.follow("Ange förvaltningsrätten")
+            director.press("Spara", appeal_court="Förvaltningsrätten i Umeå")
         self.read("protokoll")
         self.answer()
         director.press(".*ås protokollet och numrera")
@@ -175,11 +179,6 @@ class Play:
         field = director.find_field("Skannad undertecknad sida")
         director.press("Registrera att alla har undertecknat", **{field.get("name"): scan})
 
-        if "Brevet anger ingen domstol" in director.page.words:  # optional, but the letter waits for it
-            self.questions.append("appeal_court")
-            director.follow("Ange förvaltningsrätten")
-            director.press("Spara", appeal_court="Förvaltningsrätten i Umeå")
-            director.open(f"/sammantraden/{held_on}/efter")
         director.show("Läs överenskommelsen")
         self.read("overenskommelse")
         self.answer()

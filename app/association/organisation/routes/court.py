@@ -1,0 +1,39 @@
+"""The page that asks for the förvaltningsrätt alone."""
+
+from dataclasses import replace
+from typing import cast
+
+from flask import flash, redirect, request, url_for
+
+from app.association.organisation import queries, services
+from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.routes import pages
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, LongTextField
+from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url
+
+
+class CourtForm(Form):
+    appeal_court = LongTextField(
+        "Förvaltningsrätt",
+        "Ange förvaltningsrättens namn och postadress.",
+        plain="address",
+        limit=300,
+        description="Namn och postadress, en rad för varje del.",
+    )
+
+
+@pages.route("/forbundet/forvaltningsratt", methods=GET_POST)
+@requires(MANAGE_ASSOCIATION)
+def court() -> ViewResponse:
+    """Save the court, and return to the page that asked for it."""
+    charter = queries.get_charter(db.session())
+    back = sanitize_redirect_url(request.args.get("next") or url_for("association.index"))
+    form = CourtForm(obj=charter)
+    if form.validate_on_submit():
+        changed = replace(charter, appeal_court=form.appeal_court.data or "")
+        if form.run_service(services.change_settings, actor=require_actor(), charter=changed):
+            flash("Förvaltningsrätten är sparad.", "success")
+            return cast("ViewResponse", redirect(back, 303))
+    return form.render("association/organisation/court.html", back=back)
