@@ -11,6 +11,7 @@ from app.funding.payments.domain import GIROS, RequestContent, format_giro_accou
 from app.funding.payments.domain.account import Key, LineAccount
 from app.funding.payments.domain.review import Review
 from app.kernel.core.errors import DomainError, format_error
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import (
     DateField,
     Form,
@@ -171,6 +172,7 @@ def build_lines_form(
 class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     """A payment request (rekvisition)."""
 
+    added_fields = (AddedFields("vat"),)
     text_owner = "payment_request"
     linked_prefixes = ("giro",)
     purpose = PrintedTextField(

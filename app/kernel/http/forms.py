@@ -20,6 +20,7 @@ from app.kernel.core.errors import WHOLE_VALUE_LABEL, DomainError, EditConflict,
 from app.kernel.core.three_way import Hashes
 from app.kernel.database import db, editing, wordings
 from app.kernel.http import merging
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.authz import current_actor, require_actor
 from app.kernel.http.autosave import (
     ROWS_NOT_SAVED,
@@ -459,6 +460,7 @@ class EditForm(VersionForm):
     inseparable = False  # the whole form is one value
     linked_prefixes: tuple[str, ...] = ()  # name prefixes of further fields in that one value
     has_independent_values = False  # each number, and each row with an id, is a value of its own
+    added_fields: tuple[AddedFields, ...] = ()
     _three_way: merging.ThreeWayMerge | None = None  # set when the POST carried field hashes
     _base_version = 0  # the version that was posted
     _is_behind = False  # whether the stored data may be newer than the page
@@ -473,6 +475,9 @@ class EditForm(VersionForm):
             self.version.token = self._version_token(stored.hashes)
             return
         super().process(posted, obj, data, **kwargs)
+        for added in self.added_fields:
+            for field in self._fields_named(added.list_unknown(posted)):
+                merging.set_value(field, field.object_data)
         self._base_version, token = self.expected_version, str(posted.get(self.version.name, ""))
         if base := merging.deserialize(token.partition(" ")[2], stored.hashes):
             linked = [name for name, field in stored.fields.items() if self._is_linked(field)]
@@ -482,6 +487,11 @@ class EditForm(VersionForm):
             is_row_action = str(posted.get("do", "")).startswith(_ROW_ACTIONS)  # uses the page's row order
             if self._may_be_behind(filled=bool(obj or data)) and not is_row_action:
                 self._merge(self._three_way)
+
+    @property
+    def known_fields(self) -> str:
+        """The names of the added fields, for the page to post."""
+        return " ".join(name for added in self.added_fields for name in added.names)
 
     def _is_linked(self, field: Field) -> bool:
         """Whether the field is in the group that is merged as a single value."""

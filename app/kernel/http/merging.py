@@ -96,12 +96,12 @@ class ThreeWayMerge(ThreeWayComparison):
         for name in self.conflicts:
             field = self.parts[name]
             if has_row_ids(field) and not self._has_same_ids(name, self.stored):
-                _set_value(field, field.object_data)
+                set_value(field, field.object_data)
 
     def take_theirs(self) -> None:
         """Put the other user's changes into the fields, as if they had been submitted."""
         for name in self.theirs:
-            _set_value(self.parts[name], self.parts[name].object_data)
+            set_value(self.parts[name], self.parts[name].object_data)
 
     def base_after_seeing(self, names: Iterable[str]) -> Hashes:
         """Return the base hashes for a page that shows the stored values of these parts."""
@@ -177,7 +177,7 @@ def _flatten(rows: Iterable[Iterable[Any]]) -> Iterator[Any]:
     return (element for row in rows for element in row)
 
 
-def _set_value(field: Any, value: object) -> None:
+def set_value(field: Any, value: object) -> None:
     """Set a field's value, and its raw data as if that value had been submitted."""
     field.process(None, value)
     for _, subfield in walk_fields([field]):

@@ -21,6 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.http import forms
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import (
     DateField,
     EmailField,
@@ -89,6 +90,7 @@ class MemberForm(InlineConflictForm):
 class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
+    added_fields = (AddedFields("outside_region", along_with="email"), AddedFields("joined_on"))
     left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
     email = EmailField(
         "E-postadress",

@@ -1,7 +1,6 @@
 """The form of the association's settings."""
 
 from dataclasses import replace
-from typing import Any
 
 from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, ValidationError
@@ -10,6 +9,7 @@ from app.association.organisation import domain
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.domain.settings import SETTINGS
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import InlineConflictForm, LongTextField, TextField, WholeNumberField
 
 _ADDRESS = 300
@@ -35,6 +35,14 @@ def _create_clauses_field(name: str) -> LongTextField:
 class SettingsForm(InlineConflictForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
+    added_fields = (
+        AddedFields("smallest_group", "smallest_answers", "move_percent", "equity_percent"),
+        AddedFields("report_days_before", "report_days_after", "final_report_days"),
+        AddedFields(
+            "papers_by_link", "arrivals_by_mail", "decisions_by_mail", "interim_report", along_with="appeal_court"
+        ),
+        AddedFields("register_on_web", along_with="archive_authority"),
+    )
     text_owner = "association"
     has_independent_values = True
 
@@ -205,14 +213,6 @@ class SettingsForm(InlineConflictForm):
     term_starts = TextField(
         _get_label("term_starts"), "Skriv månad och dag.", limit=30, description="Månad och dag, till exempel 04-01."
     )
-
-    def validate(self, extra_validators: Any = None) -> bool:
-        """Keep the settings that the form of an earlier release does not post."""
-        clauses = (name for name in SETTINGS if name.startswith("clauses_"))
-        for name in ("payment_rhythm", "report_dates", "final_report_days", *clauses):
-            if name in self and not self[name].raw_data:
-                self[name].data = self[name].object_data
-        return bool(super().validate(extra_validators))
 
     def validate_final_report_days(self, field: WholeNumberField) -> None:
         if field.data is None and not field.errors:

@@ -17,6 +17,7 @@ from app.association.organisation.domain.offices import Office
 from app.kernel.core import clock
 from app.kernel.database import db, editing
 from app.kernel.http import forms, ui
+from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import (
     DateField,
     EnumRadioField,
@@ -92,6 +93,7 @@ class ActForm(AtParagraphForm, forms.EditForm):
 class MotionForm(ActForm):
     """Who moves what, and about which parts of the proposal."""
 
+    added_fields = (AddedFields("until", "is_condition", "is_fallback"), AddedFields("parts", along_with="reason"))
     text_owner = "motion"
     linked_prefixes = ("kind", "parts", "target", "is_condition", FIELD_PREFIX)
 
@@ -545,6 +547,7 @@ def _coerce_day(value: Any) -> date | None:
 class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     """What became of the matter."""
 
+    added_fields = (AddedFields("part"),)
     text_owner = "paragraph"
     outcome = RadioField("Vad händer med ärendet?", [InputRequired("Välj ett utfall.")])
     part = MultiCheckboxField(

@@ -1,0 +1,43 @@
+"""A post from an earlier release's form keeps the values that it does not name."""
+
+from datetime import date
+
+import pytest
+
+from tests.factories import meetings as make
+
+EDIT = "/sammantraden/2017-02-24/andra"
+SETTINGS = "/forbundet/installningar"
+
+
+def post_without(client, path, names, **changes):
+    fields = {name: value for name, value in client.get(path).form().items() if name not in names.split()}
+    assert client.post(path, data=fields | changes).status_code == 303
+    return client.get(path).form()
+
+
+@pytest.mark.parametrize(("left_out", "stays_remote"), [("known_fields is_remote ends_on", True), ("is_remote", False)])
+def test_only_a_form_that_has_a_box_can_untick_it(db_session, world, office, left_out, stays_remote):
+    make.create_meeting(
+        db_session, world, is_remote=True, digital_link="https://mote.example", ends_on=date(2017, 2, 25)
+    )
+
+    saved = post_without(office, EDIT, left_out, place="Kvarnen")
+
+    assert ("is_remote" in saved, saved["ends_on"], saved["place"]) == (stays_remote, "2017-02-25", "Kvarnen")
+
+
+def test_a_member_keeps_its_first_day(office):
+    path = "/forbundet/medlemmar/1"
+    post_without(office, path, "", joined_on="2010-01-01")
+
+    assert post_without(office, path, "known_fields joined_on")["joined_on"] == "2010-01-01"
+
+
+def test_settings_are_cleared_only_by_a_release_that_had_them(office):
+    post_without(office, SETTINGS, "", papers_by_link="y", move_percent="17")
+
+    first = post_without(office, SETTINGS, "known_fields appeal_court papers_by_link move_percent")
+    second = post_without(office, SETTINGS, "known_fields papers_by_link")
+
+    assert (first["papers_by_link"], first["move_percent"], second.get("papers_by_link")) == ("y", "17", None)
