@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
+from typing import NamedTuple
 
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_closing_heading, strip_heading_number
@@ -12,7 +13,10 @@ from app.meetings.agenda.domain.heading_words import read_kind, read_standing_pa
 MAX_HEADINGS = 60  # in one paste
 MAX_HEADING_LENGTH = 300  # characters
 
-_BULLET = re.compile(r"(?:[•·▪◦●○■\uf0b7\uf0a7]|[-–*](?=\s+[^\d\s])|o(?=\t))\s*")
+_SYMBOL = r"[\ue000-\uf8ff]"  # private use: a sign in a font such as Wingdings, which other fonts print as a box
+_BULLET = re.compile(rf"(?:(?:[•·‣⁃→⇒■-◿☐-☒✓-➿]|{_SYMBOL})+|[-–*](?=\s+[^\d\s])|-(?=[A-ZÅÄÖ])|o(?=\t))\s*")
+_ANNEX_LABEL = re.compile(r"(?i)(?:\(?(?:bilag(?:a|or):?|bil\.?) ?(?:nr\.? )?\d(?:[\d ,–-]|och|[a-h]\b)*[).]?\s*)+")
+_BEFORE_CITATION = re.compile(r"(?i)\b(?:enligt|se|i|av|som|och|samt)$")
 # A space and three digits continue an amount ("1 000 kr"), and four digits are a year.
 _NUMBER = re.compile(
     r"(?P<sign>§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?! [0-9]{3}\b)"
@@ -54,6 +58,10 @@ _TITLE = re.compile(
     r"|bilag(?:a|or)|föredragande|tid|sida|sid|\d{4}-\d\d-\d\d):?\s*)+"
 )
 _PROPOSAL_LEAD = re.compile(r"(?i)(?:\w+ ){1,3}föreslås besluta:?|förslag till beslut:?")
+_LIST_LEAD = re.compile(
+    r"(?i)(?:(?:\w+ ){1,4}(?:föreslås|beslutar?)|(?:\w+ )?(?:besluts)?förslag(?: till beslut)?)(?: att| följande)?:?"
+)
+_ATT = re.compile(r"(?i)att\b\s*")
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
 _NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
@@ -83,7 +91,29 @@ class _Line:
     number: tuple[int, ...] = ()
     has_letter: bool = False
     has_bullet: bool = False
+    inner_mark: str = ""  # its number in a list within an item
     clock: str = ""
+
+
+class _Numbered(NamedTuple):
+    """A line that begins with a number."""
+
+    line: _Line
+    mark: re.Match[str]
+    above: str  # the line before it
+
+    @property
+    def style(self) -> str:
+        """What sets "§ 1", "1." and "1)" apart. A bare number has none."""
+        return "§" if self.mark["sign"] else self.mark["stop"] or ""
+
+    @property
+    def main_number(self) -> int:
+        return _parse_number(self.mark)[0]
+
+    @property
+    def words(self) -> str:
+        return self.mark.string[self.mark.end() :]
 
 
 def read_agenda(text: str) -> list[PastedItem]:
@@ -95,6 +125,9 @@ def read_agenda(text: str) -> list[PastedItem]:
     parent: tuple[_Line, PastedItem] | None = None
     group_kind = None
     for line, following in zip(lines, [*lines[1:], None], strict=False):
+        if line.inner_mark and items:
+            _add_inner_line(items[-1], line)
+            continue
         if not (line.number or line.has_letter or line.has_bullet or line.clock):
             if following and not items and _TITLE.fullmatch(line.text):
                 continue
@@ -104,8 +137,7 @@ def read_agenda(text: str) -> list[PastedItem]:
                 continue
             if parent and _continue_item(items[-1], line.text, is_listed=bool(parent[0].number)):
                 continue
-        elif line.has_bullet and not (line.number or line.has_letter) and parent and _is_in_notes(items[-1]):
-            items[-1].notes.append(f"– {line.text}")
+        elif line.has_bullet and not (line.number or line.has_letter) and parent and _add_bullet(items[-1], line.text):
             continue
         item = _read_item(line)
         if parent and _is_under(line, parent[0], is_lettered_list=is_lettered_list):
@@ -120,9 +152,32 @@ def read_agenda(text: str) -> list[PastedItem]:
     return [_settle_close(item) for item in items]
 
 
-def _is_in_notes(item: PastedItem) -> bool:
-    """Return whether a dash goes on with the item's text. After a sub-item it begins the next one."""
-    return bool(item.notes) and not item.subordinate
+def _add_bullet(item: PastedItem, text: str) -> bool:
+    """Add a bulleted line to the item's proposal or text. Return False if it begins a sub-item instead."""
+    if item.clauses and _ATT.match(text):
+        item.clauses.append(_strip_att(text))
+    elif item.notes and not item.subordinate:
+        item.notes.append(f"– {text}")
+    else:
+        return False
+    return True
+
+
+def _add_inner_line(item: PastedItem, line: _Line) -> None:
+    """Add a numbered line as an att-sats if it is introduced or worded as one, and otherwise as text."""
+    text = line.text.replace("\t", " ")
+    has_lead = bool(item.notes and _LIST_LEAD.fullmatch(item.notes[-1]))
+    if has_lead:
+        item.notes.pop()
+    if has_lead or item.clauses or _ATT.match(text):
+        item.clauses.append(_strip_att(text))
+    else:
+        item.notes.append(f"{line.inner_mark} {text}")
+
+
+def _strip_att(text: str) -> str:
+    att = _ATT.match(text)
+    return text[att.end() :] if att else text
 
 
 def _settle_close(item: PastedItem) -> PastedItem:
@@ -134,26 +189,30 @@ def _settle_close(item: PastedItem) -> PastedItem:
 
 def _split_lines(text: str) -> list[_Line]:
     """Take the list marks off the lines. A bare number is a mark only if the lines count upward."""
-    lines = []
-    numbered: list[tuple[_Line, re.Match[str]]] = []
+    lines: list[_Line] = []
+    numbered: list[_Numbered] = []
     for raw in _NUMBER_ABOVE.sub(r"\1\t", text).splitlines():
         words = re.sub(r" ?\t\s*", "\t", re.sub(r"[^\S\t]+", " ", raw)).strip()
         line = _Line(words, len(raw) - len(raw.lstrip()))
         if bullet := _BULLET.match(words):
             line.text = words[bullet.end() :]
             line.has_bullet = True
-        previous = numbered[-1][1]["number"] if numbered else ""
+        above = lines[-1].text if lines else ""
+        line.text = _drop_annex_column(re.sub(_SYMBOL, "–", line.text), above)
+        previous = numbered[-1].mark["number"] if numbered else ""
         if not _is_next_sub_number(line.text, previous):
             _take_clock(line)
         if letter := _LETTER.match(line.text):
             line.text = line.text[letter.end() :]
             line.has_letter = True
         elif number := _NUMBER.match(line.text):
-            numbered.append((line, number))
+            numbered.append(_Numbered(line, number, above))
         if line.text:
             lines.append(line)
-    is_list = _counts_upward([number for _, number in numbered if not number["letter"]])
-    for line, number in numbered:
+    outer = _take_inner_lists(numbered)
+    is_list = _counts_upward([each.mark for each in outer if not each.mark["letter"]])
+    is_list = is_list or any(line.inner_mark for line in lines)
+    for line, number, _ in outer:
         if is_list or number["sign"] or number["stop"] or number["letter"] or line.text[number.end() - 1] == "\t":
             line.number = _parse_number(number)
             line.has_letter = bool(number["letter"])
@@ -162,6 +221,63 @@ def _split_lines(text: str) -> list[_Line]:
     lines = _join_wrapped(lines)
     _number_gaps(lines)
     return lines
+
+
+def _drop_annex_column(text: str, above: str) -> str:
+    """Drop the cells that only number annexes, since Klubba prints its own. The end of a wrapped sentence stays."""
+    is_wrapped = _BEFORE_CITATION.search(above) or (text.endswith(".") and not text.startswith("B"))
+    if is_wrapped and "\t" not in text:
+        return text
+    return "\t".join(cell for cell in text.split("\t") if not _ANNEX_LABEL.fullmatch(cell))
+
+
+def _take_inner_lists(numbered: Sequence[_Numbered]) -> list[_Numbered]:
+    """Mark the lines of numbered lists within items, and return the lines that may number the items themselves.
+
+    An inner list begins at 1, and goes on while its numbers count upward in one style. If that is the items' style
+    too, a number can fit both counts. The line is then an item unless it reads as a sentence, or the same number
+    comes again. A bare number before a lower-case word, out of turn, is wrapped text such as "1 mars".
+    """
+    outer: list[_Numbered] = []
+    last_inner = None
+    for each, following in zip(numbered, [*numbered[1:], None], strict=False):
+        if not outer or each.mark["letter"] or "." in each.mark["number"]:
+            outer.append(each)
+            continue
+        item = outer[-1]
+        is_next_item = each.style == item.style and each.main_number == item.main_number + 1
+        if last_inner and each.style == last_inner.style and each.main_number == last_inner.main_number + 1:
+            comes_again = following is not None and following.main_number == each.main_number
+            is_inner = not is_next_item or comes_again or _is_sentence(each.words)
+        else:
+            is_inner = each.main_number == 1 and _begins_inner_list(each, item)
+        if is_inner:
+            each.line.inner_mark = each.mark[0].strip()
+            each.line.text = each.words
+            last_inner = each
+        elif is_next_item or not _is_quantity(each):
+            outer.append(each)
+            if last_inner and last_inner.style == each.style:
+                last_inner = None
+    return outer
+
+
+def _begins_inner_list(first: _Numbered, item: _Numbered) -> bool:
+    if _ATT.match(first.words) or _LIST_LEAD.fullmatch(first.above):
+        return True
+    if first.style in {item.style, "§"} or _is_quantity(first) or _is_quantity(item):
+        return False
+    if item.style and first.line.indent > item.line.indent and not _is_sentence(first.words):
+        return False  # sub-items
+    return read_standing_part(first.words)[0] is not StandingPart.OPENING  # what came before was a title
+
+
+def _is_sentence(text: str) -> bool:
+    return bool(_ATT.match(text)) or text[0].islower() or text.endswith((".", ","))
+
+
+def _is_quantity(numbered: _Numbered) -> bool:
+    return not numbered.style and not numbered.mark[0].endswith("\t") and not numbered.words[0].isupper()
 
 
 def _join_wrapped(lines: Iterable[_Line]) -> list[_Line]:
@@ -190,7 +306,9 @@ def _number_gaps(lines: Sequence[_Line]) -> None:
 
 def _may_be_heading(line: _Line) -> bool:
     text = line.text
-    is_marked = line.has_letter or line.has_bullet or any(each.fullmatch(text) for each in _NOT_HEADINGS)
+    is_marked = (
+        line.inner_mark or line.has_letter or line.has_bullet or any(each.fullmatch(text) for each in _NOT_HEADINGS)
+    )
     return not is_marked and text[0].isupper() and not text.endswith((".", ":"))
 
 
@@ -235,7 +353,7 @@ def _read_group(line: _Line, following: _Line | None, *, is_numbered: bool) -> I
 
 def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
     """Add a line without a list mark to the item above, if it belongs there."""
-    if not _GROUP.fullmatch(text) and _apply_mark(item, text):
+    if not (_GROUP.fullmatch(text) or _ANNEX_LABEL.fullmatch(text)) and _apply_mark(item, text):
         return True
     part, is_plain = read_standing_part(text)
     is_last_part = is_plain and part in {StandingPart.OTHER_QUESTIONS, StandingPart.CLOSING}
@@ -245,8 +363,8 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
     if _PROPOSAL_LEAD.fullmatch(words):
         _apply_mark(item, "beslut")
         item.clauses.append("")
-    elif item.clauses and re.match(r"att\b", words):
-        item.clauses.append(words.removeprefix("att").strip())
+    elif item.clauses and _ATT.match(words):
+        item.clauses.append(_strip_att(words))
     elif item.clauses and item.clauses[-1] and not item.clauses[-1].endswith(".") and not words[0].isupper():
         item.clauses[-1] += f" {words}"
     elif words[0].islower() and not (item.notes or item.clauses) and len(item.heading + words) < MAX_HEADING_LENGTH:

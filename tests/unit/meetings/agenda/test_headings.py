@@ -61,7 +61,7 @@ def test_marks_are_read_and_other_text_is_kept():
     rent, premises, keys, trip, close = read_agenda(text)
 
     assert (rent.heading, rent.kind, rent.presenter) == ("Rapport om hyran", "decision", "Eva Ek")
-    assert (rent.minutes, rent.notes) == (15, ["Bilaga 2"])
+    assert (rent.minutes, rent.notes) == (15, [])
     assert (premises.heading, premises.kind) == ("Lokalen", "information")
     assert (keys.heading, keys.kind, keys.subordinate) == ("Nycklar", "decision", True)
     assert (trip.heading, trip.clock, trip.presenter, trip.notes) == ("Resan", "10.15", "Bo Alm", ["Vi åker tåg."])
@@ -146,3 +146,44 @@ def test_a_line_that_is_far_too_long_is_not_searched_for_marks():
     line = "Hyran, " * 100 + "10 min"
 
     assert [(item.heading, item.minutes) for item in read_agenda(line)] == [(line, None)]
+
+
+@pytest.mark.parametrize("bullet", ["\uf0d8\t", "\uf0fc ", "\ue000", "➢ ", "► ", "✓\t"])
+def test_any_symbol_is_a_bullet(bullet):
+    items = read_agenda(f"5. Aktuellt\n{bullet}Lokaler\n{bullet}Älvby \uf0e0 Nordvik")
+
+    assert [(item.heading, item.subordinate) for item in items[1:]] == [("Lokaler", True), ("Älvby – Nordvik", True)]
+
+
+@pytest.mark.parametrize("label", ["\nBilaga 2 \nBilaga 3", "\nBilagor 2–4", "\nBil. 2a", "\tBilaga 2, Bilaga 3"])
+def test_the_annex_column_is_dropped_but_not_a_wrapped_citation(label):
+    item, _ = read_agenda(
+        f"5. Hyran\nHyran höjs.{label}\nFörslag till beslut:\natt godta den enligt\nbilaga 2\n6. Resan"
+    )
+
+    assert (item.notes, item.clauses[-1]) == (["Hyran höjs."], "godta den enligt bilaga 2")
+
+
+@pytest.mark.parametrize("outer", ["{} ", "{}\t", "§ {} ", "{}. "])
+@pytest.mark.parametrize("inner", ["{}. ", "  {})\t"])
+@pytest.mark.parametrize(
+    ("lead", "att"), [("Förslag till beslut\n", ""), ("Styrelsen beslutar att\n", ""), ("", "Att ")]
+)
+def test_numbered_proposals_are_kept_apart_from_numbered_items(outer, inner, lead, att):
+    headings = ["Budget", "Lokal", "Avtal"]
+    proposal = f"{lead}{inner.format(1)}{att}anta planen från\n15 mars\n{inner.format(2)}{att}sprida den\n"
+    text = "".join(f"{outer.format(number)}{heading}\n{proposal}" for number, heading in enumerate(headings, 1))
+
+    assert [(item.heading, item.notes, [*filter(None, item.clauses)]) for item in read_agenda(text)] == [
+        (heading, [], ["anta planen från 15 mars", "sprida den"]) for heading in headings
+    ]
+
+
+def test_a_numbered_list_that_is_no_proposal_stays_text():
+    items = read_agenda("1 Lokal\nVi har sett två:\n1. Kvarnen\n2. Magasinet\n2 Avtal")
+
+    assert [item.notes for item in items] == [["Vi har sett två:", "1. Kvarnen", "2. Magasinet"], []]
+
+
+def test_a_date_above_the_agenda_does_not_swallow_it():
+    assert split_headings("24 februari\n1. Budget\n2. Lokal") == ("24 februari", "Budget", "Lokal")
