@@ -378,6 +378,7 @@ def _select_person_seats(*, person_id: int, day: date) -> Statement:
         select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, Seat.valid_to)
         .outerjoin(Body, Body.id == Seat.body_id)
         .where(Seat.person_id == person_id, _not_ended_before(Seat.valid_to, day))
+        .where(_not_ended_before(Body.ended_on, day))  # earlier releases closed a body without ending its seats
     )
 
 

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.bounces.services import outdated
+from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
@@ -25,6 +26,7 @@ from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import invitations, leavers, recipients
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
+from app.funding.preparation.services.closing import load_open_work
 from app.funding.preparation.services.handover import attach_report
 from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
@@ -36,6 +38,7 @@ from app.meetings.calendar.services import feed_events
 
 def init_app(app: Flask) -> None:
     duties.subscribe(leavers.list_duties)
+    open_work.subscribe(load_open_work)
     link_kinds.subscribe(list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(

@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.bounces.services import addressed_at, outdated, written_anew
 from app.association.organisation.services import seat_used
+from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
@@ -54,11 +55,13 @@ from app.meetings.agenda.services import (
     returned_links,
     summoning,
 )
+from app.meetings.agenda.services.closing import load_open_work
 from app.meetings.agenda.services.withdrawing import list_exposures
 
 
 def init_app(app: Flask) -> None:
     duties.subscribe(handover.list_duties)
+    open_work.subscribe(load_open_work)
     link_kinds.subscribe(returned_links.list_link_kinds)
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(OUTSIDE_SENTENCES)

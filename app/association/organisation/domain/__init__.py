@@ -398,6 +398,7 @@ SENTENCES = {
     "association.left_before_joining": "Sista dagen ligger före den första. Rätta en av dem.",
     "association.body_exists": "Det finns redan ett organ som heter {name}.",
     "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
+    "association.body_ended": "Sista dag för {body} är {day}. Välj ett tidigare datum, eller ändra organets sista dag.",
     "association.board_kept": "Styrelsen kan inte byta typ av organ eller upphöra.",
     "association.notice_board_used": (
         "Tavlan har haft anslag, så det går inte att ändra var de visas. Ange en sista dag för "

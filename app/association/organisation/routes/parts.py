@@ -27,7 +27,7 @@ from app.association.organisation.forms.leaving import (
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
-from app.association.organisation.services import duties, leaving
+from app.association.organisation.services import closing, duties, leaving
 from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.stepping_in import propose_substitute_for_leaver
 from app.kernel.core import clock
@@ -142,10 +142,17 @@ def edit_body(body_id: int) -> ViewResponse:
     form = forms.BoardForm(obj=stored_body) if is_board else forms.BodyForm(obj=stored_body)
     if form.validate_on_submit():
         values = {"kind": stored_body.kind, "ended_on": None} | form.service_kwargs
-        if form.run_service(services.edit_body, actor=require_actor(), body_id=body_id, **values):
+        if form.run_service(closing.save_body, actor=require_actor(), body_id=body_id, **values):
             message = "Styrelsen är sparad." if is_board else "Organet är sparat."
+            if stored_body.ended_on:
+                message += f" Uppdragen gäller längst till {stored_body.ended_on}, och senare möten är inställda."
             return flash_and_redirect(message, "association.body", body_id=body_id)
-    return form.render("association/organisation/body_form.html", stored=stored_body)
+    return form.render(
+        "association/organisation/body_form.html",
+        stored=stored_body,
+        seats=closing.list_seats_after(db.session(), body_id, clock.today()),
+        work=closing.load_open_work(db.session(), require_actor(), stored_body),
+    )
 
 
 @pages.route("/forbundet/anslagstavlor/ny", methods=GET_POST)

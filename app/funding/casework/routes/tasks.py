@@ -231,12 +231,28 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         tasks = [_build_opinion_task(row) for row in requested if row.waits]
     if is_office(actor, None) and check_rare_tasks(session, today).rounds:
         open_rounds = preparation_queries.list_open_rounds(session)
-        due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today)]
+        stranded = [round_ for round_ in open_rounds if _is_left_by_group(round_)]
+        tasks += map(_build_stranded_task, stranded)
+        due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today) and round_ not in stranded]
         for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
             tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
         tasks += [_build_position_task(session, round_) for round_ in due_rounds if round_.meeting is None]
         tasks += [_build_untold_task(round_, today) for round_ in open_rounds if _is_due_day_to_tell(round_, today)]
     return tasks
+
+
+def _is_left_by_group(round_: Preparation) -> bool:
+    """Return whether the group is closing without a position on the application, or a meeting to take one."""
+    return round_.body.ended_on is not None and round_.position is None and round_.meeting is None
+
+
+def _build_stranded_task(round_: Preparation) -> Task:
+    return Task(
+        text=f"Avsluta beredningen av {round_.application.name}, eller byt grupp",
+        href=url_for("applications.preparation", application_id=round_.application_id),
+        due=round_.body.ended_on,
+        rule=f"Sista dag för {round_.group}",
+    )
 
 
 def _is_due_day_to_tell(round_: Preparation, today: date) -> bool:

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
+from app.association.organisation.services.closing import require_active
 from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.kinds import GRUPPRAPPORT
@@ -199,6 +200,7 @@ def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occa
 
 
 def _require_free_day(session: Session, body: Body, held_on: date) -> None:
+    require_active(body, held_on)
     if other := queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on):
         day = held_on.isoformat()
         raise DomainError("group.day_taken", field="held_on", body=other.name, day=day)

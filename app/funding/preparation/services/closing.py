@@ -1,0 +1,26 @@
+"""The meetings and rounds of a group that is being closed."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.services.closing import ComingMeeting, OpenWork
+from app.funding.preparation import queries
+from app.funding.preparation.services.summoning import cancel_meeting
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+
+
+def load_open_work(session: Session, actor: Actor, body: Body) -> OpenWork:
+    meetings = [
+        ComingMeeting(meeting.held_on, partial(cancel_meeting, session, actor=actor, meeting_id=meeting.id))
+        for meeting in queries.list_meetings_since(session, [body.id], clock.today())
+    ]
+    names = [round_.application.name for round_ in queries.list_open_rounds(session) if round_.body_id == body.id]
+    return OpenWork(meetings, names)
