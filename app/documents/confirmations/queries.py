@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.documents.confirmations.models import NoteConfirmation
-from app.kernel.text.notes import Confirmed, Note
+from app.kernel.text.notes import Confirmed, Note, digest_value
 
 
 def map_with_answers(session: Session, notes_by_subject: Mapping[str, Sequence[Note]]) -> dict[str, list[Note]]:
@@ -37,3 +37,8 @@ def list_with_answers(session: Session, subject: str, notes: Sequence[Note]) -> 
 
 def list_open(session: Session, subject: str, notes: Sequence[Note]) -> list[Note]:
     return [note for note in list_with_answers(session, subject, notes) if note.is_open]
+
+
+def is_confirmed(session: Session, subject: str, key: str, value: str) -> bool:
+    statement = select(NoteConfirmation.id).filter_by(subject=subject, key=key, digest=digest_value(value))
+    return session.scalar(statement) is not None

@@ -58,7 +58,7 @@ def build_summons_context(
         "reviderad": "",
         "andringar": [],
         "tid": format_time_and_place(meeting),
-        "sammankallande": _format_convener(session, meeting, association),
+        "sammankallande": format_convener(session, meeting, association),
         "forhinder": _describe_how_to_decline(association),
         **_build_convened_columns(sending.load_convened(session, meeting)),
         "arenden": _build_item_contexts(
@@ -94,7 +94,7 @@ def _add_undone_notices(session: Session, meeting: Meeting, sent_time: Mapping[s
     return {**sent_time, **undone}
 
 
-def _format_convener(session: Session, meeting: Meeting, association: Association) -> str:
+def format_convener(session: Session, meeting: Meeting, association: Association) -> str:
     """Return the convener's name and role, or the association's name if there is none.
 
     The role in the body that meets is preferred to the person's job title.

@@ -14,6 +14,11 @@ STANDING_WORDINGS = "\n".join(clause for part in StandingPart for clause in agen
 """What the office confirms. It has no dates, so that the answer holds for later meetings."""
 
 
+def build_convener_key(body_id: int) -> str:
+    """Return the key of the question about a body's convener."""
+    return f"convener:{body_id}"
+
+
 def list_standing_proposals(items: Sequence[Item]) -> list[str]:
     """List the att-satser of standing items that are still as Klubba wrote them."""
     return [

@@ -1,8 +1,8 @@
 """A meeting's progress: the next step, and what is missing. Pure."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import date, time
 from typing import Any
 
@@ -112,12 +112,19 @@ def next_step(state: MeetingState, *, is_office: bool, cancellation_sent: bool =
 class Lack:
     """A missing prerequisite; ``place`` says where: item:<id>, agenda, invitees, summons.
 
-    ``kind`` is missing (must), warning (should) or late.
+    ``kind`` is missing (must), warning (should) or late. ``topic`` tells it from others at the same place.
+    An answer holds while ``basis`` is the same, or without one the text.
     """
 
     text: str
     place: str
     kind: str = "warning"
+    topic: str = field(default="1", compare=False)
+    basis: str = field(default="", compare=False)
+
+    @property
+    def key(self) -> str:
+        return f"{self.place}:{self.topic}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +140,7 @@ class ItemFacts:
     numbered: bool = False  # the heading has what looks like a personnummer
     text: str = ""
     has_annex: bool = False
+    has_references: bool = False
     remarks: Sequence[Remark] = ()  # on the annex numbers in the text
 
 
@@ -152,6 +160,7 @@ class AgendaFacts:
     without_address: Sequence[tuple[int, str]] = ()  # (person id, name) of those on paper
     changed_since: bool = False
     unsummoned: Sequence[str] = ()  # people convened after the summons was sent
+    answered: Container[str] = ()  # the keys of the lacks that the office has accepted
 
 
 def check_before_meeting(facts: AgendaFacts) -> tuple[Lack, ...]:
@@ -161,13 +170,18 @@ def check_before_meeting(facts: AgendaFacts) -> tuple[Lack, ...]:
     if awaits_record(facts.state, facts.held_on, facts.today):
         return tuple(_check_has_regulars(facts))
     late = () if facts.state is _S.SUMMONED else _check_summons_deadline(facts, "summons", "")
-    return (
+    findings = (
         *late,
         *_check_has_regulars(facts),
         *_check_paper_recipients(facts),
         *_check_items(facts),
         *_check_changes_since_summons(facts),
     )
+    return tuple(_drop_answered(facts, findings))
+
+
+def _drop_answered(facts: AgendaFacts, lacks: Iterable[Lack]) -> list[Lack]:
+    return [lack for lack in lacks if lack.key not in facts.answered]
 
 
 def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
@@ -180,12 +194,12 @@ def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
         *_check_has_regulars(facts),
         *_check_items(facts),
     )
-    return tuple(sorted(findings, key=lambda lack: _URGENCY_BY_KIND.get(lack.kind, 2)))
+    return tuple(sorted(_drop_answered(facts, findings), key=lambda lack: _URGENCY_BY_KIND.get(lack.kind, 2)))
 
 
 def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Like ``check_before_sending``, with one line for all decisions that lack a proposal."""
-    without_proposal = [item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal]
+    without_proposal = [item for item in facts.items if _drop_answered(facts, _check_proposal(item))]
     if not without_proposal:
         return check_before_sending(facts)
     items = [replace(item, has_proposal=True) if item in without_proposal else item for item in facts.items]
@@ -208,7 +222,7 @@ def _check_has_regulars(facts: AgendaFacts) -> Iterator[Lack]:
 
 def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
     """Yield one finding with the number of people who have no e-mail address."""
-    if count := len(facts.without_address):
+    if count := len(_drop_answered(facts, _check_email_addresses(facts))):
         subject = pluralize(count, "En person", "personer")
         yield Lack(f"{subject} saknar e-postadress och får kallelsen på papper", "invitees")
 
@@ -220,17 +234,21 @@ def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
     """
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
-    elif all(item.fixed for item in facts.items):
+    elif facts.state is not _S.SUMMONED and all(item.fixed for item in facts.items):
         yield Lack("Dagordningen har bara de fasta ärendena", "agenda", "coming")
     for item in facts.items:
         item_name, place = f"Ärende {item.label}", f"item:{item.id}"
         if item.numbered:
             text = f"{item_name} ser ut att ha ett personnummer i rubriken. Skriv om den"
-            yield Lack(text, place)
-        if item.kind is ItemKind.DECISION and not item.has_proposal:
-            yield Lack(f"{item_name} har inget förslag till beslut", place)
+            yield Lack(text, place, topic="personal_number")
+        yield from _check_proposal(item)
         if item.kind is ItemKind.ELECTION and not (item.elects or item.has_proposal):
-            yield Lack(f"{item_name} säger inte vad valet gäller", place)
+            yield Lack(f"{item_name} säger inte vad valet gäller", place, basis="no position")
+
+
+def _check_proposal(item: ItemFacts) -> Iterator[Lack]:
+    if item.kind is ItemKind.DECISION and not item.has_proposal:
+        yield Lack(f"Ärende {item.label} har inget förslag till beslut", f"item:{item.id}", basis="no proposal")
 
 
 def _check_changes_since_summons(facts: AgendaFacts) -> Iterator[Lack]:
@@ -256,29 +274,44 @@ def _check_time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.place.strip():
         yield Lack("Platsen är inte ifylld", "edit", "missing")
     if facts.starts_at == _MIDNIGHT:
-        yield Lack("Klockslaget är inte ifyllt", "edit", "missing")
+        yield Lack("Klockslaget är inte ifyllt", "edit", "missing", topic="time")
 
 
 def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
     """Yield a finding for each item whose text has a doubtful annex number, or mentions an annex that it lacks."""
     for item in facts.items:
-        if doubts := _describe_remarks(item, is_warning=True):
+        if doubts := map_doubtful_references(item.id, item.label, item.remarks):
             yield from doubts
-        elif not item.has_annex and _NAMES_AN_ANNEX.search(item.text):
+        elif not (item.has_annex or item.has_references) and _NAMES_AN_ANNEX.search(item.text):
             text = f"Ärende {item.label} nämner en bilaga, men ingen fil är tillagd"
-            yield Lack(text, f"annexes:{item.id}")
+            yield Lack(text, f"annexes:{item.id}", basis=item.text)
 
 
 def list_renumbered_references(facts: AgendaFacts) -> list[Lack]:
     """List the numbers that Klubba has changed in the items' texts, so that none is changed unseen."""
-    return [line for item in facts.items for line in _describe_remarks(item, is_warning=False)]
+    lacks = []
+    for item in facts.items:
+        texts = dict.fromkeys(remark.text for remark in item.remarks if not remark.is_warning)
+        lacks += [Lack(f"Ärende {item.label} {text}", f"item:{item.id}", "info") for text in texts]
+    return lacks
 
 
-def _describe_remarks(item: ItemFacts, *, is_warning: bool) -> list[Lack]:
-    texts = dict.fromkeys(remark.text for remark in item.remarks if remark.is_warning is is_warning)
-    return [
-        Lack(f"Ärende {item.label} {text}", f"item:{item.id}", "warning" if is_warning else "info") for text in texts
-    ]
+def has_open_doubt(facts: AgendaFacts, item: ItemFacts) -> bool:
+    return bool(_drop_answered(facts, map_doubtful_references(item.id, item.label, item.remarks)))
+
+
+def map_doubtful_references(item_id: int, label: str, remarks: Iterable[Remark]) -> dict[Lack, list[Remark]]:
+    """Return one question for each doubtful annex number in an item, with the passages that it covers."""
+    by_number: dict[int, list[Remark]] = {}
+    for remark in remarks:
+        if remark.is_warning:
+            by_number.setdefault(remark.reference.number, []).append(remark)
+    questions = {}
+    for number, alike in by_number.items():
+        basis = " ".join(remark.reference.key for remark in alike)
+        lack = Lack(f"Ärende {label} {alike[0].text}", f"item:{item_id}", topic=f"annex-{number}", basis=basis)
+        questions[lack] = alike
+    return questions
 
 
 def _check_email_addresses(facts: AgendaFacts) -> Iterator[Lack]:

@@ -24,8 +24,12 @@ class Tie(StrEnum):
     FOLLOWS = "follows"
     REMOVED = "removed"  # it followed an annex that the item no longer has
     AWAITS = "awaits"  # typed before the item had an annex with that number
+    EARLY = "early"  # typed or pasted before it had any annex, so the writer saw none of Klubba's numbers
     TEXT = "text"  # older text, text from elsewhere, or worded as another document's annex
     KEPT = "kept"  # the writer has said that it stays as it is
+
+
+_UNTIED = frozenset({Tie.AWAITS, Tie.EARLY})
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,11 +123,25 @@ class CitingText:
         return type(self)(write_numbers(self.wording, [reference.number for reference in changed]), changed)
 
     def follow(self, numbering: Numbering, *, added_id: int | None = None) -> Self:
-        """Print each reference with its annex's current number. ``added_id`` is an annex that is new."""
+        """Print each reference with its annex's current number. ``added_id`` is an annex that is new.
+
+        Files are attached in any order, so an annex may have a cited number only in passing. Untied numbers therefore
+        begin to follow once they are exactly those of the annexes that nothing follows. Until then one that matches
+        only remembers its annex: it raises no question while that keeps the number, and is never rewritten.
+        """
+        followed_ids = {reference.annex_id for reference in self.references if reference.tie is Tie.FOLLOWS}
+        free_ids = {number: annex_id for annex_id, number in numbering.items() if annex_id not in followed_ids}
+        untied = [reference for reference in self.references if reference.tie in _UNTIED]
+        has_lost_annex = any(reference.annex_id and reference.annex_id not in numbering for reference in untied)
+        is_complete = not has_lost_annex and {reference.number for reference in untied} == free_ids.keys()
 
         def update(reference: Reference) -> Reference:
+            if reference.tie in _UNTIED and is_complete:
+                return replace(reference, tie=Tie.FOLLOWS, annex_id=free_ids[reference.number])
             if reference.tie is Tie.AWAITS and added_id and numbering[added_id] == reference.number:
                 return replace(reference, tie=Tie.FOLLOWS, annex_id=added_id)
+            if reference.annex_id is None and (reference.tie in _UNTIED or not reference.is_plain):
+                return replace(reference, annex_id=free_ids.get(reference.number))
             if reference.tie is not Tie.FOLLOWS:
                 return reference
             if reference.annex_id is not None and reference.annex_id in numbering:
@@ -155,7 +173,9 @@ class CitingText:
                 return _build(mention, Tie.TEXT, annex_id)
             if shown is None:
                 return _build(mention, Tie.TEXT)
-            return _build(mention, Tie.FOLLOWS if annex_id else Tie.AWAITS, annex_id)
+            if annex_id:
+                return _build(mention, Tie.FOLLOWS, annex_id)
+            return _build(mention, Tie.AWAITS if ids else Tie.EARLY)
 
         return self._pair(wording, (self if shown is None else self.as_shown(shown)).references, build_new)
 
@@ -164,7 +184,7 @@ class CitingText:
 
         def update(reference: Reference) -> Reference:
             annex_id = None if reference.tie is Tie.REMOVED else new_ids.get(reference.annex_id or 0)
-            return replace(reference, annex_id=annex_id, tie=Tie.TEXT if reference.tie is Tie.AWAITS else reference.tie)
+            return replace(reference, annex_id=annex_id, tie=Tie.TEXT if reference.tie in _UNTIED else reference.tie)
 
         return type(self)(self.wording, tuple(map(update, self.references)))
 

@@ -434,6 +434,12 @@ def find_latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
     return session.scalar(select(Meeting).where(Meeting.body_id == body_id).order_by(Meeting.held_on.desc()).limit(1))
 
 
+def find_last_planned_meeting(session: Session, body_id: int) -> Meeting | None:
+    """Return the body's most recently created meeting, which has the office's latest choices."""
+    own_meetings = select(Meeting).where(Meeting.body_id == body_id, ~Meeting.is_imported)
+    return session.scalar(own_meetings.order_by(Meeting.id.desc()).limit(1))
+
+
 def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) -> Sequence[Meeting]:
     return list_meetings_where(session, Meeting.state.in_(states))
 

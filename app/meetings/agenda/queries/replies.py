@@ -219,6 +219,7 @@ class AheadRow(NamedTuple):
     ends_on: date | None
     ends_at: time
     serves_vacancy: bool
+    convener_id: int | None
 
 
 def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
@@ -243,6 +244,7 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
             Body.kind.label("body_kind"),
             Meeting.ends_on,
             Meeting.ends_at,
+            Meeting.convener_id,
             and_(_IS_CURRENT, Reply.serves_vacancy).label("serves_vacancy"),
         )
         .join(Reply, Reply.meeting_id == Meeting.id)

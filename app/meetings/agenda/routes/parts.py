@@ -77,6 +77,7 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
         has_annex=bool(item.annexes),
+        has_references=bool(item.references),
         remarks=item.remarks,
     )
 

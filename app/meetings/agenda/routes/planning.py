@@ -44,7 +44,16 @@ from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeti
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
 from app.meetings.agenda.routes.reported import list_record_rows
 from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
-from app.meetings.agenda.services import carrying, planning, restoring, summoning, telling, vacant_offices, waiting
+from app.meetings.agenda.services import (
+    carrying,
+    conveners,
+    planning,
+    restoring,
+    summoning,
+    telling,
+    vacant_offices,
+    waiting,
+)
 from app.meetings.agenda.services.reporting import take_up_records
 from app.meetings.legacy_minutes import routes as legacy_routes
 
@@ -88,21 +97,25 @@ def new() -> ViewResponse:
     bodies = [body for body in all_bodies if body.kind in MEETS]  # the board first
     form = MeetingForm.for_meeting(None, _list_conveners(None), bodies)
     board = organisation_queries.get_board(session)
+    proposed_id = conveners.propose_convener_id(session, require_actor(), board.id)
     if not form.is_submitted():
-        seats = organisation_queries.list_seats_on(session, body_id=board.id, day=clock.today())
-        convener_id = next((seat.person_id for seat in seats if seat.role is Role.CHAIR), require_actor().person_id)
-        form.prefill(convener_id, find_latest_meeting(session, body_id=board.id))
-    values = {"body_id": board.id} | form.service_kwargs
-    del values["version"]
-    if form.validate_on_submit() and (
-        meeting := form.run_for_result(services.create_meeting, actor=require_actor(), **values)
-    ):
+        form.prefill(proposed_id, find_latest_meeting(session, body_id=board.id))
+    if form.validate_on_submit() and (meeting := form.run_for_result(_create, form, board.id, proposed_id)):
         if meeting.hours.ends <= clock.now():
             return redirect_to("minutes.record_held", day=meeting.day)
         message = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
         return flash_and_redirect(message, "meetings.agenda", day=meeting.day, _anchor="nytt-arende")
     heading = "Registrera hållet sammanträde" if "hallet" in request.args else "Planera sammanträde"
     return _render_meeting_form(form, heading, url_for("meetings.index"))
+
+
+def _create(session: Session, form: MeetingForm, board_id: int, proposed_convener_id: int | None) -> Meeting:
+    values = {"body_id": board_id} | form.service_kwargs
+    del values["version"]
+    meeting = services.create_meeting(session, actor=require_actor(), **values)
+    if form.convener_id.raw_data and meeting.convener_id != proposed_convener_id:
+        conveners.remember_choice(session, require_actor(), meeting)
+    return meeting
 
 
 def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeting | None = None) -> ViewResponse:
@@ -144,7 +157,10 @@ def edit(day: date) -> ViewResponse:
 def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str:
     """Save the change, tell those who hold the old version if that is ticked, and return the receipt."""
     actor = require_actor()
+    former_convener_id = meeting.convener_id
     planning.edit_meeting(session, actor=actor, meeting=meeting, **form.service_kwargs)
+    if meeting.convener_id != former_convener_id:
+        conveners.remember_choice(session, actor, meeting)
     is_told = form.tell.data and telling.tell_holders(
         session, actor=actor, meeting=meeting, late_accepted=form.late_accepted.data
     )

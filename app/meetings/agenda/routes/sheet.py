@@ -27,7 +27,7 @@ from app.meetings.agenda.domain.offers import OfferButton
 from app.meetings.agenda.domain.withdrawing import STANDING_WORDS
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.queries import earlier, sending
+from app.meetings.agenda.queries import answers, earlier, sending
 from app.meetings.agenda.queries.by_link import list_link_reader_ids
 from app.meetings.agenda.queries.meetings import MeetingWhole
 from app.meetings.agenda.queries.shared_annexes import list_shared_annexes
@@ -106,7 +106,7 @@ def render_sheet(
         differences=earlier.list_differences(session, items),
         standings=STANDING_WORDS,
         exposures=_list_readers_if_marked(stored_item) if stored_item else (),
-        doubtful_ids={item.id for item in facts.items if any(remark.is_warning for remark in item.remarks)},
+        doubtful_ids={item.id for item in facts.items if journey.has_open_doubt(facts, item)},
         waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
         last_day=domain.last_summons_day(meeting.day, charter.summons_days),
@@ -157,7 +157,7 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
 def _build_facts(session: Session, whole: MeetingWhole) -> journey.AgendaFacts:
     is_unsent = whole.meeting.state in domain.UNSENT
     summons_days = organisation_queries.get_charter(session).summons_days if is_unsent else None
-    return parts.build_agenda_facts(whole, summons_days)
+    return answers.add_answers(session, whole.meeting.id, parts.build_agenda_facts(whole, summons_days))
 
 
 def _list_checks(session: Session, whole: MeetingWhole, facts: journey.AgendaFacts) -> list[PanelLack]:

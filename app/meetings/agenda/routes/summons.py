@@ -207,6 +207,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     panel_lacks = [lack for panel in panels for lack in panel.lacks]
     packet_obstacle = by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
     in_annexes = [finding for finding in annex_findings if finding not in unscreened]
+    if not form.is_submitted():
+        form.with_packet.data = meeting.body.attaches_packet and not in_annexes  # those need a reason first
     withdrawn = [annex for annex in whole.annexes if changed and annex.is_withdrawn]
     notes: list[Note] = [
         *summons_notes.list_panel_notes(panel_lacks),
@@ -236,6 +238,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         before=previous_summons,
         changed=changed,
         renewed_annexes=renewed_annexes,
+        renumbered=parts.add_fix_links(meeting, journey.list_renumbered_references(facts)),
         awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
         last_day=domain.last_summons_day(meeting.day, summons_days),

@@ -1,6 +1,5 @@
 """The notes in the margin of a summons that is about to be sent (ADR 77)."""
 
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -13,6 +12,7 @@ from app.kernel.text.sensitive import SensitiveFinding
 from app.meetings.agenda.domain import PanelLack, assumed, journey
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
+from app.meetings.agenda.queries.answers import build_question
 from app.meetings.agenda.routes import parts
 
 _TIME_AND_PLACE = "tid-och-plats"
@@ -30,10 +30,10 @@ def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator
     """Yield a note for each value that Klubba may have filled in, and for each proposal that reads wrongly."""
     convener = context["sammankallande"]
     yield Note(
-        f"convener:{meeting.body_id}",
+        assumed.build_convener_key(meeting.body_id),
         NoteKind.ASSUMED,
         "Stämmer sammankallande?",
-        "Klubba föreslår ordföranden, eller förbundet. Svaret gäller också kommande kallelser.",
+        "Klubba har föreslagit vem som kallar. Svaret gäller också kommande kallelser.",
         passages=(f"Sammankallande {convener}",),
         within=_TIME_AND_PLACE,
         answers=(Answer("Ändra sammankallande", url_for("meetings.edit", day=meeting.day, _anchor="convener_id")),),
@@ -69,25 +69,19 @@ def list_wording_notes(meeting: Meeting, context: Mapping[str, Any]) -> Iterator
 
 def list_lack_notes(meeting: Meeting, facts: journey.AgendaFacts) -> Iterator[Note]:
     """Yield a note for each check before sending. That the summons is late is said in the form, which asks about it."""
-    lacks = [*journey.check_before_sending(facts), *journey.list_renumbered_references(facts)]
+    lacks = journey.check_before_sending(facts)
     names = {f"person:{person_id}": name for person_id, name in facts.without_address}
-    count_by_place = Counter[str]()
     for lack, link in zip(lacks, parts.add_fix_links(meeting, lacks), strict=True):
         place, _, row_id = lack.place.partition(":")
         if place == "send":
             continue
-        count_by_place[lack.place] += 1
-        confirm_label = "Låt det stå" if place == "item" else "Det stämmer"
-        note = Note(
-            f"{lack.place}:{count_by_place[lack.place]}",
-            NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
-            lack.text,
+        note = replace(
+            build_question(lack),
+            kind=NoteKind.BLOCKING if place == "agenda" and not facts.items else NoteKind.WARNING,
             answers=(Answer(_LINK_LABELS.get(place, "Öppna ärendet"), link.href),),
-            confirm_label="" if lack.kind == "missing" else confirm_label,
-            value=lack.text,
         )
         if place == "person":
-            yield replace(note, passages=(names[lack.place],), within="sammankallade", subject=ASSOCIATION)
+            yield replace(note, passages=(names[lack.place],), within="sammankallade")
         elif row_id:
             yield replace(note, within=f"arende-{row_id}")
         else:

@@ -119,6 +119,8 @@ def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]
             text = f"Svara om du kan tjänstgöra för {row.serves_for} {day}"
         elif row.serves_vacancy:
             text = f"Svara om du kan tjänstgöra på en vakant plats {day}"
+        elif row.person_id == row.convener_id:
+            continue  # it is her own summons
         href = url_for("meetings.workspace", day=row.held_on, _anchor="svar")
         yield Task(text=text, href=href, due=row.held_on, mine=True)
 

@@ -26,7 +26,7 @@ from app.meetings.agenda.domain.telling import list_names
 from app.meetings.agenda.forms import CarryForm, ReinstateForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.agenda.queries import ItemRow, sending
+from app.meetings.agenda.queries import ItemRow, answers, sending
 from app.meetings.agenda.queries.holders import list_told_cancelled, map_holders, map_untold
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
@@ -187,9 +187,8 @@ def _list_missing(
     panel_lacks = [lack for panel in panels for lack in panel.lacks]
     if not office:
         return panel_lacks
-    agenda_lacks = parts.add_fix_links(
-        whole.meeting, journey.check_before_meeting(parts.build_agenda_facts(whole, summons_days))
-    )
+    facts = answers.add_answers(db.session(), whole.meeting.id, parts.build_agenda_facts(whole, summons_days))
+    agenda_lacks = parts.add_fix_links(whole.meeting, journey.check_before_meeting(facts))
     return [*_list_untold_warnings(whole.meeting), *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
 
 

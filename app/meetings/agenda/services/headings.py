@@ -125,6 +125,7 @@ def _add(
         background=RichText.from_blocks(blocks) if blocks else "",
         clauses=[*filter(None, line.clauses)] or default_proposal(line.standing, ""),
         details=ItemDetails(planned_minutes=line.minutes),
+        shown_annexes={},
     )
 
 
@@ -164,6 +165,7 @@ def _merge(
             item_id=item.id,
             version=item.version_id,
             clauses=pasted_clauses if fills_clauses else None,
+            shown_annexes={},
             **values,
         )
     return MergedItem(item.heading, filled_fields, unchanged_fields)

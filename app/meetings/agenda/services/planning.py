@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
+from app.association.organisation.services.closing import require_active
 from app.association.register import services as register
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -21,8 +22,9 @@ from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
 from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.meetings import find_last_planned_meeting
 from app.meetings.agenda.queries.replies import list_reply_entities
-from app.meetings.agenda.services import inviting, marks, told
+from app.meetings.agenda.services import conveners, inviting, marks, told
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
@@ -59,6 +61,10 @@ def create_meeting(session: Session, *, actor: Actor | None, body_id: int, **val
         DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
     """
     columns = _validate_meeting_values(session, body_id, values)
+    if last := find_last_planned_meeting(session, body_id):
+        columns["remind_unopened"] = last.remind_unopened
+        if "convener_id" not in values:
+            columns["convener_id"] = conveners.find_carried_convener_id(session, body_id)
     body = organisation_queries.get_body(session, body_id)
     day = queries.allocate_meeting_date(session, body, values["held_on"])
     heading = _format_case_heading(body.name, day)
@@ -94,6 +100,7 @@ def _validate_meeting_values(
     """Validate hours, link, place and overlap; return the cleaned column values."""
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
+    require_active(organisation_queries.get_body(session, body_id), held_on)
     domain.validate_digital_link(values.get("digital_link", ""))
     if values.get("is_remote") and not values.get("digital_link") and hours.ends > clock.now():
         raise DomainError("meeting.remote_without_link", field="digital_link")
@@ -127,7 +134,7 @@ _FIELD_NAMES = {
     "place": ("Plats", "platsen"),
     "details": ("Upplysningar", "upplysningarna"),
     "digital_link": ("Länk", "länken"),
-    "is_remote": ("Alla deltar på distans", "om alla deltar på distans"),
+    "is_remote": ("", "om alla deltar på distans"),
     "convener_id": ("", "sammankallande"),
 }
 _LABELS = {name: label for name, (label, _) in _FIELD_NAMES.items() if label}

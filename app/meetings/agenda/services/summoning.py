@@ -202,6 +202,10 @@ def send_summons(
     _send_to_recipients(session, meeting, summons, summons_email, audience.to_email, reply_links, audience.new)
     if with_packet:
         _delay_emails_for_packet(session, actor, meeting, summons)
+        meeting.body.attaches_packet = True
+    elif meeting.body.attaches_packet and kind is SummonsKind.FIRST:
+        # The choice stands if this packet could not have been attached.
+        meeting.body.attaches_packet = by_link.find_packet_obstacle(session, meeting, context) is not None
     _carry_over_recipients(session, summons, audience.already_summoned)
     cancellation = replace(summons_email, kind=SummonsKind.CANCELLATION, file=None)
     for person in audience.removed:  # so that the meeting leaves their calendars

@@ -1,0 +1,55 @@
+"""The choice of convener, which carries to a body's next meetings."""
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation_queries
+from app.documents.confirmations.domain import ASSOCIATION
+from app.documents.confirmations.queries import is_confirmed
+from app.documents.confirmations.services import confirm
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, Role
+from app.kernel.database import audit_log
+from app.meetings.agenda.documents import format_convener
+from app.meetings.agenda.domain import UNSENT
+from app.meetings.agenda.domain.assumed import build_convener_key
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries.invited import find_convener
+from app.meetings.agenda.queries.meetings import find_last_planned_meeting, list_meetings_of_body
+
+_record_audit = audit_log.Recorder("meeting")
+
+
+def find_carried_convener_id(session: Session, body_id: int) -> int | None:
+    """Return the last meeting's convener, unless she has lost a role since that meeting."""
+    last = find_last_planned_meeting(session, body_id)
+    person = find_convener(session, last) if last else None
+    if last is None or person is None:
+        return None
+    roles_then = organisation_queries.get_person_roles(session, person.id, min(last.held_on, clock.today()))
+    roles_now = organisation_queries.get_person_roles(session, person.id, clock.today())
+    return person.id if roles_then <= roles_now else None
+
+
+def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | None:
+    """Propose the last meeting's convener, or else the chair. None stands for the association."""
+    if carried_id := find_carried_convener_id(session, body_id):
+        return carried_id
+    association = organisation_queries.get_association(session)
+    if is_confirmed(session, ASSOCIATION, build_convener_key(body_id), association.name):
+        return None
+    seats = organisation_queries.list_seats_on(session, body_id=body_id, day=clock.today())
+    return next((seat.person_id for seat in seats if seat.role is Role.CHAIR), actor.person_id)
+
+
+def remember_choice(session: Session, actor: Actor, meeting: Meeting) -> None:
+    """Answer the question about a convener that the user has chosen, and give her to later meetings without one."""
+    session.flush()
+    key = build_convener_key(meeting.body_id)
+    association = organisation_queries.get_association(session)
+    confirm(session, actor=actor, subject=ASSOCIATION, key=key, value=format_convener(session, meeting, association))
+    if is_confirmed(session, ASSOCIATION, key, association.name):
+        return  # the others lack a convener by choice
+    for other in list_meetings_of_body(session, meeting.body_id):
+        if other.held_on > meeting.held_on and other.state in UNSENT and other.convener_id is None:
+            other.convener_id = meeting.convener_id
+            _record_audit(session, actor, other, "edited", f"angav samma sammankallande som {meeting.day.text}")
