@@ -71,6 +71,7 @@ class Agreement(Base):
     confirmed_amounts: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
     # Whether a person has saved the part. Until then it is Klubba's proposal, unless it differs from that.
     payments_chosen: Mapped[bool | None]
+    reports_chosen: Mapped[bool | None]
     signatory_chosen: Mapped[bool | None]
     signed_on: Mapped[date | None]
     signed_by: Mapped[SignedBy | None]

@@ -252,7 +252,7 @@ APPLICATION = exchange.Format(
             "number",
             omitted=_OMITTED_COLUMNS
             | dict.fromkeys(
-                ("confirmed_amounts", "payments_chosen", "signatory_chosen"),
+                ("confirmed_amounts", "payments_chosen", "reports_chosen", "signatory_chosen"),
                 exchange.Omitted("this office's answer about a draft"),
             ),
             parts={
