@@ -12,12 +12,17 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.association.register.domain.rulings import MatterRuling
+from app.documents.confirmations.domain import ASSOCIATION
+from app.documents.confirmations.models import NoteConfirmation
+from app.documents.confirmations.queries import is_confirmed
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services import agenda
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import proposals
+from app.kernel.core import clock
+from app.kernel.text.notes import digest_value
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.decision import Decision
@@ -158,5 +163,13 @@ def post_decision(session: Session, world: World, application: Application) -> N
 
 
 def choose_to_pay_in_advance(session: Session) -> None:
-    """Answer how the association pays, so that the pages offer to send an agreement."""
+    """Answer how the association pays and when it wants reports, so that the pages offer to send an agreement."""
     change_settings(session, actor=None, charter=replace(get_charter(session), payment_rhythm="year_in_advance"))
+    confirm_report_dates(session)
+
+
+def confirm_report_dates(session: Session) -> None:
+    if not is_confirmed(session, ASSOCIATION, "report_dates", ""):
+        answer = {"subject": ASSOCIATION, "key": "report_dates", "digest": digest_value("")}
+        session.add(NoteConfirmation(**answer, confirmed_by="Kansliet", confirmed_at=clock.now()))
+        session.flush()

@@ -34,7 +34,7 @@ _PAUSE_SECONDS = 0.2
 def create_signed_meeting(session: Session, applications: int, extracts: int) -> str:
     """Create an association with signed minutes of which nothing is sent; return the path of their page."""
     cast = load_association(session)
-    charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value)
+    charter = replace(get_charter(session), payment_rhythm=PaymentRhythm.YEAR_IN_ADVANCE.value, report_dates="01-15")
     change_settings(session, actor=cast.director, charter=charter)
     player = Player(cast)
     player.desk.set_up_frames_and_calls(player.desk.today.year - 1)

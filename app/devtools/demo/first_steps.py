@@ -33,4 +33,5 @@ def prepare_first_steps(player: Player) -> None:
     confirm(**cast.office, subject=ASSOCIATION, key=f"convener:{cast.board.id}", value=convener)
     confirm(**cast.office, subject=ASSOCIATION, key="standing_proposals", value=STANDING_WORDINGS)
     confirm(**cast.office, subject=ASSOCIATION, key="general_clauses", value="")
+    confirm(**cast.office, subject=ASSOCIATION, key="report_dates", value="")
     choose_payment_rhythm(**cast.office, rhythm=PaymentRhythm.YEAR_IN_ADVANCE)

@@ -10,9 +10,10 @@ from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, Payme
 from app.association.organisation.queries import get_charter
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
+from app.funding.agreements.domain.earlier_grants import remove_generated_payments
 from app.funding.agreements.domain.undertaking import Undertaking
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import drafts, signatory
+from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments, signatory
 from app.funding.applications import queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain.budget import ApplicationBudget
@@ -154,19 +155,12 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
         if is_cancellation
         else [_build_goal_row(goal) for goal in answers.get("goals", {}).get("goals") or ()],
         "budget": _build_budget_rows(terms.budget) or [no_funds_row],
-        "rapporter": [
-            {"dag": report.due_on.isoformat(), "slag": "Slutrapport" if report.final else "Lägesrapport"}
-            for report in terms.reports
-        ]
+        "rapporter": _build_report_rows(session, application, terms)
         or [{"dag": "–", "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen"}],
         "utbetalningsvillkor": _describe_payment(drafts.find_plan_rhythm(session, application, terms), organisation)
         if terms.payments
         else "",
-        "utbetalningar": [
-            {"dag": payment.due_on.isoformat(), "belopp": money.format_kronor(payment.ore)}
-            for payment in terms.payments
-        ]
-        or [no_funds_row],
+        "utbetalningar": _build_payment_rows(session, application, terms) or [no_funds_row],
         "utbetalningar_summa": money.format_kronor(terms.planned_ore),
         "villkor": join_with_terms(drafts.get_conditions(session, application), terms.terms),
         "underskrifter": [
@@ -174,6 +168,30 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
         ],
     }
+
+
+def _build_report_rows(session: Session, application: Application, terms: domain.Terms) -> list[Context]:
+    """Build a row per report, except for the past dates that an import generated."""
+    left_out = {day for day in list_imported_report_days(session, application) if day <= clock.today()}
+    return [
+        {"dag": report.due_on.isoformat(), "slag": "Slutrapport" if report.final else "Lägesrapport"}
+        for report in terms.reports
+        if report.final or report.due_on not in left_out
+    ]
+
+
+def _build_payment_rows(session: Session, application: Application, terms: domain.Terms) -> list[Context]:
+    """Build a row per payment. An imported grant's money gets one row without a date, since its plan is unknown."""
+    repeats_earlier_plan = application.moved_in or application.topic
+    generated = map_imported_payments(session, application) if repeats_earlier_plan else {}
+    if terms.payments_chosen:  # by saving the plan, a person has chosen its coming dates
+        generated = {day: ore for day, ore in generated.items() if day <= clock.today()}
+    dated = remove_generated_payments(terms.payments, generated) if generated else terms.payments
+    rows: list[Context] = []
+    if undated_ore := terms.planned_ore - sum(payment.ore for payment in dated):
+        rows.append({"dag": "Som tidigare överenskommet", "belopp": money.format_kronor(undated_ore)})
+    rows += [{"dag": payment.due_on.isoformat(), "belopp": money.format_kronor(payment.ore)} for payment in dated]
+    return rows
 
 
 def _describe_payment(rhythm: PaymentRhythm | None, organisation: Mapping[str, Any]) -> str:

@@ -91,6 +91,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
         if "reports" in self:
             reports = (PlannedReport(**row) for row in self["reports"].data if row["due_on"])
             changes["reports"] = tuple(sorted(reports, key=lambda report: report.due_on))
+            changes["reports_chosen"] = True
         if "payments" in self:
             payments = (PlannedPayment(**row) for row in self["payments"].data if all(row.values()))
             changes["payments"] = tuple(sorted(payments, key=astuple))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import date
@@ -23,7 +23,7 @@ from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries import drafts, report_plans
 from app.funding.applications import documents as application_documents
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
@@ -79,6 +79,7 @@ def write_terms(agreement: Agreement, terms: Terms) -> None:
     agreement.early_reason = terms.early_reason
     agreement.confirmed_amounts = list(terms.confirmed_amounts) or None
     agreement.payments_chosen = terms.payments_chosen or None
+    agreement.reports_chosen = terms.reports_chosen or None
     agreement.signatory_chosen = terms.signatory_chosen or None
     agreement.reports = [AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports]
     agreement.payments = [AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments]
@@ -122,15 +123,31 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     return agreement
 
 
-def add_report_day(session: Session, *, actor: Actor, application_id: int, day: date) -> None:
-    """Add an interim report to the draft, unless a report is already due that day."""
+def add_report_days(
+    session: Session, *, actor: Actor, application_id: int, days: Iterable[date], replaces_others: bool = False
+) -> None:
+    """Add interim reports to the draft. The final report always stays, and so do a running grant's past dates."""
     application = application_queries.get_application_for_update(session, application_id)
     agreement = queries.find_agreement(session, application_id)
     agreement = agreement or begin_agreement(session, actor=actor, application_id=application_id)
     terms = drafts.get_draft_terms(session, application, agreement)
-    reports = {day: domain.PlannedReport(day)} | {report.due_on: report for report in terms.reports}
-    terms = replace(terms, reports=tuple(reports[due_on] for due_on in sorted(reports)))
+    reports = {day: domain.PlannedReport(day) for day in days}
+    for report in terms.reports:
+        has_been_due = application.topic is not None and report.due_on <= clock.today()
+        if report.final or has_been_due or not replaces_others:
+            reports[report.due_on] = report
+    # Adding a date says nothing about the assumed dates beside it.
+    is_chosen = replaces_others or not report_plans.is_assumed(session, application, terms)
+    terms = replace(terms, reports=tuple(reports[due_on] for due_on in sorted(reports)), reports_chosen=is_chosen)
     save_agreement(session, actor=actor, application_id=application_id, version=agreement.version_id, terms=terms)
+
+
+def choose_report_dates(session: Session, *, actor: Actor, dates: str) -> None:
+    """Store the first answer to when the association wants reports. After that it is changed among the settings."""
+    charter = organisation.get_charter(session)
+    if charter.report_dates != dates and report_plans.has_association_chosen(session):
+        raise DomainError("agreement.report_dates_chosen")
+    change_settings(session, actor=actor, charter=replace(charter, report_dates=dates))
 
 
 def choose_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentRhythm) -> None:
@@ -181,7 +198,8 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     terms = drafts.get_draft_terms(session, application, agreement)
     for error in drafts.list_open_points(session, application, terms):
         raise error
-    if terms.payments != drafts.read_terms(agreement).payments:  # the association pays in another way now
+    stored = drafts.read_terms(agreement)
+    if terms.payments != stored.payments or terms.reports != stored.reports:  # the plans have followed the settings
         _replace_terms(session, agreement, terms)
     agreement.terms, agreement.our_signatory = terms.terms, terms.our_signatory
     context = agreement_documents.build_agreement_context(session, application, terms)

@@ -381,6 +381,7 @@ def sign_agreement(helena):
     helena.press("Spara överenskommelsen", "Överenskommelse om")
     expect(helena.page.get_by_role("button", name="Skicka för underskrift")).to_have_count(0)
     helena.press("Varje år i förskott", "Överenskommelse om")
+    helena.press("15 januari och 15 augusti", "Överenskommelse om")
     helena.press("Skicka för underskrift", "Överenskommelse om")
     helena.link("Registrera underskriften", "Registrera underskriften")
     helena.fill("Undertecknad den", "2017-03-02")

@@ -61,6 +61,7 @@ def test_the_final_button_is_in_view_at_every_scroll_position(live_server, clock
     check_page(page, "/ansokningar/1/beslutsmeddelande", "Registrera brevet")
     page.goto("/ansokningar/1/overenskommelse")
     page.get_by_role("note", name="Hur betalar ni ut?").get_by_role("button").first.click()
+    page.get_by_role("note", name="När vill ni ha rapporter?").get_by_role("button").first.click()
     check_page(page, "/ansokningar/1/overenskommelse", "Skicka för underskrift")
 
     page = open_page(address)

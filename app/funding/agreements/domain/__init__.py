@@ -1,5 +1,6 @@
 """Pure rules for agreements: states, default terms and checks before an offer."""
 
+from calendar import monthrange
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -115,6 +116,7 @@ SENTENCES = {
         "överenskommelsen om den första ansökan är undertecknad."
     ),
     "agreement.rhythm_chosen": "Någon har redan valt hur förbundet betalar ut. Valet ändras under Inställningar.",
+    "agreement.report_dates_chosen": "Någon har redan valt förbundets rapportdatum. De ändras under Inställningar.",
     "agreement.letter_sent": "Beslutsmeddelandet är redan skickat.",
     "agreement.nothing_decided": "Styrelsen har inte beslutat i ärendet ännu.",
 }
@@ -158,6 +160,7 @@ class Terms:
     confirmed_amounts: tuple[int, ...] = ()
     # A person has saved this part, so it is her choice even if it equals Klubba's proposal.
     payments_chosen: bool = False
+    reports_chosen: bool = False
     signatory_chosen: bool = False
 
     @property
@@ -352,18 +355,29 @@ class ReportRules:
     final_days: int = grant_terms.USUAL_FINAL_REPORT_DAYS
 
 
-_USUAL_RULES = ReportRules()
-_CALL_DATES = {Rhythm.QUARTER: "01-15, 04-15, 07-15, 10-15", Rhythm.YEAR: "01-15", Rhythm.FINAL: ""}
+USUAL_RULES = ReportRules()
+DATES_BY_RHYTHM = {Rhythm.QUARTER: "01-15, 04-15, 07-15, 10-15", Rhythm.YEAR: "01-15", Rhythm.FINAL: ""}
 
 
 def build_default_reports(
-    starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR, rules: ReportRules = _USUAL_RULES
+    starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR, rules: ReportRules = USUAL_RULES
 ) -> tuple[PlannedReport, ...]:
     """Plan interim reports at the call's rhythm, and a final report."""
-    dates = grant_terms.parse_report_dates(_CALL_DATES.get(rhythm, rules.dates))
+    dates = grant_terms.parse_report_dates(DATES_BY_RHYTHM.get(rhythm, rules.dates))
     days = [date(year, month, day) for year in range(starts_on.year, ends_on.year + 1) for month, day in dates]
     interim_days = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
     return (*map(PlannedReport, interim_days), PlannedReport(ends_on + timedelta(days=rules.final_days), final=True))
+
+
+def list_yearly_days(first_day: date, ends_on: date) -> list[date]:
+    """List a day and its anniversaries until the initiative ends."""
+    days = [first_day]
+    for year in range(first_day.year + 1, ends_on.year + 1):
+        days_in_month = monthrange(year, first_day.month)[1]
+        day = date(year, first_day.month, min(first_day.day, days_in_month))
+        if day <= ends_on:
+            days.append(day)
+    return days
 
 
 def build_default_payments(
@@ -422,7 +436,7 @@ def build_changed_reports(
     *,
     today: date,
     rhythm: Rhythm,
-    rules: ReportRules = _USUAL_RULES,
+    rules: ReportRules = USUAL_RULES,
 ) -> tuple[PlannedReport, ...]:
     """Replan the report dates after a change, with one final report after the new end.
 
@@ -480,13 +494,13 @@ def follow_ruling(draft: Terms, before: Terms, after: Terms) -> Terms:
     return replace(
         draft,
         budget=budget,
-        reports=_follow_reports(draft.reports, before.reports, after.reports),
+        reports=follow_reports(draft.reports, before.reports, after.reports),
         payments=after.payments if draft.payments == before.payments else draft.payments,
         confirmed_amounts=(),  # they were compared with the earlier ruling
     )
 
 
-def _follow_reports(
+def follow_reports(
     draft: Sequence[PlannedReport], before: Sequence[PlannedReport], after: Sequence[PlannedReport]
 ) -> tuple[PlannedReport, ...]:
     """Return the new default reports, with the days that the office has added and without those it has removed."""

@@ -1,12 +1,13 @@
 """A grant imported from before Klubba, and the terms derived for it. Pure."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 
 from app.funding.agreements import domain
 from app.funding.applications.domain import InitiativeDirection, budget
 from app.funding.rulings import domain as ruling_domain
+from app.kernel.core.money import sum_by_key
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,3 +49,12 @@ class EarlierGrant:
             # The starting text for the agreement on a later change.
             terms=domain.USUAL_TERMS,
         )
+
+
+def remove_generated_payments(
+    plan: Iterable[domain.PlannedPayment], generated: Mapping[date, int]
+) -> list[domain.PlannedPayment]:
+    """Return the payments that somebody has planned: the plan without the öre that the import put on each date."""
+    ore_by_day = sum_by_key((payment.due_on, payment.ore) for payment in plan)
+    ore_by_day.subtract(generated)
+    return [domain.PlannedPayment(day, ore) for day, ore in sorted(ore_by_day.items()) if ore > 0]

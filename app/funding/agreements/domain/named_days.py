@@ -24,6 +24,10 @@ _PATTERNS = tuple(
     )
 )
 _REPORTING = re.compile("rapport|redovis|uppföljning|utvärdering", re.IGNORECASE)
+_YEARLY = re.compile(
+    r"\b(?:(?:varje|vart|per|respektive|alla)\s+(?:kalender|verksamhets|projekt)?år|årlig\w*|årsvis|om året)\b",
+    re.IGNORECASE,
+)
 
 
 def is_about_reporting(text: str) -> bool:
@@ -39,6 +43,20 @@ def find_named_days(texts: Iterable[str], *, not_before: date) -> dict[date, str
         except ValueError:
             continue  # no such day
     return dict(sorted(words_by_day.items()))
+
+
+def find_yearly_days(texts: Iterable[str], *, not_before: date, ends_on: date) -> dict[date, str]:
+    """Map the first occurrence of each recurring day to its words.
+
+    A day recurs if its text says so. One with a year does not, if the text also has a day without:
+    "1 november varje år, och slutrapport 1 mars 2030".
+    """
+    yearly_days: dict[date, str] = {}
+    for text in filter(_YEARLY.search, texts):
+        named = find_named_days([text], not_before=not_before)
+        without_year = {day: words for day, words in named.items() if str(day.year) not in words}
+        yearly_days |= without_year or named
+    return {day: words for day, words in sorted(yearly_days.items()) if not_before <= day <= ends_on}
 
 
 def _read_day(parts: dict[str, str], not_before: date) -> date:

@@ -13,6 +13,7 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
+from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
 from app.kernel.database.audit_log import StateChange
 
@@ -123,3 +124,21 @@ def find_offered_at(session: Session, agreement: Agreement) -> datetime | None:
             StateChange.event == AgreementEvent.OFFER,
         )
     )
+
+
+def find_imported_agreement(session: Session, application: Application) -> Agreement | None:
+    """Return the placeholder agreement of the imported grant that an application is, or continues."""
+    first = list_application_chain(session, application)[-1]
+    return find_agreement(session, first.id) if first.moved_in else None
+
+
+def list_imported_report_days(session: Session, application: Application) -> list[date]:
+    """List the report dates that the import generated. Nobody has agreed on them."""
+    imported = find_imported_agreement(session, application)
+    return [report.due_on for report in imported.reports] if imported else []
+
+
+def map_imported_payments(session: Session, application: Application) -> dict[date, int]:
+    """Map the payment dates that the import generated to their öre. Nobody has agreed on the dates."""
+    imported = find_imported_agreement(session, application)
+    return sum_by_key((payment.due_on, payment.ore) for payment in imported.payments) if imported else {}

@@ -16,7 +16,7 @@ from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
 from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import in_force
+from app.funding.agreements.queries import in_force, report_plans
 from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import GRANTED, budget
@@ -74,6 +74,7 @@ def get_draft_terms(session: Session, application: Application, agreement: Agree
         terms = replace(terms, payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)])
     return replace(
         terms,
+        reports=report_plans.follow_setting(session, application, terms),
         terms=remove_copy(terms.terms, get_conditions(session, application)),
         our_signatory=terms.our_signatory or signatory_queries.propose_signatory(session, application),
     )
@@ -81,11 +82,6 @@ def get_draft_terms(session: Session, application: Application, agreement: Agree
 
 def _get_payment_rhythm(session: Session) -> PaymentRhythm:
     return PaymentRhythm(get_charter(session).payment_rhythm or PaymentRhythm.YEAR_IN_ADVANCE)
-
-
-def _get_report_rules(session: Session) -> domain.ReportRules:
-    charter = get_charter(session)
-    return domain.ReportRules(charter.report_dates, charter.final_report_days)
 
 
 def get_period(application: Application) -> tuple[date, date]:
@@ -164,8 +160,6 @@ def sum_granted_by_year(session: Session, application: Application) -> dict[int,
 def build_default_terms(session: Session, application: Application) -> Terms:
     """Build a new agreement's initial terms from the decision and the application."""
     by_year, form = sum_granted_by_year(session, application), application.form
-    starts_on, ends_on = get_period(application)
-    last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
     contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
     signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
     signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
@@ -174,11 +168,7 @@ def build_default_terms(session: Session, application: Application) -> Terms:
         return replace(changed, owner_signatory=signatory_text or changed.owner_signatory)
     return Terms(
         budget=_build_granted_budget(session, application, by_year),
-        reports=tuple(
-            report
-            for report in domain.build_default_reports(starts_on, ends_on, form.reports, _get_report_rules(session))
-            if report.due_on > last_earlier_report
-        ),
+        reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
         payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
         terms=form.terms or domain.USUAL_TERMS,
         owner_signatory=signatory_text,
@@ -197,15 +187,12 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     current = in_force.find_in_force_in_chain(session, application)
     if current is None:
         raise DomainError("agreement.no_initiative")
-    before, after = (change.before, ruling_queries.get_grant_after_change(session, application, change))
-    old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
-    rhythm = application.form.reports
-    reports = domain.build_changed_reports(
-        old_terms.reports, before, after, today=today, rhythm=rhythm, rules=_get_report_rules(session)
-    )
+    after = ruling_queries.get_grant_after_change(session, application, change)
+    old_terms = current.terms
+    is_cancellation = change.topic is Topic.CANCEL
     return Terms(
         budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
-        reports=() if is_cancellation else reports,
+        reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
         payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
         terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
@@ -263,6 +250,7 @@ def read_terms(agreement: Agreement) -> Terms:
         early_reason=agreement.early_reason,
         confirmed_amounts=tuple(agreement.confirmed_amounts or ()),
         payments_chosen=bool(agreement.payments_chosen),
+        reports_chosen=bool(agreement.reports_chosen),
         signatory_chosen=bool(agreement.signatory_chosen),
     )
 

@@ -21,7 +21,7 @@ from app.documents.signed_papers.queries import describe_scans
 from app.documents.signed_papers.services import compare_upload
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain import DATES_BY_RHYTHM, AgreementState
 from app.funding.agreements.forms import (
     PARTS,
     ApproveFindingsForm,
@@ -56,7 +56,7 @@ from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
 from app.kernel.text.notes import Note
 from app.kernel.text.search_terms import try_parse_date
 from app.kernel.text.sensitive import SensitiveFinding, scan_data
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.queries import get_meeting
 
 if TYPE_CHECKING:
@@ -211,8 +211,8 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     draft = drafts.get_draft_terms(session, application, row)
     open_points = drafts.list_open_points(session, application, draft)
     context = build_agreement_context(session, application, draft)
-    payment_question = notes.find_payment_question(session, application, draft)
-    shown_version = _compute_shown_version(context, payment_question)
+    holding_note = notes.find_holding_question(session, application, draft)
+    shown_version = _compute_shown_version(context, holding_note)
     form = build_agreement_form(
         draft,
         _list_parts_to_change(open_points),
@@ -241,7 +241,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         application=application,
         d=context,
         shown_version=shown_version,
-        payment_question=payment_question,
+        holding_note=holding_note,
         payment_undo=notes.find_undo(session, application) if only_names_are_left or not form.parts else None,
         is_saved=row is not None,
         notes=margin_notes,
@@ -259,15 +259,15 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     )
 
 
-def _compute_shown_version(context: documents.Context, payment_question: Note | None) -> int:
+def _compute_shown_version(context: documents.Context, holding_note: Note | None) -> int:
     """The question counts, so that a button which was shown before its answer was taken back sends nothing."""
-    return editing.content_version([context, payment_question is None])
+    return editing.content_version([context, holding_note is None])
 
 
 def _read_shown_version(application: Application) -> int:
     context = _get_context_or_404(application)
     terms = drafts.get_draft_terms(db.session(), application, queries.find_agreement(db.session(), application.id))
-    return _compute_shown_version(context, notes.find_payment_question(db.session(), application, terms))
+    return _compute_shown_version(context, notes.find_holding_question(db.session(), application, terms))
 
 
 def _find_obstacle(application: Application) -> DomainError | None:
@@ -365,7 +365,7 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
 
 @routes.application_view(f"{_AGREEMENT}/svar", HANDLE_APPLICATION, routes.POST)
 def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
-    """Store or take back how the association pays, or add a report day, and return to the page that asked."""
+    """Store an answer about payments or report dates, and return to the page that asked."""
     meeting_id = request.form.get("meeting", "")
     meeting = get_meeting(db.session(), int(meeting_id)) if re.fullmatch("[0-9]{1,9}", meeting_id) else None
     rhythm = request.form.get("rhythm", "")
@@ -374,14 +374,33 @@ def answer_agreement_note(application: Application, _: Access) -> ViewResponse:
         is_undo = request.form.get("do") == "undo"
         message = _answer_payment_question(PaymentRhythm(rhythm), is_undo=is_undo)
         place = {"_anchor": "utbetalning", "valt": None if is_undo else rhythm}
+    elif "report_dates" in request.form:
+        message = _answer_report_question(request.form["report_dates"])
+        place = {"_anchor": "redovisning"}
     else:
-        day = db.or_404(try_parse_date(request.form.get("day", "")))
-        with db.transaction() as session:
-            services.add_report_day(session, actor=require_actor(), application_id=application.id, day=day)
-        message = f"En rapport ska lämnas senast den {format_day(day)}."
+        message = _add_report_days(application)
     if meeting:
         return flash_and_redirect(message, "after.index", day=meeting.day, visa=f"agreement-{application.id}", **place)
     return routes.redirect_to_page("applications.agreement", application.id, message, **place)
+
+
+def _answer_report_question(dates: str) -> str:
+    authorize(MANAGE_ASSOCIATION, None)
+    if dates not in DATES_BY_RHYTHM.values():
+        raise NotFound
+    with db.transaction() as session:
+        services.choose_report_dates(session, actor=require_actor(), dates=dates)
+    return "Valet av rapporter gäller också kommande överenskommelser. Det kan ändras under Inställningar."
+
+
+def _add_report_days(application: Application) -> str:
+    days = [db.or_404(try_parse_date(word)) for word in request.form.get("day", "").split(" ")]
+    replaces_others = request.form.get("do") == "replace"
+    with db.transaction() as session:
+        services.add_report_days(
+            session, actor=require_actor(), application_id=application.id, days=days, replaces_others=replaces_others
+        )
+    return f"En rapport ska lämnas senast den {join_words(map(format_day, days))}."
 
 
 def _answer_payment_question(rhythm: PaymentRhythm, *, is_undo: bool) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
 from typing import TYPE_CHECKING
 
 from flask import request, url_for
@@ -15,14 +16,15 @@ from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
 from app.funding.agreements.documents import build_general_clauses
-from app.funding.agreements.domain import Terms
-from app.funding.agreements.domain.named_days import find_named_days, is_about_reporting
+from app.funding.agreements.domain import DATES_BY_RHYTHM, Terms, list_yearly_days
+from app.funding.agreements.domain.named_days import find_named_days, find_yearly_days, is_about_reporting
 from app.funding.agreements.forms import find_part
-from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries import drafts, report_plans
 from app.funding.agreements.queries.late_days import find_late_days
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.notes import Answer, Note, NoteKind
@@ -33,6 +35,11 @@ if TYPE_CHECKING:
 
 LETTER_TEMPLATE = "funding/agreements/_letter_document.html"
 AGREEMENT_TEMPLATE = "funding/agreements/_agreement_preview.html"
+_REPORT_CHOICES = {
+    Rhythm.YEAR: "En gång om året, 15 januari",
+    Rhythm.QUARTER: "Efter varje kvartal",
+    Rhythm.FINAL: "Bara slutrapport",
+}
 
 
 def get_subject(application: Application) -> str:
@@ -68,9 +75,10 @@ def list_agreement_notes(
 
     ``back`` names the meeting whose page an answer returns to, if it is not the agreement's own.
     """
-    payment_question = find_payment_question(session, application, terms, back=back)
+    payment_question = _find_payment_question(session, application, terms, back=back)
     notes = [
         *_note_period(application),
+        *_note_report_dates(session, application, terms, back or {}),
         *([payment_question] if payment_question else []),
         *_note_late_days(session, application, terms),
         *_note_named_days(session, application, terms, back or {}),
@@ -113,10 +121,48 @@ def _note_period(application: Application) -> Iterator[Note]:
     )
 
 
-def find_payment_question(
+def find_holding_question(session: Session, application: Application, terms: Terms) -> Note | None:
+    """Return the first open question that must be answered before any page offers to send the agreement."""
+    if payment_question := _find_payment_question(session, application, terms):
+        return payment_question
+    # An association that has already signed agreements is asked about reports too, but is not stopped.
+    if report_plans.is_assumed(session, application, terms) and not queries.get_last_signatory(session):
+        return next(_note_report_dates(session, application, terms, {}))
+    return None
+
+
+def _note_report_dates(
+    session: Session, application: Application, terms: Terms, back: Mapping[str, str]
+) -> Iterator[Note]:
+    days = report_plans.list_default_days(session, application, terms)
+    if not days:
+        return
+    answers = [
+        _press(label, application, {"report_dates": DATES_BY_RHYTHM[rhythm], **back})
+        for rhythm, label in _REPORT_CHOICES.items()
+    ]
+    answers.append(Answer("Andra datum varje år", url_for("association.settings", _anchor="report_dates")))
+    answers.append(_link("Egna datum för den här insatsen", application, "redovisning"))
+    yield Note(
+        report_plans.QUESTION_KEY,
+        NoteKind.ASSUMED,
+        "När vill ni ha rapporter?",
+        "Klubba föreslår lägesrapporter två gånger om året, och slutrapport "
+        f"{get_charter(session).final_report_days} dagar efter insatsens slut. "
+        "Svaret gäller också kommande överenskommelser.",
+        passages=tuple(day.isoformat() for day in days),
+        within="redovisning",
+        answers=tuple(answers),
+        confirm_label="15 januari och 15 augusti",
+        is_named_at_button=True,
+        subject=ASSOCIATION,
+    )
+
+
+def _find_payment_question(
     session: Session, application: Application, terms: Terms, *, back: Mapping[str, str] | None = None
 ) -> Note | None:
-    """Return the question of how the association pays, if it is open. Until it is answered no page offers to send."""
+    """Return the question of how the association pays, if it is open."""
     assumed_rhythm = drafts.find_assumed_rhythm(session, application, terms)
     if assumed_rhythm is None:
         return None
@@ -165,7 +211,7 @@ def _note_named_days(
 ) -> Iterator[Note]:
     if application.topic is Topic.CANCEL:
         return
-    starts_on, _ = drafts.get_period(application)
+    starts_on, ends_on = drafts.get_period(application)
     planned = {report.due_on for report in terms.reports}
     not_before = max(starts_on, application.decided_on or starts_on)
     conditions = drafts.get_conditions(session, application).sentences
@@ -174,8 +220,11 @@ def _note_named_days(
     # The office's own terms also quote earlier rulings, whose days have passed.
     own_days = find_named_days(filter(is_about_reporting, terms.terms.splitlines()), not_before=not_before)
     report_days |= {day: words for day, words in own_days.items() if day > not_before}
+    report_texts = filter(is_about_reporting, [*conditions, *terms.terms.splitlines()])
+    yearly_days = find_yearly_days(report_texts, not_before=not_before, ends_on=ends_on)
+    yield from _note_yearly_days(application, terms, yearly_days, back)
     for day, words in sorted((report_days | named_days).items()):
-        if day in planned:
+        if day in planned or day in yearly_days:
             continue
         add = _press(f"Lägg till {format_day(day, 'd MMMM')}", application, {"day": day.isoformat(), **back})
         is_plannable = day >= starts_on
@@ -197,6 +246,37 @@ def _note_named_days(
             confirms_last=day in report_days,
             value=day.isoformat(),
         )
+
+
+def _note_yearly_days(
+    application: Application, terms: Terms, words_by_day: Mapping[date, str], back: Mapping[str, str]
+) -> Iterator[Note]:
+    """Ask about all the yearly dates at once, so that one of them does not replace another."""
+    _, ends_on = drafts.get_period(application)
+    wanted: set[date] = set()
+    for first_day in words_by_day:
+        wanted.update(list_yearly_days(first_day, ends_on))
+    if wanted <= {report.due_on for report in terms.reports}:
+        return
+    named = join_words(dict.fromkeys(format_day(day, "d MMMM") for day in words_by_day))
+    fields = {"day": " ".join(day.isoformat() for day in sorted(wanted)), **back}
+    answers = [_press(f"Lägg till {named} varje år", application, fields)]
+    text = "Villkoren nämner en rapport som återkommer."
+    if any(not report.final and report.due_on not in wanted for report in terms.reports):
+        answers.insert(0, _press(f"Använd {named} varje år i stället", application, fields | {"do": "replace"}))
+        text += " Den kan lämnas i stället för planens lägesrapporter, eller utöver dem. Slutrapporten ändras inte."
+    yield Note(
+        "yearly_days",
+        NoteKind.WARNING,
+        f"Den {named} varje år saknas i planen",
+        text,
+        passages=tuple(words_by_day.values()),
+        within="villkor",
+        answers=tuple(answers),
+        confirm_label="Låt vara",
+        confirms_last=True,
+        value=fields["day"],
+    )
 
 
 def _note_signatory(session: Session, application: Application, terms: Terms) -> Iterator[Note]:

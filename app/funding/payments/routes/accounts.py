@@ -20,7 +20,7 @@ from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.models import Payment, Waiver
 from app.funding.payments.policies import withhold_notes
-from app.funding.payments.queries import debts
+from app.funding.payments.queries import debts, plans
 from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
@@ -64,7 +64,7 @@ def show(initiative_id: int) -> ViewResponse:
         changes=withhold_notes(session, actor, queries.list_line_changes(session, initiative)),
         waivers=withhold_notes(session, actor, queries.list_waivers(session, initiative)),
         strikable=queries.map_voidable_entries(session, initiative),
-        plan=initiatives.list_planned_payments(session, initiative),
+        plan=plans.list_agreed_payments(session, initiative),
         grants=grants,
         cutting=cutting,
         places=routes.map_places(grants, cutting, *citations.values()),

@@ -28,7 +28,7 @@ from app.funding.payments.domain.debt import Debt
 from app.funding.payments.domain.review import describe_early_money, is_same_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
-from app.funding.payments.queries import debts
+from app.funding.payments.queries import debts, plans
 from app.funding.payments.services import requesting, reviewing
 from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
 from app.kernel.core import clock
@@ -157,6 +157,7 @@ def write(initiative_id: int) -> ViewResponse:
         initiative=initiative,
         row=open_request,
         due=due,
+        has_plan=plans.has_agreed_plan(session, initiative),
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
         debt=debt,
@@ -406,6 +407,7 @@ def list_approver_warnings(
     return [
         *_iter_payee_warnings(session, actor, payment_request),
         *_iter_amount_warnings(session, payment_request, account),
+        *_iter_plan_warnings(session, payment_request, account),
         *_iter_evidence_warnings(session, payment_request),
     ]
 
@@ -435,7 +437,7 @@ def _iter_payee_warnings(session: Session, actor: Actor, payment_request: Paymen
 
 
 def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
-    """Yield warnings on pending cuts, reported usage, the plan and earlier payments."""
+    """Yield warnings on early money, pending cuts and reported usage."""
     initiative = payment_request.initiative
     if early := describe_early_money(payment_request.amounts, clock.today().year):
         yield f"Rekvisitionen gäller {early}, som betalas ut i förskott."
@@ -454,16 +456,23 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
                 f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
     yield from _iter_disallowed_warnings(payment_request, account)
+
+
+def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
+    """Yield warnings on the plan and on earlier payments."""
+    initiative = payment_request.initiative
     due = queries.compute_due_now(session, initiative, account)
-    for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
-        yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
+    has_plan = plans.has_agreed_plan(session, initiative)
+    if has_plan:
+        for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
+            yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
     if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
         yield (f"{format_kronor(unclaimed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
     if not account.parts and due.day and clock.today() - due.day > _OVERDUE:
-        yield (
-            f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
-            "bokföringen att beloppet inte redan har betalats."
-        )
+        missing = "Ingen tidigare utbetalning är registrerad."
+        if has_plan:
+            missing = f"Planens första utbetalning var {due.day}, men ingen är registrerad."
+        yield f"{missing} Kontrollera i bokföringen att beloppet inte redan har betalats."
 
 
 def _iter_disallowed_warnings(payment_request: PaymentRequest, account: Account) -> Iterator[str]:

@@ -82,7 +82,7 @@ def granted(db_session, world):
 
 def name_signatory(session, world, application):
     terms = replace(drafts.build_default_terms(session, application), owner_signatory="Gunvor Hedlund")
-    terms = replace(terms, payments_chosen=True, signatory_chosen=True)
+    terms = replace(terms, payments_chosen=True, reports_chosen=True, signatory_chosen=True)
     agreements.save_agreement(session, actor=cycle.office(world), application_id=application.id, version=0, terms=terms)
 
 
@@ -105,7 +105,7 @@ def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_se
     page = office.get(PAGE)
     notice, *others = map_rows(page, READY)
     assert (notice.partition("-")[0], others) == ("notice", [letter, agreement, *minutes])
-    assert "Beviljat belopp är högst 600\xa0000\xa0kr" in page.tree.find(".//article").text_content()
+    assert "Beviljat belopp är högst 600\xa0000\xa0kr." in page.tree.find(".//article").text_content()
     form = fill_press(page, tick="notice", **{f"{letter}-own_lines": "Välkomna till uppstarten."})
     earlier = len(outbox())
 

@@ -25,6 +25,7 @@ SETTINGS = "/forbundet/installningar"
 
 @pytest.fixture
 def granted(db_session, world):
+    board.confirm_report_dates(db_session)  # test_report_dates.py has that question
     application = board.create_ready_application(db_session, world, applicant=create_applicant(db_session))
     return board.create_decided_application(db_session, world, application=application)
 
@@ -131,6 +132,7 @@ def test_the_settings_are_checked_and_a_post_without_them_keeps_them(db_session,
     office.post(SETTINGS, data=office.get(SETTINGS).form() | chosen)
 
     older = {name: value for name, value in office.get(SETTINGS).form().items() if name not in chosen}
+    del older["known_fields"]  # no earlier release posted it
     assert office.post(SETTINGS, data=older).status_code == 303
 
     assert {name: str(getattr(get_charter(db_session), name)) for name in chosen} == chosen

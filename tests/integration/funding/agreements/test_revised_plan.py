@@ -22,7 +22,7 @@ SHORTENED = grant_in_part(AMOUNTS, ends_on=date(2018, 1, 31))
 
 
 def test_a_draft_with_an_added_report_follows_a_corrected_end(db_session, world, granted, office):
-    services.add_report_day(db_session, actor=cycle.office(world), application_id=granted.id, day=date(2017, 9, 15))
+    services.add_report_days(db_session, actor=cycle.office(world), application_id=granted.id, days=[date(2017, 9, 15)])
 
     revise(db_session, granted, SHORTENED)
 

@@ -14,12 +14,14 @@ from app.association.register import queries as register
 from app.association.reminders.services import send_due_reminders
 from app.finance.activities.queries import read_activities
 from app.finance.activities.services import store_activity
+from app.funding.agreements.queries import find_agreement
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries
 from app.funding.ledger.domain.activities import Activity, ActivityKind
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
+from app.funding.payments.queries import plans
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Role
@@ -162,6 +164,8 @@ def test_contact_of_imported_initiative_can_report_request_and_change(db_session
 
     earlier, now = (Key("Medfinansiering", year).field for year in (2016, 2017))
     story.fill(office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"})
+    for page in ("rekvirera", "pengar"):
+        assert "överenskommelsens" not in owner.get(f"{home}/{page}").words.lower()
     story.fill(
         owner, f"{home}/rekvirera", purpose="Löner", signatory="Per Ek", giro="Bankgiro 5050-1055", **{now: "150 000"}
     )
@@ -177,6 +181,10 @@ def test_contact_of_imported_initiative_can_report_request_and_change(db_session
     story.agree(change)
     db_session.expire_all()
     assert str(story.initiative.ends_on) == "2019-06-30"
+    printed = find_agreement(db_session, change.id).file_version.data
+    assert printed["utbetalningar"] == [{"dag": "Som tidigare överenskommet", "belopp": "450\xa0000\xa0kr"}]
+    assert min(row["dag"] for row in printed["rapporter"]) > "2018-01-10"
+    assert plans.list_agreed_payments(db_session, story.initiative) == []
     assert story.initiative.goals[0]["goal"] == "Fler i arbete"
     assert "2019-06-30" in new_client().get(f"/beviljade-insatser/{story.initiative.id}").words
     undo_import(office, story.done)

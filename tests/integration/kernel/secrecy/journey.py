@@ -211,9 +211,10 @@ class Journey:
 
     def press_after_meeting(self, meeting: Meeting) -> None:
         page = self.desk.open(get_address(meeting, "efter"))
-        if list_buttons(page, "Varje år i förskott"):
-            self.desk.press(page, "Varje år i förskott")
-            page = self.desk.open(get_address(meeting, "efter"))
+        for answer in ("Varje år i förskott", "15 januari och 15 augusti"):
+            if list_buttons(page, answer):
+                self.desk.press(page, answer)
+                page = self.desk.open(get_address(meeting, "efter"))
         if rows := list_boxes(page, "row"):
             self.desk.press(page, "Skicka och registrera det markerade", row=rows)
 

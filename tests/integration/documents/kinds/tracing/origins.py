@@ -220,7 +220,7 @@ ORIGINS = {
         "forlanger": UNUSED,
         **under("mal", each("mal indikator varde", TYPED)),
         **under("budget", BY_YEAR | {"kostnad": standing("Medfinansiering"), "summa": UNUSED}),
-        "rapporter.dag": standing("2027-08-15|2028-02-29"),  # the settings' report days, for the typed period
+        "rapporter.dag": assumed("report_dates", "2027-08-15|2028-02-29"),
         "rapporter.slag": follows("Lägesrapport|Slutrapport"),
         "utbetalningsvillkor": assumed(
             "payment_rhythm",

@@ -1,0 +1,90 @@
+"""The report dates that a draft agreement is given, and whether anybody has chosen them.
+
+The association chooses once: by changing the setting, or by confirming its default. Until then a draft's default
+dates are assumed, and they follow the answer when it comes. Dates that a person has saved or added stay.
+"""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_charter
+from app.documents.confirmations.domain import ASSOCIATION
+from app.documents.confirmations.queries import is_confirmed
+from app.funding.agreements import domain, queries
+from app.funding.agreements.domain import USUAL_RULES, PlannedReport, ReportRules, Terms
+from app.funding.agreements.queries import in_force
+from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.models import Application
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.core import clock
+from app.kernel.database import db
+
+QUESTION_KEY = "report_dates"
+
+
+def get_rules(session: Session) -> ReportRules:
+    charter = get_charter(session)
+    return ReportRules(charter.report_dates, charter.final_report_days)
+
+
+def has_association_chosen(session: Session) -> bool:
+    if get_rules(session).dates != USUAL_RULES.dates:
+        return True
+    return db.memoize(session, "report dates confirmed", lambda: is_confirmed(session, ASSOCIATION, QUESTION_KEY, ""))
+
+
+def build_plan(session: Session, application: Application, rules: ReportRules) -> tuple[PlannedReport, ...]:
+    """Plan the reports by these rules. A change keeps the dates that the parties have agreed on."""
+    form = application.form
+    today = clock.today()
+    if form.change is None:
+        starts_on = application.starts_on or today
+        reports = domain.build_default_reports(starts_on, application.ends_on or starts_on, form.reports, rules)
+        last_earlier_day = queries.find_last_earlier_report_day(session, application) or date.min
+        return tuple(report for report in reports if report.due_on > last_earlier_day)
+    current = in_force.find_in_force_in_chain(session, application)
+    if current is None or application.topic is Topic.CANCEL:
+        return ()
+    before = form.change.before
+    reports = current.terms.reports
+    if current.applications[-1].moved_in:  # the import generated its dates, so the coming ones follow the rules
+        *by_rules, _ = domain.build_default_reports(before.starts_on, before.ends_on, form.reports, rules)
+        generated = [report for report in reports if report.due_on > today and not report.final]
+        kept = set(reports).difference(generated)
+        kept.update(report for report in by_rules if report.due_on > today)
+        reports = tuple(sorted(kept, key=lambda report: report.due_on))
+    after = ruling_queries.get_grant_after_change(session, application, form.change)
+    return domain.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
+
+
+def follow_setting(session: Session, application: Application, terms: Terms) -> tuple[PlannedReport, ...]:
+    """Return a saved draft's reports, with the association's dates in place of the assumed ones."""
+    rules = get_rules(session)
+    if terms.reports_chosen or rules == USUAL_RULES:
+        return terms.reports
+    for assumed_rules in (USUAL_RULES, ReportRules(final_days=rules.final_days)):
+        assumed = build_plan(session, application, assumed_rules)
+        if set(assumed) <= set(terms.reports):
+            return domain.follow_reports(terms.reports, assumed, build_plan(session, application, rules))
+    return terms.reports
+
+
+def list_default_days(session: Session, application: Application, terms: Terms) -> list[date]:
+    """List the draft's dates that come from the setting's default, and not from a person, a call or an agreement."""
+    rules = get_rules(session)
+    if terms.reports_chosen or rules.dates != USUAL_RULES.dates or application.form.reports is not Rhythm.HALF_YEAR:
+        return []
+    plan = build_plan(session, application, rules)
+    if not set(plan) <= set(terms.reports):  # edited before ``reports_chosen`` was stored
+        return []
+    current = in_force.find_in_force_in_chain(session, application) if application.form.change else None
+    if current is None:
+        return [report.due_on for report in plan]
+    agreed = () if current.applications[-1].moved_in else current.terms.reports
+    return [report.due_on for report in plan if report not in agreed and report.due_on > clock.today()]
+
+
+def is_assumed(session: Session, application: Application, terms: Terms) -> bool:
+    return bool(list_default_days(session, application, terms)) and not has_association_chosen(session)

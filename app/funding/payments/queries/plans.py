@@ -1,0 +1,30 @@
+"""The part of a payment plan that the parties have agreed on.
+
+An import generates a yearly plan so that each year's money can be requested. No page calls that agreed.
+"""
+
+from sqlalchemy.orm import Session
+
+from app.funding.agreements.domain import PlannedPayment
+from app.funding.agreements.domain.earlier_grants import remove_generated_payments
+from app.funding.agreements.queries import map_imported_payments
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.kernel.core import clock
+
+
+def list_agreed_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
+    generated = map_imported_payments(session, initiative.first_application)
+    for agreement in initiatives.list_signed_agreements(session, initiative) if generated else ():
+        if agreement.restates and agreement.payments_chosen and agreement.signed_on:
+            generated = {day: ore for day, ore in generated.items() if day <= agreement.signed_on}
+    return remove_generated_payments(initiatives.list_planned_payments(session, initiative), generated)
+
+
+def has_agreed_plan(session: Session, initiative: Initiative) -> bool:
+    """Return whether an agreed plan covers all the money of this year and later."""
+    if not initiative.first_application.moved_in:
+        return True
+    agreed = list_agreed_payments(session, initiative)
+    not_agreed = set(initiatives.list_planned_payments(session, initiative)).difference(agreed)
+    return bool(agreed) and all(payment.due_on.year < clock.today().year for payment in not_agreed)
