@@ -14,6 +14,7 @@ from app.funding.agreements.domain.earlier_grants import remove_generated_paymen
 from app.funding.agreements.domain.undertaking import Undertaking
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments, signatory
+from app.funding.agreements.queries.annex import cite_application
 from app.funding.applications import queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain.budget import ApplicationBudget
@@ -27,7 +28,7 @@ from app.funding.rulings.documents import (
     get_office_signatory,
 )
 from app.kernel.core import clock, money
-from app.kernel.text.swedish import format_day, join_words
+from app.kernel.text.swedish import join_words
 
 
 def get_agreement_context(session: Session, application: Application, agreement: Agreement | None) -> Context:
@@ -102,19 +103,11 @@ def _describe_moves(percent: int) -> str:
 
 def _describe_annex(session: Session, application: Application) -> str:
     """Name the version of the application that is the annex, and those of the applications that it builds on."""
-    own, *earlier = (_cite_application(session, each) for each in queries.list_application_chain(session, application))
+    own, *earlier = (cite_application(session, each) for each in queries.list_application_chain(session, application))
     lines = [f"Bilaga 1 är {own}, med de bilagor som hör till den."] if own else []
     if any(earlier) and application.topic is not Topic.CANCEL:
         lines.append(f"I det som inte har ändrats gäller också {join_words(filter(None, reversed(earlier)))}.")
     return "\n".join(lines)
-
-
-def _cite_application(session: Session, application: Application) -> str:
-    submission = queries.find_last_submission(session, application.id)
-    if submission is None:
-        return ""
-    day = format_day(clock.local_date(submission.submitted_at))
-    return f"ansökan {application.name} (dnr {application.case_number}, version {submission.number} från den {day})"
 
 
 def _build_facts(session: Session, application: Application, terms: domain.Terms) -> Context:
@@ -198,7 +191,7 @@ def _describe_payment(rhythm: PaymentRhythm | None, organisation: Mapping[str, A
     """Say how the money is paid, and to the account that the application gives."""
     when = f" {PAYMENT_WORDS[rhythm].lower()}," if rhythm else ""
     accounts = [f"{kind} {organisation[kind]}" for kind in ("bankgiro", "plusgiro") if organisation.get(kind)]
-    where = "Ansökan anger inget konto. Insatsägaren anger det i rekvisitionen."
+    where = "Insatsägaren anger kontot i rekvisitionen."
     if accounts:
         where = f"Betalningen görs till {join_words(accounts, 'eller')}."
     return f"Medlen betalas ut{when} efter rekvisition från insatsägaren.\n{where}"

@@ -24,6 +24,7 @@ from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.agreements.queries import drafts, report_plans
+from app.funding.agreements.queries.annex import list_annex_files
 from app.funding.applications import documents as application_documents
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
@@ -234,11 +235,14 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
 
 
 def _screen_annex(session: Session, application: Application) -> list[dict[str, str]]:
-    """Return the last submitted application as an attachment, unless it is erased or may not be e-mailed."""
-    submissions = application_queries.list_submissions(session, application.id)
-    if not submissions or submissions[0].file_version.is_erased:
-        return []
-    return notifications.screen_attachment(session, application, submissions[0].file_version)
+    """Return the application's files as attachments: all of them, or none if one is erased or may not be e-mailed."""
+    attachments = []
+    for file in list_annex_files(session, application):
+        screened = [] if file.is_erased else notifications.screen_attachment(session, application, file)
+        if not screened:
+            return []
+        attachments += screened
+    return attachments
 
 
 def recall_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:

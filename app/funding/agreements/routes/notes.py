@@ -112,7 +112,7 @@ def _note_period(application: Application) -> Iterator[Note]:
     yield Note(
         "period",
         NoteKind.ASSUMED,
-        "Ansökan saknar period",
+        "Ingen period är registrerad",
         f"Datumen är räknade som om insatsen börjar den {format_day(starts_on)} och slutar den {format_day(ends_on)}.",
         within="redovisning",
         answers=(_link("Ändra rapportdatum", application, "redovisning"),),

@@ -424,7 +424,9 @@ def _iter_payee_warnings(session: Session, actor: Actor, payment_request: Paymen
             if confirmer
             else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
         )
-        yield (f"{payment_request.giro} står inte i ansökan och har inte använts förut. {confirmation_text}")
+        yield (
+            f"{payment_request.giro} är inte registrerat för insatsen och har inte använts förut. {confirmation_text}"
+        )
     for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
         if seat.person_id == actor.person_id and member and member in payment_request.payee.casefold():

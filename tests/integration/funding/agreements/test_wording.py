@@ -77,7 +77,7 @@ def test_an_unknown_account_and_contact_are_not_invented(db_session, granted):
 
     context = get_agreement_context(db_session, granted, None)
 
-    assert context["utbetalningsvillkor"].endswith("Ansökan anger inget konto. Insatsägaren anger det i rekvisitionen.")
+    assert context["utbetalningsvillkor"].endswith("\nInsatsägaren anger kontot i rekvisitionen.")
     assert context["kontakter"]["huvudman"] == ""
 
 

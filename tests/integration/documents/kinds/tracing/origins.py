@@ -225,7 +225,7 @@ ORIGINS = {
         "utbetalningsvillkor": assumed(
             "payment_rhythm",
             r"Medlen betalas ut (varje år i förskott), efter rekvisition från insatsägaren\. "
-            r"Ansökan anger inget konto\. Insatsägaren anger det i rekvisitionen\.",
+            r"Insatsägaren anger kontot i rekvisitionen\.",
         ),
         "utbetalningar.dag": assumed("payment_rhythm", DAY),
         "utbetalningar.belopp": follows(AMOUNT),
