@@ -62,6 +62,7 @@ _LIST_LEAD = re.compile(
     r"(?i)(?:(?:\w+ ){1,4}(?:föreslås|beslutar?)|(?:\w+ )?(?:besluts)?förslag(?: till beslut)?)(?: att| följande)?:?"
 )
 _ATT = re.compile(r"(?i)att\b\s*")
+_EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
 _NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
@@ -360,10 +361,12 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
     if not is_listed or (is_last_part and part is not item.standing) or _GROUP.fullmatch(text):
         return False
     words = text.replace("\t", " ")
-    if _PROPOSAL_LEAD.fullmatch(words):
+    lead = _PROPOSAL_LEAD.match(words)
+    after_lead = words[lead.end() :].strip() if lead else ""
+    if lead and (not after_lead or _ATT.match(after_lead)):
         _apply_mark(item, "beslut")
-        item.clauses.append("")
-    elif item.clauses and _ATT.match(words):
+        item.clauses.append(_strip_att(after_lead))
+    elif _begins_clause(item, words):
         item.clauses.append(_strip_att(words))
     elif item.clauses and item.clauses[-1] and not item.clauses[-1].endswith(".") and not words[0].isupper():
         item.clauses[-1] += f" {words}"
@@ -374,6 +377,14 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
     else:
         item.notes.append(words)
     return True
+
+
+def _begins_clause(item: PastedItem, words: str) -> bool:
+    """Tell an att-sats from a wrapped heading or sentence that goes on with "att"."""
+    if item.clauses:
+        return bool(_ATT.match(words))
+    is_complete = item.notes[-1].endswith(".") if item.notes else not _EXPECTS_ATT.search(item.heading)
+    return is_complete and words.startswith("att ")
 
 
 def _is_under(line: _Line, parent: _Line, *, is_lettered_list: bool) -> bool:

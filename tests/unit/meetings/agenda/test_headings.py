@@ -187,3 +187,19 @@ def test_a_numbered_list_that_is_no_proposal_stays_text():
 
 def test_a_date_above_the_agenda_does_not_swallow_it():
     assert split_headings("24 februari\n1. Budget\n2. Lokal") == ("24 februari", "Budget", "Lokal")
+
+
+@pytest.mark.parametrize(
+    ("text", "heading", "clauses"),
+    [
+        ("Hyran\natt godta avtalet", "Hyran", ["godta avtalet"]),
+        ("Hyran\nDen höjs.\natt godta avtalet", "Hyran", ["godta avtalet"]),
+        ("Hyran\nFörslag till beslut: att godta avtalet", "Hyran", ["godta avtalet"]),
+        ("Hyran\nVärden har meddelat\natt den höjs.", "Hyran", []),
+        ("Fråga om\natt flytta", "Fråga om att flytta", []),
+    ],
+)
+def test_an_att_sats_needs_no_lead_in_on_a_line_of_its_own(text, heading, clauses):
+    item, _ = read_agenda(f"5. {text}\n6. Resan")
+
+    assert (item.heading, list(filter(None, item.clauses))) == (heading, clauses)
