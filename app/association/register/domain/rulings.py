@@ -130,6 +130,10 @@ class RuledMatter(Protocol):
         """The names in its att-satser. Their spelling is no part of a ruling."""
 
     @property
+    def path(self) -> str:
+        """The path of its own page."""
+
+    @property
     def stage(self) -> MatterStage: ...
 
     @property

@@ -193,6 +193,7 @@ SENTENCES = {
         "senare dag, eller kryssa för att beskedet ändå ska skickas. Att det är sent antecknas i händelserna."
     ),
     "meeting.started": "Sammanträdet har börjat. Rätta dagen eller ångra öppnandet på sammanträdets sida.",
+    "agenda.already_linked": "Ärendet gäller redan något annat. Lägg till ett nytt ärende på dagordningen.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
         "så det här går inte att ändra. Ta bort punkten om ärendet inte ska avgöras."

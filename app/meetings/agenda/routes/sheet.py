@@ -12,6 +12,7 @@ from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation_queries
 from app.association.register import services as register
 from app.association.register.services import readers
+from app.documents.confirmations.queries import list_open
 from app.documents.files.domain import ACCEPT
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
@@ -31,7 +32,7 @@ from app.meetings.agenda.queries import answers, earlier, sending
 from app.meetings.agenda.queries.by_link import list_link_reader_ids
 from app.meetings.agenda.queries.meetings import MeetingWhole
 from app.meetings.agenda.queries.shared_annexes import list_shared_annexes
-from app.meetings.agenda.routes import parts, planning
+from app.meetings.agenda.routes import linking, parts, planning
 from app.meetings.agenda.services.agenda import find_new_position
 
 
@@ -102,6 +103,7 @@ def render_sheet(
         kinds=KIND_WORDS,
         since=parts.get_changes_since_summons(whole),
         offers=offers,
+        link_notes=list_open(session, f"summons:{meeting.id}", linking.list_link_notes(session, meeting, items)),
         left_annexes=[annex for annex in list_shared_annexes(session, meeting) if annex.is_left_readable],
         differences=earlier.list_differences(session, items),
         standings=STANDING_WORDS,

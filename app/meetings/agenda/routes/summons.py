@@ -39,6 +39,7 @@ from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
 from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts, summons_notes
+from app.meetings.agenda.routes.linking import list_link_notes
 from app.meetings.agenda.services import by_link, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
@@ -216,6 +217,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     ]
     if changed:
         notes += [*summons_notes.list_wording_notes(meeting, context), *summons_notes.list_lack_notes(meeting, facts)]
+        notes += list_link_notes(session, meeting, whole.items)
         if summons_findings:
             has_links = bool(link_reader_ids)
             notes.append(summons_notes.build_withheld_note(summons_findings, has_links=has_links, no_login=no_login))

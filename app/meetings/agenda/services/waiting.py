@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
+from app.association.organisation.domain import BodyKind
 from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
@@ -21,6 +22,7 @@ from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.linking import only_repeats
 from app.meetings.agenda.models import (
     AgendaItem,
     Annex,
@@ -68,6 +70,8 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
     common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "ruling": matter.ruling}
     if item is None:
         item = agenda.add_item(session, **common_kwargs, clauses=matter.clauses, **item_values)
+    elif is_new and meeting.body.kind is BodyKind.BOARD:  # the office has written the item itself
+        extend_item(session, actor, item, matter.background, matter.presenter, matter.clauses, matter.ruling)
     else:
         keeps_free_text = item.ruling and not matter.clauses
         common_kwargs["clauses"] = None if keeps_free_text else matter.clauses
@@ -83,6 +87,32 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
         references.carry_references(session, item, text, _map_files(former_annexes))
     if is_new:
         marks.follow_marks(session, item)
+
+
+def extend_item(
+    session: Session,
+    actor: Actor,
+    item: AgendaItem,
+    background: str,
+    presenter: str,
+    clauses: Sequence[str],
+    ruling: MatterRuling | None,
+) -> None:
+    """Add a matter's text and proposal to an item. Of its own text, only att-satser that the ruling repeats go."""
+    added = RichText.from_text(background)
+    own_clauses = [text for text in item.free_texts if not (ruling and only_repeats(text, ruling))]
+    agenda.edit_item(
+        session,
+        actor=actor,
+        meeting=item.meeting,
+        item_id=item.id,
+        version=item.version_id,
+        kind=ItemKind.DECISION if ruling else item.kind,
+        background=item.background if added.words in item.background.words else item.background.append(*added.blocks),
+        presenter=item.presenter or presenter,
+        clauses=dict.fromkeys([*own_clauses, *clauses]),
+        ruling=ruling,
+    )
 
 
 def _find_former_item(session: Session, case_id: int) -> AgendaItem | None:
@@ -289,11 +319,13 @@ def enqueue_matter(
     return matter
 
 
-def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int) -> AgendaItem:
+def take_up_matter(
+    session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int, report_item: AgendaItem | None = None
+) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
 
     Decisions to notify are gathered in one item (rules F17/K16). Any other matter that has been on
-    an agenda returns as it last read there.
+    an agenda returns as it last read there. A group's report goes into ``report_item``, if one is given.
 
     Raises:
         NotFound: when the matter waits for another body.
@@ -312,7 +344,7 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
         item = _add_to_notification_item(session, actor, meeting, matter, is_secret=is_secret)
     elif matter.is_carried:
         item = _copy_carried_item(session, actor, meeting, db.require(matter.earlier_item))
-    elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter):
+    elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter, report_item):
         item = prepared_item
         _add_to_prepared_item(session, actor, item, latest)
     elif latest and not latest.ruling:
@@ -373,13 +405,13 @@ def _attach_added_annexes(session: Session, actor: Actor | None, item: AgendaIte
 
 
 def _use_prepared_report_item(
-    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
+    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter, chosen: AgendaItem | None
 ) -> AgendaItem | None:
     """Return the item that the agenda already has for a group's report, such as a standing one."""
     if matter.kind is not ItemKind.GROUP_REPORT or matter.earlier_item:
         return None
     items = item_queries.list_item_entities(session, meeting.id)
-    item = next((item for item in items if item.heading.casefold() == matter.heading.casefold()), None)
+    item = chosen or next((item for item in items if item.heading.casefold() == matter.heading.casefold()), None)
     if item is None or item.clauses:
         return item
     return agenda.edit_item(

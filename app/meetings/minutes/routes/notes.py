@@ -7,8 +7,10 @@ from dataclasses import replace
 from flask import request, url_for
 from sqlalchemy.orm import Session
 
+from app.association.organisation.queries import get_board
+from app.association.register.domain.funding_cases import list_named_cases
 from app.association.register.domain.wording import is_whole_sentence
-from app.association.register.services import map_recusal_hints
+from app.association.register.services import list_funding_cases, map_recusal_hints
 from app.documents.confirmations.queries import list_with_answers
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
@@ -17,7 +19,10 @@ from app.kernel.http.authz import url_if_allowed
 from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import capfirst, format_day, format_time
+from app.meetings.agenda.domain.linking import list_granting_clauses
+from app.meetings.agenda.routes.linking import build_unregistered_note
 from app.meetings.minutes.domain import assumed
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import warn_of_items_left_out
@@ -80,6 +85,7 @@ def list_notes(
         ]
         notes += _list_sentence_notes(facts, paragraph, accepted_sentences)
         notes += list_text_notes(facts, paragraph)
+        notes += _list_unregistered_notes(session, facts, paragraph)
         if assumed.notes_nothing(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
@@ -235,6 +241,21 @@ def _list_sentence_notes(facts: MinutesFacts, paragraph: ParagraphFacts, accepte
         value=str(clauses),
     )
     return [note] if clauses else []
+
+
+def _list_unregistered_notes(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
+    """Ask about an amount that the board grants in words alone. A § that names a grant has a warning of its own."""
+    granting = list_granting_clauses(compute_decision(facts, paragraph).own_words)
+    if not granting or paragraph.ruling or facts.body_id != get_board(session).id:
+        return []
+    cases = list_funding_cases(session)
+    has_application = any(case.case_id == paragraph.case_id for case in cases)
+    if has_application or list_named_cases(cases, [paragraph.heading, *paragraph.clauses]):
+        return []
+    item_key = str(paragraph.agenda_item_id or f"paragraph:{paragraph.id}")
+    url = url_for("registering.register", paragraf=paragraph.id)
+    note = build_unregistered_note(facts.meeting_id, item_key, granting, url)
+    return [replace(note, within=label_to_anchor(paragraph.label))]
 
 
 def _build_empty_note(facts: MinutesFacts, paragraph: ParagraphFacts) -> Note:

@@ -1,0 +1,141 @@
+"""Asks whether a typed item is about an application or a group's report, on the agenda and at the summons."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from flask import flash, request, url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain import BodyKind
+from app.association.register import services as register
+from app.association.register.domain.funding_cases import FundingCase, states_verdict
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import ViewResponse, redirect_to
+from app.kernel.text.notes import Answer, Note, NoteKind
+from app.meetings.agenda.domain import StandingPart, linking
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries import ItemRow
+from app.meetings.agenda.queries.agenda import list_report_matters
+from app.meetings.agenda.routes import get_authorized_meeting, pages, parts
+from app.meetings.agenda.services.linking import collect_ready_case_ids, link_matter, link_report
+
+
+def list_link_notes(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[Note]:
+    """List the questions about the board's items. Each stands ``within`` its item, and has one answer to click."""
+    own_items = [item for item in items if item.standing is StandingPart.NONE]
+    if not own_items or meeting.body.kind is not BodyKind.BOARD:
+        return []
+    cases = register.list_funding_cases(session)
+    reports = list_report_matters(session, meeting)
+    notes = []
+    for item in own_items:
+        item_notes = _list_application_notes(session, meeting, item, cases)
+        if not item.case_id and all(report.agenda_item_id != item.id for report in reports):
+            for report in reports:
+                if linking.names_report(item.heading, report.heading):
+                    title = f"{report.heading}, {report.told}".removesuffix(", ")
+                    item_notes.append(_build_link_note(meeting, item, title, "rapport", report.id))
+        notes += [replace(note, within=f"arende-{item.id}") for note in item_notes]
+    return notes
+
+
+def _list_application_notes(session: Session, meeting: Meeting, item: ItemRow, cases: list[FundingCase]) -> list[Note]:
+    if item.ruled:
+        return _list_second_verdict_notes(meeting, item)
+    if own_case := next((case for case in cases if case.case_id == item.case_id), None):
+        return [_build_unattached_note(session, meeting, item, own_case)] if own_case.is_waiting else []
+    if item.case_id:
+        return []
+    notes = [
+        _build_link_note(meeting, item, f"ansökan {case.number}, {case.name}", "arende", case.case_id)
+        for case in linking.list_named_applications(cases, item.heading, item.clauses)
+    ]
+    granting = linking.list_granting_clauses(item.clauses)
+    if granting and not notes:
+        url = url_for("registering.register", punkt=item.id)
+        notes.append(build_unregistered_note(meeting.id, str(item.id), granting, url))
+    return notes
+
+
+def _build_link_note(meeting: Meeting, item: ItemRow, title: str, kind: str, row_id: int) -> Note:
+    url = f"{url_for('meetings.link_item', day=meeting.day, item_id=item.id)}?{kind}={row_id}"
+    return Note(
+        f"link:{item.id}:{kind}:{row_id}",
+        NoteKind.WARNING,
+        f"Ärende {item.label} är inte kopplat till sina handlingar",
+        "Kopplar du ärendet följer handlingarna med. Det behåller sin plats och din text.",
+        answers=(Answer(f"Koppla till {title}", url, is_post=True, fields={"back": "summons"}),),
+        confirm_label="Det gäller något annat",
+        confirms_last=True,
+        is_named_at_button=True,
+    )
+
+
+def _build_unattached_note(session: Session, meeting: Meeting, item: ItemRow, case: FundingCase) -> Note:
+    """Ask about an item that has an application's case, but not its proposal."""
+    if case.case_id in collect_ready_case_ids(session):
+        return _build_link_note(meeting, item, f"förslaget och handlingarna för {case.name}", "arende", case.case_id)
+    return Note(
+        f"unprepared:{item.id}",
+        NoteKind.WARNING,
+        f"Ansökan i ärende {item.label} är inte klar för det här sammanträdet",
+        "Förslaget och handlingarna följer med när du lägger ansökan på dagordningen.",
+        answers=(Answer(f"Bered {case.title}", db.require(register.find_matter(session, case.case_id)).path),),
+        confirm_label="Skicka ändå",
+        confirms_last=True,
+    )
+
+
+def _list_second_verdict_notes(meeting: Meeting, item: ItemRow) -> list[Note]:
+    clauses = tuple(clause for clause in item.clauses[item.ruled :] if states_verdict(clause))
+    note = Note(
+        f"second_verdict:{item.id}",
+        NoteKind.WARNING,
+        f"Ärende {item.label} har två förslag om samma sak",
+        "Den egna att-satsen får ingen verkan. Ta bort den, och ändra ärendets förslag om det är fel.",
+        passages=clauses,
+        answers=(Answer("Jämför de två förslagen", parts.item_url(meeting.day, item.id)),),
+        confirm_label="Låt det stå",
+        confirms_last=True,
+        value=str(clauses),
+        is_named_at_button=True,
+    )
+    return [note] if clauses and states_verdict(item.clauses[0]) else []
+
+
+def build_unregistered_note(meeting_id: int, item_key: str, clauses: Sequence[str], url: str) -> Note:
+    """Ask about money that is granted without an application. The summons and the minutes share the answer."""
+    return Note(
+        f"unregistered:{item_key}",
+        NoteKind.WARNING,
+        "Gäller beloppet en ansökan?",
+        "Beslutsmeddelande, överenskommelse och utbetalningar följer bara av en registrerad ansökan.",
+        passages=tuple(clauses),
+        answers=(Answer("Registrera ansökan", url),),
+        confirm_label="Det är ingen ansökan",
+        subject=f"summons:{meeting_id}",
+    )
+
+
+@pages.post("/<day:day>/dagordning/<int:item_id>/koppla")
+@requires(PLAN_MEETINGS)
+def link_item(day: date, item_id: int) -> ViewResponse:
+    """Link an item to the application of the case ``arende``, or to the waiting report ``rapport``."""
+    meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
+    arguments = {"actor": require_actor(), "meeting": meeting, "item_id": item_id}
+    if waiting_id := request.args.get("rapport", type=int):
+        if form.run_service(link_report, waiting_id=waiting_id, **arguments):
+            flash("Rapporten är bifogad i ärendet.", "success")
+    else:
+        case = db.or_404(register.find_funding_case(db.session(), request.args.get("arende", 0, type=int)))
+        if item := form.run_for_result(link_matter, case_id=case.case_id, **arguments):
+            outcome = "är tillagda" if item.ruling else "följer med när ansökan är beredd"
+            flash(f"Ärendet är kopplat till {case.title}. Dess förslag och handlingar {outcome}.", "success")
+    form.flash_errors()
+    if request.form.get("back") == "summons":
+        return redirect_to("meetings.summons", day=day)
+    return redirect_to("meetings.agenda", day=day, _anchor=f"arende-{item_id}")

@@ -1,0 +1,84 @@
+"""Links an item that the office has typed or pasted to its application or group report.
+
+The item keeps its place and its text. If the agenda already has Klubba's own item on the matter, the two become one.
+"""
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain.rulings import MatterRuling
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.queries import agenda as item_queries
+from app.meetings.agenda.services import agenda, annexes, marks, waiting
+
+
+def link_matter(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, case_id: int) -> AgendaItem:
+    """Give an item an application's case, and its proposal and papers if it is ready for the board.
+
+    One that is not ready fills the same item when it is put on this agenda.
+
+    Raises:
+        DomainError: ``agenda.already_linked``, ``meeting.agenda_closed``; what the application refuses with.
+    """
+    item = _lock_item(session, meeting, item_id)
+    if item.ruling and item.case_id == case_id:
+        return item
+    if item.case_id not in {None, case_id}:
+        raise DomainError("agenda.already_linked")
+    agenda.edit_item(session, actor=actor, meeting=meeting, item_id=item.id, version=item.version_id, case_id=case_id)
+    session.flush()
+    for other in item_queries.list_items_about_case(session, case_id):
+        if other.meeting_id == meeting.id and other.ruling:
+            _merge(session, actor, item, other)
+            return item
+    if case_id in collect_ready_case_ids(session):
+        register.matter_called(session, actor, case_id, meeting.id)
+    return item
+
+
+def collect_ready_case_ids(session: Session) -> set[int]:
+    return {matter.case_id for matters in register.matters_waiting(session) for matter in matters if not matter.lacks}
+
+
+def link_report(session: Session, *, actor: Actor, meeting: Meeting, item_id: int, waiting_id: int) -> AgendaItem:
+    """Make a group's report an annex to an item."""
+    item = _lock_item(session, meeting, item_id)
+    matter = item_queries.lock_waiting_matter(session, waiting_id)
+    if matter.kind is not ItemKind.GROUP_REPORT:
+        raise NotFound
+    if matter.agenda_item_id == item.id:
+        return item
+    waiting_ids = [matter.id]
+    if matter.agenda_item_id is not None:
+        other = item_queries.get_item(session, meeting_id=meeting.id, item_id=matter.agenda_item_id)
+        waiting_ids = [each.id for each in item_queries.list_matters_of_item(session, other.id)]
+        _merge(session, actor, item, other)  # after which its reports wait again
+    for each_id in waiting_ids:
+        waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=each_id, report_item=item)
+    return item
+
+
+def _lock_item(session: Session, meeting: Meeting, item_id: int) -> AgendaItem:
+    queries.lock_meeting(session, meeting.id)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    if item.standing is not StandingPart.NONE:
+        raise DomainError("agenda.already_linked")
+    return item
+
+
+def _merge(session: Session, actor: Actor, item: AgendaItem, other: AgendaItem) -> None:
+    """Move the text, proposal, annexes and mark of ``other`` to ``item``, and remove ``other``."""
+    item.secrecy = item.secrecy or marks.choose_mark_of_copy(session, other)
+    session.flush()
+    ruling = MatterRuling.from_json(other.ruling)
+    waiting.extend_item(session, actor, item, other.background, other.presenter, other.free_texts, ruling)
+    papers = [
+        (each.title, each.file_version_id, each.secrecy) for each in item_queries.list_item_annexes(session, other)
+    ]
+    annexes.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+    agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=other.id)
+    marks.follow_marks(session, item)

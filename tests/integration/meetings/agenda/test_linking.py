@@ -1,0 +1,109 @@
+"""A pasted agenda item finds its application or its group's report, and keeps its place and text."""
+
+from datetime import date
+
+import pytest
+
+from app.funding.applications.domain import ApplicationState
+from app.meetings.agenda.queries import agenda
+from tests.factories.deciding import open_at
+from tests.factories.meetings import create_meeting
+from tests.integration.funding.preparation.test_meeting_page import applications, post, world
+from tests.support.paper import map_notes
+
+__all__ = ["applications", "world"]
+
+pytestmark = pytest.mark.usefixtures("clock")
+DAY = "/sammantraden/2017-03-24"
+HEADING = "Ansökan om medel, projekt TIDIG KONTAKT"
+SUPPORTED = {"round2-ore_2017": "380 000"}
+
+
+@pytest.fixture
+def meeting(db_session, world, applications):
+    return create_meeting(db_session, world, held_on=date(2017, 3, 24))
+
+
+def paste(client, text):
+    (url,) = client.get(f"{DAY}/dagordning").tree.xpath("//form[.//*[@name='headings']]/@action")
+    assert client.post(url, data={"headings": f"{text}\n9. Lokalfrågan"}).status_code == 303
+
+
+def list_items(session, meeting):
+    session.expire_all()
+    return agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
+
+
+def list_links(client):
+    return client.get(f"{DAY}/dagordning").tree.xpath("//button[contains(@formaction, '/koppla')]/@formaction")
+
+
+def list_questions(client, page, name):
+    return [note for key, note in map_notes(client.get(f"{DAY}/{page}").text).items() if key.startswith(name)]
+
+
+@pytest.mark.parametrize("state", ["with the group", "waiting", "on the agenda"])
+def test_one_click_links_the_item_wherever_the_application_is(client, db_session, meeting, applications, state):
+    paste(client, f"5. {HEADING}\nEgen text.\natt bevilja projektet 380 000 kr\natt följa upp insatsen i höst")
+    before = list_items(db_session, meeting)
+    to_agenda = SUPPORTED | {"do": f"agenda:{meeting.id}"}
+    if state != "with the group":
+        post(client, to_agenda if state == "on the agenda" else SUPPORTED | {"do": "report"})
+    assert len(list_questions(client, "kallelse", "link")) == 1
+
+    (url,) = list_links(client)
+    for _ in range(2):
+        client.post(url)
+    if state == "with the group":
+        assert list_questions(client, "kallelse", "unprepared")
+        post(client, to_agenda)
+
+    (item,) = (each for each in list_items(db_session, meeting) if each.case_id)
+    (pasted,) = (each for each in before if each.heading == HEADING)
+    assert (item.id, item.label, item.heading) == (pasted.id, pasted.label, HEADING)
+    assert item.background.splitlines()[0] == "Egen text."
+    assert "380\xa0000" in item.clauses[0]
+    assert item.clauses[item.ruled :] == ("följa upp insatsen i höst",)
+    assert [annex.title for annex in item.annexes].count("Beredningsunderlag") == 1
+    assert applications[1].state is ApplicationState.ON_AGENDA
+    assert list_links(client) == []
+
+
+@pytest.mark.parametrize("clause", ["bevilja 250 000 kr", "avslå ansökan", "bevilja 380 000 kr, om lokal finns"])
+def test_a_typed_proposal_that_says_something_else_is_kept_and_asked_about(client, meeting, clause):
+    paste(client, f"5. {HEADING}\natt {clause}")
+    post(client, SUPPORTED | {"do": f"agenda:{meeting.id}"})
+
+    client.post(*list_links(client))
+
+    assert [note.marked for note in list_questions(client, "kallelse", "second_verdict")] == [(clause,)]
+
+
+@pytest.mark.parametrize("is_on_agenda", [False, True])
+def test_a_groups_report_joins_the_pasted_item(client, db_session, world, meeting, is_on_agenda):
+    heading = f"Information från {world.group.name}"
+    paste(client, f"5. {heading}\n6. Uppföljning av Tidig kontakt")
+    post(client, SUPPORTED | {"do": f"agenda:{meeting.id}" if is_on_agenda else "report"})
+
+    client.post(*list_links(client))
+
+    reports = [item for item in list_items(db_session, meeting) if world.group.name in item.heading]
+    assert [(item.heading, len(item.annexes)) for item in reports] == [(heading, 1)]
+    assert list_links(client) == []
+
+
+def test_a_grant_without_an_application_is_asked_about_until_it_is_answered(db_session, world, meeting, as_user, clock):
+    office = as_user(world.director)
+    paste(
+        office, "5. Friskvård\natt bevilja kansliet 4 000 kr\n6. Ny väg\natt bevilja 150 000 kr\natt bevilja ledighet"
+    )
+    first, _ = list_questions(office, "kallelse", "unregistered")
+    url, fields = first.presses["Det är ingen ansökan"]
+    office.post(url, data=fields)
+
+    open_at(db_session, world, clock, meeting, "Ny väg")
+
+    office = as_user(world.director)
+    (remaining,) = list_questions(office, "las", "unregistered")
+    assert remaining.marked == ("bevilja 150 000 kr",)
+    assert office.get(remaining.links["Registrera ansökan"]).status_code == 200
