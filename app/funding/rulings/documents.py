@@ -1,6 +1,6 @@
 """The letter about the board's decision, as a document."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any
 
@@ -125,7 +125,7 @@ def build_letter_context(
         "beslut": clauses,
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",
-        "beviljat": [_describe_grant(ruling)] if ruling.total and not table else [],
+        "beviljat": [_describe_grant(ruling, clauses)] if ruling.total and not table else [],
         "andring": format_comparison(table),
         "skal": [{"stycke": " ".join(reasons.split())}] if reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
@@ -135,9 +135,16 @@ def build_letter_context(
     }
 
 
-def _describe_grant(ruling: Ruling) -> Block:
+def _describe_grant(ruling: Ruling, clauses: Sequence[str]) -> Block:
+    """State the total, and the amounts by year unless the att-satser do."""
     years = [year for year, ore in ruling.by_year.items() if ore]
-    division = f", varav {format_years(ruling.by_year)}." if len(years) > 1 else f" för {years[0]}."
+    decision = " ".join(clauses)
+    if len(years) == 1:
+        division = f" för {years[0]}."
+    elif all(f"{money.format_kronor(ruling.by_year[year])} {year}" in decision for year in years):
+        division = "."
+    else:
+        division = f", varav {format_years(ruling.by_year)}."
     return stress_amount("Beviljat belopp är högst ", ruling.total, division)
 
 
