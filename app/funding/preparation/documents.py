@@ -18,8 +18,7 @@ from app.funding.applications.domain import ApplicationState, OpinionState, Stan
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CriteriaStatus
 from app.funding.applications.domain.changes import CHANGE, describe_applied_amount
-from app.funding.applications.domain.form import Content
-from app.funding.applications.domain.in_short import describe_in_short
+from app.funding.applications.domain.in_short import describe_in_sentences
 from app.funding.applications.domain.sentences import format_years
 from app.funding.applications.domain.shares import express_position
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
@@ -30,9 +29,11 @@ from app.funding.preparation.domain import (
     Ground,
     MoneyYear,
     describe_interested_attendees,
+    describe_participating_writers,
     extract_involved_parties,
 )
 from app.funding.preparation.models import GroupPoint
+from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import (
     format_amounts_by_year,
@@ -44,6 +45,7 @@ from app.funding.rulings.documents import (
 from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock, money
 from app.kernel.text.clauses import REASONS_LABEL
@@ -71,7 +73,7 @@ def build_group_report_context(
     case_numbers = f"{numbers[0]} m.fl." if len(numbers) > _MAX_HEADER_NUMBERS else ", ".join(numbers)
     group, day = meeting.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
-    answers = queries.map_submitted_answers(session, [application.id for application in applications])
+    writers = queries.map_writer_names(session, [application.id for application in applications])
     points = queries.list_points(session, meeting.id)
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
@@ -79,7 +81,7 @@ def build_group_report_context(
         "sammanstallning": _build_report_sums(session, rounds),
         "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
         "arenden": [
-            _build_report_item(number, round_, answers[round_.application_id], meeting.present)
+            _build_report_item(number, round_, writers[round_.application_id], meeting.present)
             for number, round_ in enumerate(rounds, start=len(points) + 1)
         ],
         "ovrigt": _build_points(meeting, points, come_last=not rounds),
@@ -155,23 +157,23 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
     latest = list({round_.application_id: round_ for round_ in rounds}.values())
     if not latest:
         return []
-    applied = queries.map_applied_years(session, [round_.application_id for round_ in latest])
+    applied = queries.map_seen_years(session, latest)
     rows = [["Ansökan", "Ställningstagande", "Sökt", "Gruppen föreslår"]]
     total = 0
     by_year: Counter[int] = Counter()
     for round_ in latest:
         is_whole = round_.position is Stance.GRANT
-        ore = round_.application.applied_ore if is_whole else round_.position_ore or 0
+        ore = round_.seen_ore if is_whole else round_.position_ore or 0
         total += ore
         if is_whole or round_.position_ore:
-            years = applied[round_.application_id]
+            years = applied[round_.id]
             share = express_position(round_.position, round_.position_ore, years, divisible=True)
             by_year.update(share.years or round_.share.years)
         stance = domain.STANCE_WORDS[round_.position] if round_.position else "Har inte tagit ställning"
         proposed = "–" if round_.position in {None, Stance.REFER_BACK} else money.format_kronor(ore)
         name = " ".join(round_.application.name.split())
-        rows.append([name, stance, money.format_kronor(round_.application.applied_ore), proposed])
-    applied_total = sum(round_.application.applied_ore for round_ in latest)
+        rows.append([name, stance, money.format_kronor(round_.seen_ore), proposed])
+    applied_total = sum(round_.seen_ore for round_ in latest)
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
     blocks: list[Any] = [{"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}]
     if total and by_year.total() == total:  # an older partial grant has no amounts by year
@@ -205,17 +207,18 @@ def _parse_attendee(line: str) -> dict[str, str]:
     return {"namn": name, "roll": "", "organisation": organisation, "text": line.strip()}
 
 
-def _build_report_item(number: int, preparation: Preparation, answers: Content, present: str) -> Context:
+def _build_report_item(number: int, preparation: Preparation, writers: Sequence[str], present: str) -> Context:
+    answers = preparation.seen_answers
     application = preparation.application
     clause = format_position_clause(preparation, application.name)
-    applied = describe_applied_amount(application.applied_ore)
+    applied = describe_applied_amount(preparation.seen_ore)
     recused = [opinion.organisation for opinion in preparation.opinions if opinion.state is OpinionState.RECUSED]
     return {
         "nr": str(number),
         "rubrik": application.name,
         "dnr": application.case_number,
         "sokande": f"{application.organisation} söker {applied}.",
-        "om": describe_in_short(answers),
+        "om": describe_in_sentences(answers),
         "yttranden_antal": f"Yttranden: {preparation.stance_counts}." if preparation.tally.answered else "",
         "yttranden": [_describe_opinion(row) for row in preparation.opinions if row.state is OpinionState.SENT],
         "anteckningar": [
@@ -230,7 +233,8 @@ def _build_report_item(number: int, preparation: Preparation, answers: Content, 
         ],
         "berorda": describe_interested_attendees(
             present.splitlines(), extract_involved_parties(answers), recused=recused
-        ),
+        )
+        + describe_participating_writers(writers, present.splitlines(), preparation.opinion_givers),
         "stallning_inledning": f"{preparation.group} föreslår styrelsen" if clause else "",
         "stallning": [clause] if clause else [],
         "skal": parse_prose(preparation.reasons, pasted=True),
@@ -287,8 +291,12 @@ def build_brief_context(
     preparation = queries.find_latest_round(session, application.id)
     answers = application_queries.get_effective_answers(session, application.id)
     years = queries.list_applied_years(session, application.id)
-    about = describe_in_short(answers)
-    summary = _build_summary(session, application, answers) + _describe_call(application)
+    about = describe_in_sentences(answers)
+    summary = (
+        _build_summary(session, application, answers)
+        + _build_results(session, application)
+        + _describe_call(application)
+    )
     group_name = preparation.group if preparation else ""
     return {
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
@@ -299,6 +307,8 @@ def build_brief_context(
         "sammanfattning": summary,
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
         **_build_preparation_context(preparation),
+        "stallningstagande_skal": parse_prose(preparation.reasons if preparation else "", pasted=True)
+        + _build_history(session, application),
         "ram": [_build_brief_frame_row(frame_year) for frame_year in frame],
         "avvikelse": _describe_deviation(get_position(preparation), proposed),
         "forslag_inledning": _get_proposal_lead_in(session) if clauses else "",
@@ -332,12 +342,29 @@ def _build_summary(session: Session, application: Application, answers: dict[str
     table = ruling_queries.build_comparison(session, application)
     if table is None:
         return parse_prose(read_value(answers.get("initiative", {}), "summary") or "", pasted=True)
-    return [
-        {"mellanrubrik": "Sökta ändringar"},
-        *format_comparison(table),
-        {"mellanrubrik": "Insatsägarens skäl"},
-        *parse_prose(read_value(answers.get(CHANGE, {}), "reason") or "", pasted=True),
-    ]
+    blocks: list[Any] = [{"mellanrubrik": "Sökta ändringar"}, *format_comparison(table)]
+    if reason := read_value(answers.get(CHANGE, {}), "reason"):
+        blocks += [{"mellanrubrik": "Insatsägarens skäl"}, *parse_prose(reason, pasted=True)]
+    return blocks
+
+
+def _build_results(session: Session, application: Application) -> list[Any]:
+    blocks = [{"stycke": paragraph} for paragraph in describe_results_so_far(session, application)]
+    return [{"mellanrubrik": "Insatsen hittills"}, *blocks] if blocks else []
+
+
+def _build_history(session: Session, application: Application) -> list[Any]:
+    """Build the history as running text, which an office's own template prints too."""
+    history = load_history(session, application)
+    if history.is_plain:
+        return []
+    blocks: list[Any] = [{"mellanrubrik": "Ärendets gång"}]
+    for event in history.events:
+        bold_day = {"fran": 0, "till": len(format_day(event.day)), "fet": True}
+        blocks.append({"stycke": event.dated_sentence, "utseende": [bold_day]})
+        if event.round not in history.rounds[-1:]:  # the latest reasons are printed just above
+            blocks += parse_prose(event.detail, pasted=True)
+    return blocks
 
 
 def _describe_call(application: Application) -> list[Any]:
@@ -395,7 +422,6 @@ def _build_preparation_context(preparation: Preparation | None) -> Context:
             "sammanrakning": "",
             "yttranden": [],
             "stallningstagande": "",
-            "stallningstagande_skal": [],
             "utan_beredning": "Ansökan har inte beretts i någon grupp.",
         }
     return {
@@ -403,13 +429,12 @@ def _build_preparation_context(preparation: Preparation | None) -> Context:
         "sammanrakning": preparation.summary,
         "yttranden": [_build_opinion_row(opinion) for opinion in preparation.listed_opinions],
         "stallningstagande": _format_position(preparation),
-        "stallningstagande_skal": parse_prose(preparation.reasons, pasted=True),
         "utan_beredning": "",
     }
 
 
 def _format_position(round_: Preparation) -> str:
-    if round_.position is None or round_.tally.answered:
+    if round_.position is None or round_.tally.answered or round_.is_outdated:
         return round_.sentence
     day = f" vid sitt möte den {format_day(round_.meets_on)}" if round_.meets_on else ""
     return f"{round_.sentence} Gruppen tog ställning{day} utan skriftliga yttranden."
@@ -513,10 +538,13 @@ def build_official_letter_context(
         "period": format_period(application),
         "sokt": describe_applied_amount(application.applied_ore).capitalize(),
         "sokt_per_ar": format_amounts_by_year(read_budget(answers.get("budget")).applied),
-        "sammanfattning": _build_summary(session, application, answers) + _describe_call(application),
+        "sammanfattning": _build_summary(session, application, answers)
+        + _build_results(session, application)
+        + _describe_call(application),
         "beredning": parse_prose(
             join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
-        ),
+        )
+        + _build_history(session, application),
         "ram": _build_frame_rows(frame, ruling, on_agenda),
         "skal": [] if has_reasons else parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain.in_short import describe_in_short, get_one_sentence
+from app.funding.applications.domain.in_short import describe_in_sentences, describe_in_short, get_one_sentence
 from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain.checks import check_application
 from tests.factories.applications import full_answers
@@ -37,3 +37,13 @@ def test_only_a_draft_of_the_latest_form_must_have_the_sentence(version, missing
     problems = check_application(TailoredForm(version), answers, today=date(2016, 10, 1), continues_grant=False)
 
     assert [problem.field for problem in problems if problem.level == "error"] == missing
+
+
+def test_a_document_gets_whole_sentences():
+    long = "Vi når " + "många " * 50 + "i bl.a. Älvby."
+
+    assert (
+        describe_in_sentences({"initiative": {"summary": f"Unga får stöd. Det är nytt. {long}"}})
+        == "Unga får stöd. Det är nytt."
+    )
+    assert describe_in_sentences({"initiative": {"summary": f"{long} Det är nytt."}}) == long
