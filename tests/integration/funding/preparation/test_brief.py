@@ -166,10 +166,10 @@ def test_the_brief_begins_with_the_sentence_the_amount_and_the_proposal(db_sessi
     brief = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
 
     lines = read_docx_text(brief).replace("\xa0", " ").splitlines()
-    heading, sentence, amount, next_heading, _, clause, reasons, last = lines[2:10]
+    heading, sentence, amount, next_heading, _, clause, reasons, author, _, last = lines[2:12]
     assert (heading, sentence) == ("Ansökan i korthet", "Unga får stöd.")
     assert "ansöker om 150 000 kr" in amount
-    assert (next_heading, last) == ("Förslag till beslut", "Om ansökan")
+    assert (next_heading, author, last) == ("Förslag till beslut", "Maj Lindell", "Om ansökan")
     assert clause.startswith("avslå")
     assert reasons == "Skäl: Sök själva för: hyra och resor."
     assert [line for line in lines if "Sök själva" in line] == [reasons]
