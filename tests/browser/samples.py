@@ -400,6 +400,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "minutes.extract": _sample_paragraph_numbers,
     # A file only exists once the worker has made one; the page that leads to it is always there.
     "packets.packet_file": lambda _session: [],
+    "registering.file": lambda _session: [],  # a download of what has just been dropped
     # The demonstration has no mailbox; test_inbox looks at these.
     **dict.fromkeys(
         ("inbox.index", "inbox.dismissed", "inbox.message", "inbox.original", "inbox.attachment"), lambda _session: []

@@ -36,6 +36,7 @@ TIFF, HEIC = "image/tiff", "image/heic"
 TXT, CSV = "text/plain", "text/csv"
 LOGOTYPE, LETTERHEAD = "logotype", "letterhead"
 EMAIL_KIND, EMAIL_ATTACHMENT_KIND = "epost", "epostbilaga"  # a saved e-mail, and a file that was taken out of one
+RECEIVED_KIND = "inkommen_ansokan"  # uploaded by the office, to be registered as an application
 
 
 @dataclass(frozen=True, slots=True)

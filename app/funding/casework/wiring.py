@@ -9,18 +9,30 @@ from app.decisions.after_meeting.services import rows as after_meeting_rows
 from app.decisions.matters.services.appeals import hold_changed, hold_recipients
 from app.funding.applications import policies
 from app.funding.casework import cli
+from app.funding.casework.domain import registration
 from app.funding.casework.queries.tasks import select_unregistered_case_ids
-from app.funding.casework.routes import after_meeting, applicant_page, intake, lists, open_data, tasks, workspace
+from app.funding.casework.routes import (
+    after_meeting,
+    applicant_page,
+    intake,
+    lists,
+    open_data,
+    registering,
+    tasks,
+    workspace,
+)
 from app.funding.casework.services import court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
-from app.kernel.core import hooks
+from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.http.authz import PUBLIC
 
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(open_data.grants)
+    app.register_blueprint(registering.pages)
+    errors.register_messages(registration.SENTENCES)
     cli.init_app(app)
     register.matter_panels.subscribe(workspace.build_matter_panel)
     register.case_panels.subscribe(workspace.build_application_panel)
@@ -42,7 +54,7 @@ def init_app(app: Flask) -> None:
         "applications.index",
         order=30,
         permission=policies.SEE_APPLICATIONS,
-        covers=("applications.", "following."),
+        covers=("applications.", "following.", "registering."),
     )
     menu.add_item(app, "Ekonomi", "Statistik", "applications.statistics", order=41, permission=policies.FOLLOW_MONEY)
     menu.add_item(

@@ -14,6 +14,7 @@ const MODULES = [
   ["[data-clauses]", "../forms/repeating-rows.js"],
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "../forms/paste-rows.js"],
   ["[data-budget-balance]", "../forms/budget-balance.js"],
+  ["[data-amount-years]", "../forms/amount-years.js"],
   ["[data-amounts]", "../forms/amount-total.js"],
   ["[data-shares]", "../forms/group-shares.js"],
   ["[data-sums]", "../forms/budget-line-sums.js"],

@@ -1,6 +1,7 @@
 /**
  * Submits a single-file form when a file is dropped anywhere on the page, and rejects an oversized file
  * before upload. Without JavaScript the user chooses the file and presses the button.
+ * With data-submit-chosen, choosing a file submits it too.
  */
 import { query } from "../core/dom.js";
 
@@ -17,6 +18,9 @@ export const start = (container) => {
       .querySelector("[data-upload-status]")
       .replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
   });
+
+  if ("submitChosen" in container.dataset)
+    input.addEventListener("change", () => input.files.length && form.requestSubmit());
 
   const hasFiles = (event) => event.dataTransfer.types.includes("Files");
   document.addEventListener("dragover", (event) => {

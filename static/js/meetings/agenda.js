@@ -141,10 +141,31 @@ function startDragging(page) {
           .filter((id) => id !== moved);
         order.splice(order.indexOf(row.dataset.item) + (isInLowerHalf(event, row) ? 1 : 0), 0, moved);
         if (row !== dragged) post(page, settingsOf(page).orderUrl, { order: order.join(","), moved });
-      } else if (checkSize(page, row, files)) post(page, row.dataset.annexUrl, { file: files });
+      } else if (checkSize(page, row, files) && !registerApplication(event, row))
+        post(page, row.dataset.annexUrl, { file: files });
     },
     true,
   );
+}
+
+/**
+ * Opens the registration with a file that is dropped on its link, or with an e-mail, which cannot be an annex.
+ * @param {DragEvent} event
+ * @param {HTMLElement} row
+ */
+function registerApplication({ target, dataTransfer: { files } }, row) {
+  const link = row.querySelector("[data-register-application]");
+  if (!(link instanceof HTMLAnchorElement && target instanceof Node)) return false;
+  if (!link.contains(target) && !/\.(eml|msg)$/i.test(files[0]?.name)) return false;
+  const form = document.createElement("form");
+  Object.assign(form, { action: link.href, method: "post", enctype: "multipart/form-data", hidden: true });
+  form.append(
+    row.querySelector("[name=csrf_token]").cloneNode(),
+    Object.assign(document.createElement("input"), { type: "file", name: "file", files }),
+  );
+  document.body.append(form);
+  form.submit();
+  return true;
 }
 
 /**

@@ -192,7 +192,7 @@ def unpack_letter(
 ) -> tuple[list[FileVersion], list[FileVersion]]:
     """Give a registered message's text a file too. Return its files that pass as uploads, and the rest."""
     attachments = [file for file in queries.list_attachments(session, original) if not file.is_erased]
-    content = f"{text}\n".encode("utf-8-sig")
+    content = encode_letter(text)
     if text and hashlib.sha256(content).hexdigest() not in {file.sha256 for file in attachments}:
         text_file = _store_attachment(session, actor, emails.Attachment(f"E-post {record.dated}.txt", content))
         files.link_attachments(session, original, [text_file])
@@ -201,6 +201,10 @@ def unpack_letter(
         attachments.insert(0, text_file)
     usable = list(filter(_is_usable, attachments))
     return usable, [file for file in attachments if file not in usable]
+
+
+def encode_letter(text: str) -> bytes:
+    return f"{text}\n".encode("utf-8-sig")
 
 
 def _is_usable(file: FileVersion) -> bool:

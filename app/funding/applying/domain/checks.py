@@ -41,6 +41,11 @@ def check_application(
     return tuple(sorted(problems, key=lambda problem: order.index(problem.section)))
 
 
+def is_left_to_file(problem: FormProblem) -> bool:
+    """Tell whether the office may leave this out when it registers a file: people, and the reasons for a change."""
+    return problem.section == "contacts" or (problem.field, problem.code) == ("reason", "required")
+
+
 def _applies_to_form(form: TailoredForm, problem: FormProblem) -> bool:
     """Return whether the form has the problem's field and, for an error, requires it."""
     page = find_section(form, problem.section)

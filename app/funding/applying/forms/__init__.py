@@ -38,7 +38,7 @@ class StartForm(Form):
 
     kind = RadioField("Ansökan gäller", [InputRequired("Välj vad ansökan gäller.")])
     call_id = SelectField("Utlysning", coerce=coerce_id)
-    as_file = BooleanField("Filen som kom är ansökan")
+    as_file = BooleanField("Filen som kom är ansökan")  # only in posts of earlier releases
 
     @classmethod
     def with_choices(
@@ -212,13 +212,15 @@ class TopicForm(forms.Form):
     topic = RadioField("Vad gäller ansökan?", [InputRequired("Välj vad ansökan gäller.")])
 
     @classmethod
-    def with_choices(cls, *, begun: bool) -> TopicForm:
+    def with_choices(cls, *, begun: bool, on_paper: bool = False) -> TopicForm:
         """Build the form; an initiative that has ``begun`` can end early but not be cancelled."""
         form = cls()
         form.topic.choices = {
             **{str(topic): label for topic, label in TOPIC_WORDS.items() if not begun or topic != Topic.CANCEL},
             WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
         }
+        if on_paper and not form.is_submitted():  # the office registers these from the file
+            del form.topic.choices[Topic.TIME], form.topic.choices[Topic.MONEY]
         return form
 
 

@@ -41,7 +41,7 @@ def change(application_id: int) -> ViewResponse:
     """Show an initiative's current terms, and begin a change on the chosen topic."""
     application, current = get_changeable_or_404(application_id)
     obstacle = in_force.check_change_allowed(db.session(), application, current)
-    form = TopicForm.with_choices(begun=bool(current and current.begun))
+    form = TopicForm.with_choices(begun=bool(current and current.begun), on_paper=is_office(require_actor(), None))
     if not form.is_submitted() and request.args.get("amne") == Topic.END:
         form.topic.data = str(Topic.END)
     if obstacle is None and form.topic.data == WHOLE_FORM:
@@ -69,6 +69,7 @@ def change(application_id: int) -> ViewResponse:
         drafts=[candidate for candidate in drafts if candidate.id in readable_ids],
         application=application,
         grant=current and current.grant,
+        granted_id=current and current.applications[0].id,
         obstacle=obstacle and format_error(obstacle),
         helps={**TOPIC_HELP, WHOLE_FORM: "Hela ansökan öppnas med era tidigare svar."},
         on_paper=is_office(require_actor(), None),

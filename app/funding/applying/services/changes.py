@@ -12,7 +12,7 @@ from app.kernel.core.errors import DomainError
 
 
 def begin_change(
-    session: Session, *, actor: Actor, application_id: int, topic: Topic, on_paper: bool = False
+    session: Session, *, actor: Actor, application_id: int, topic: Topic, on_paper: bool = False, as_file: bool = False
 ) -> Application:
     """Create a draft change of an application's initiative, based on its current terms.
 
@@ -29,7 +29,13 @@ def begin_change(
         raise DomainError("change.begun")
     change = Change(topic, current.grant, current.begun, tuple(current.moved.items()))
     draft = drafts.create_draft(
-        session, actor=actor, kind=change.kind, extends_id=application_id, on_paper=on_paper, change=change
+        session,
+        actor=actor,
+        kind=change.kind,
+        extends_id=application_id,
+        on_paper=on_paper,
+        as_file=as_file,
+        change=change,
     )
     collaborator_by_person = {
         collaborator.person_id: collaborator for collaborator in queries.list_collaborators(session, draft.id)

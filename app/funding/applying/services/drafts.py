@@ -28,11 +28,19 @@ from app.funding.applications.domain.changes import (
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
 from app.funding.applications.domain.merging import ConflictRow, build_conflict_rows, merge_answers
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import FILES, FormPreset, build_preset_form, find_section, serialize_form
+from app.funding.applications.domain.tailoring import (
+    FILES,
+    FormPreset,
+    TailoredForm,
+    build_preset_form,
+    find_section,
+    serialize_form,
+)
 from app.funding.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.funding.applications.queries import calls
 from app.funding.applications.services import (
     create_collaborator,
+    ensure_applicant_seat,
     record_audit,
     require_no_personal_number_in_reason,
     require_no_personal_numbers,
@@ -40,7 +48,7 @@ from app.funding.applications.services import (
 from app.funding.applying import queries
 from app.funding.applying.domain import build_own_contact
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.actor import Actor, is_board, is_office, is_preparatory_member
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
 from app.kernel.text.stored_text import pack_texts, unpack_texts
@@ -85,13 +93,12 @@ def create_draft(
         raise DomainError("application.cannot_extend")
     earlier = earlier and _get_latest_changeable(session, earlier)
     form_source = earlier or (calls.get_call(session, call_id) if call_id is not None else None)
+    form = replace(form_source.form, change=change) if form_source else TailoredForm()
     draft = Application(
         call_id=call_id,
         extends_id=earlier.id if earlier else None,
         form_version=LATEST_FORM,
-        own_form=serialize_form(replace(build_preset_form(FormPreset.FILE), custom_questions=()))
-        if as_file
-        else form_source and serialize_form(replace(form_source.form, change=change)),
+        own_form=serialize_form(_to_file_form(form) if as_file else form),
         kind=kind,
         on_paper=on_paper,
         created_at=clock.now(),
@@ -102,12 +109,21 @@ def create_draft(
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
         create_collaborator(session, actor, draft, person_id, domain.WriterPart.SUBMIT)
+        if is_preparatory_member(actor, None) or is_board(actor, None):
+            ensure_applicant_seat(session, actor, person_id)
     if earlier is not None:
         _inherit_answers(session, actor, earlier, draft)
     elif as_last_time and (last_submitted := queries.find_last_submitted_by(session, actor)):
         _copy_organisation_and_contacts(session, actor, last_submitted, draft)
     record_audit(session, actor, draft, "draft_created", "började skriva en ansökan")
     return draft
+
+
+def _to_file_form(form: TailoredForm) -> TailoredForm:
+    """Ask only for what the office types beside a file. The call's terms still apply."""
+    if form.change:
+        return replace(form, start=FormPreset.FILE)
+    return replace(build_preset_form(FormPreset.FILE), custom_questions=(), terms=form.terms, reports=form.reports)
 
 
 def fill_in_contact(session: Session, actor: Actor, draft: Application, *, name: str, email: str) -> None:

@@ -1,5 +1,6 @@
 """Submit an application: check, freeze, register and acknowledge it in one transaction."""
 
+import hashlib
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from datetime import date, datetime, time
@@ -51,6 +52,8 @@ from app.meetings.minutes.services import leaving_out
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
+RECEIVED_TITLE = "Ansökan så som den kom in"
+
 
 def create_submission(session: Session, *, actor: Actor | None, application: Application) -> Submission:
     """Snapshot the answers as the next submission, with its SHA-256 and Word document.
@@ -87,6 +90,7 @@ def create_submission(session: Session, *, actor: Actor | None, application: App
     )
     session.add(submission)
     session.flush()
+    session.expire(application, ["submissions"])
     return submission
 
 
@@ -129,6 +133,8 @@ def list_problems(session: Session, application: Application, content: form.Cont
         continues_grant=application.extends_id is not None,
         attached_titles=[attachment.title for attachment in files],
     )
+    if application.is_received_file:
+        problems = tuple(problem for problem in problems if not checks.is_left_to_file(problem))
     if application.extends_id is None:
         return problems
     order = list(completions.map_section_titles(application.form))
@@ -267,8 +273,31 @@ def submit_application(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
     )
     quotas.spend_unless_office(session, limits.SUBMISSIONS, actor)
+    heading = open_case(session, actor, application, arrived_on)
+    scan_file_ids = []
+    if scan and application.is_received_file:
+        _attach_scan_once(session, actor, application, scan)
+    elif scan:
+        scan_file_ids.append(_validate_and_store_scan(session, actor, application, scan).id)
+    submission = create_submission(session, actor=actor, application=application)
+    register_submission(
+        session, actor, application, submission, heading, extra_file_ids=scan_file_ids, dated=arrived_on
+    )
+    questions.register_draft_questions(session, application)
+    log_text = "skickade in ansökan" + (", efter sista dagen" if reason else "")
+    advance_application(
+        session, actor, application, application_domain.ApplicationEvent.SUBMIT, log_text, reason=reason
+    )
+    email_receipt(session, application, submission, link)
+    notice = f"Ny ansökan: {application.name}, {application.organisation}"
+    notify_office(session, actor, application, notice)
+    return submission
+
+
+def open_case(session: Session, actor: Actor, application: Application, arrived_on: date) -> str:
+    """Date the application by its arrival, open its case, and return the case's heading."""
     heading = f"{application.about}, {application.name}"
-    case = application.case = register.open_case(
+    application.case = register.open_case(
         session,
         actor=_get_registrar(actor, application),
         heading=heading,
@@ -279,28 +308,17 @@ def submit_application(
         clock.now() if arrived_on == clock.today() else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
     )
     _keep_criteria(session, application, arrived_on)
-    is_file_application = (
-        application.form.start is FormPreset.FILE
-    )  # The scan is the application, so it becomes an attachment.
-    if scan and is_file_application:
-        scan_file = _validate_and_store_scan(session, actor, application, scan)
-        services.attach_file(session, actor, application, "Ansökan så som den kom in", scan_file)
-    submission = create_submission(session, actor=actor, application=application)
-    scan_file_ids = (
-        [_validate_and_store_scan(session, actor, application, scan).id] if scan and not is_file_application else []
-    )
-    register_submission(
-        session, actor, application, submission, heading, extra_file_ids=scan_file_ids, dated=arrived_on
-    )
-    questions.register_draft_questions(session, application)
-    log_text = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    advance_application(
-        session, actor, application, application_domain.ApplicationEvent.SUBMIT, log_text, reason=reason
-    )
-    _email_receipt(session, application, submission, case.number, link)
-    notice = f"Ny ansökan: {application.name}, {application.organisation}"
-    notify_office(session, actor, application, notice)
-    return submission
+    return heading
+
+
+def _attach_scan_once(session: Session, actor: Actor, application: Application, scan: Scan) -> None:
+    checksum = hashlib.sha256(scan.content).hexdigest()
+    for attachment in application_queries.list_attachments(session, application.id):
+        if attachment.file_version.sha256 == checksum:
+            attachment.title = RECEIVED_TITLE
+            return
+    file = _validate_and_store_scan(session, actor, application, scan)
+    services.attach_file(session, actor, application, RECEIVED_TITLE, file)
 
 
 def _keep_criteria(session: Session, application: Application, arrived_on: date) -> None:
@@ -328,10 +346,10 @@ def register_submission(
     attachment_ids = [
         attachment.file_version_id for attachment in application_queries.list_attachments(session, application.id)
     ]
-    file_ids, registrar = (
-        [submission.file_version_id, *extra_file_ids, *attachment_ids],
-        _get_registrar(actor, application),
-    )
+    file_ids = [*extra_file_ids, *attachment_ids]
+    if submission.number > 1 or not application.is_received_file:  # the office's notes have not come in
+        file_ids.insert(0, submission.file_version_id)
+    registrar = _get_registrar(actor, application)
     register_in_case(session, registrar, application, RecordDirection.IN, content, file_ids, dated=dated)
 
 
@@ -346,11 +364,15 @@ def _resolve_arrival_day(
         return today
     if received_on is None:
         raise DomainError("application.received_missing", field="received_on")
-    if received_on > today:
-        raise DomainError("application.received_in_future", field="received_on", day=received_on)
+    check_arrival_day(received_on)
     if scan is None:
         raise DomainError("application.scan_missing", field="scan")
     return received_on
+
+
+def check_arrival_day(received_on: date) -> None:
+    if received_on > clock.today():
+        raise DomainError("application.received_in_future", field="received_on", day=received_on)
 
 
 def _get_registrar(actor: Actor, application: Application) -> Actor | None:
@@ -367,9 +389,8 @@ def _validate_and_store_scan(session: Session, actor: Actor, application: Applic
     return store_scan(session, actor, title, scan.filename, media_type, scan.content)
 
 
-def _email_receipt(
-    session: Session, application: Application, submission: Submission, case_number: str, link: str
-) -> None:
+def email_receipt(session: Session, application: Application, submission: Submission, link: str = "") -> None:
+    case_number = application.case_number
     received_at = application.submitted_at if application.on_paper else None
     email = render_email(
         "funding/applying/email/receipt.txt",

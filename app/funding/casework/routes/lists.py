@@ -18,6 +18,7 @@ from app.funding.casework.services import saved_views
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_auditor, is_office, is_preparatory_member
 from app.kernel.core.money import sum_by_key
+from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import download, flash_and_redirect
@@ -61,6 +62,7 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         views=lists.list_saved_views(session, actor.person_id),
         calls=lists.list_open_call_rows(session, clock.today()),
         sees_others=sees_others,
+        upload_limit=settings().max_upload,
         may_apply=actor.may(policies.APPLY),
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=is_preparatory_member(actor, None),

@@ -91,10 +91,17 @@ def attach_stored_files(
         files.refuse_macros(file.sha256, file.filename, file.media_type)
         existing_annex = queries.find_annex_of_document(session, item_id=item_id, file_version_id=version_id)
         if existing_annex is None:
+            if not secrecy and _has_same_bytes(session, meeting, item_id, file.sha256):
+                continue  # the office has already uploaded its own copy
             annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
             _insert_annex(session, actor, meeting, item_id, annex)
         else:
             renew_annex(session, actor=actor, meeting=meeting, annex=existing_annex, file_version_id=version_id)
+
+
+def _has_same_bytes(session: Session, meeting: Meeting, item_id: int, sha256: str) -> bool:
+    item = agenda.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    return any(annex.file_version.sha256 == sha256 for annex in agenda.list_item_annexes(session, item))
 
 
 def renew_annex(session: Session, *, actor: Actor | None, meeting: Meeting, annex: Annex, file_version_id: int) -> None:

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from app.documents.files.domain import EMAIL_KIND, ERASED_SHA256
+from app.documents.files.domain import EMAIL_KIND, ERASED_SHA256, RECEIVED_KIND
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
@@ -17,8 +17,9 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.agenda import ITEM_REMOVED
 from app.records.erasure.queries.protection import list_referring_columns
 
-_DRAFT_UPLOAD_KINDS = ("bilaga", "underlag", "per_capsulam_paper", EMAIL_KIND)
-_DROPPED_FOR = timedelta(days=1)  # an e-mail waits this long to be registered
+_DROPPED_KINDS = (EMAIL_KIND, RECEIVED_KIND)
+_DRAFT_UPLOAD_KINDS = ("bilaga", "underlag", "per_capsulam_paper", *_DROPPED_KINDS)
+_DROPPED_FOR = timedelta(days=1)  # an e-mail or an application waits this long to be registered
 _RESTORABLE_FOR = timedelta(days=30)  # after the meeting
 
 
@@ -26,7 +27,7 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
     """List the draft uploads that were never sent and that nothing refers to.
 
     Without ``among``, the annexes of removed agenda items that can still be restored are left out, and so is
-    e-mail that was dropped less than a day ago.
+    a file that was dropped less than a day ago.
     """
     if among is None:
         files = db.execute(session, _select_swept(dropped_since=clock.now() - _DROPPED_FOR)).scalars().all()
@@ -39,7 +40,7 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
 
 @db.prepared
 def _select_swept(*, dropped_since: datetime) -> db.Statement:
-    is_waiting = (Document.kind == EMAIL_KIND) & (FileVersion.created_at > dropped_since)
+    is_waiting = Document.kind.in_(_DROPPED_KINDS) & (FileVersion.created_at > dropped_since)
     return _select_unreferenced().where(~is_waiting)
 
 

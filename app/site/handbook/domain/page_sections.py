@@ -237,6 +237,7 @@ PAGE_SECTIONS = {
     "record_requests": "allmanna-handlingar#lämna-ut-en-handling",
     "appeals": "anslag#registrera-ett-överklagande",
     "recusals": "delegation#jäv-i-ett-ärende",
+    "registering": "ansokningar#registrera-en-ansökan",
     "registry": "diarium#hitta-ett-ärende",
     "registry.case": "diarium#diarieför-en-handling",
     "registry.correct_record": "diarium#rätta-eller-avsluta-ett-ärende",

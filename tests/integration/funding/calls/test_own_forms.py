@@ -234,7 +234,7 @@ def test_application_received_as_file_becomes_the_board_paper(office, db_session
     answered = office.post(f"{url}/skicka-in", data=sent, content_type="multipart/form-data")
     assert answered.status_code == 303, answered.words
     assert "Ansökan så som den kom in" in office.get(url).words
-    _cover, itself = list_application_papers(db_session, application)
+    (itself,) = list_application_papers(db_session, application)
     assert itself.title.startswith("Ansökan så som den kom in")
 
 

@@ -402,6 +402,7 @@ BY_ENDPOINT = {
     ),
     "review.apply": _COMMENTS,
     "review.open_field": _COMMENTS,
+    "registering.file": query("SELECT id AS meddelande, 1 AS nr FROM inbox_message"),
     "review.reopen": _COMMENTS,
     "review.resolve": _COMMENTS,
     "saved_mail.propose": query(

@@ -1,0 +1,100 @@
+"""The facts that the office types about an application that came as a file, and where it goes next. Pure."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+
+from app.association.register.domain.amounts import list_other_amounts
+from app.association.register.domain.rulings import MatterRuling
+from app.funding.applications.domain import Stance
+from app.funding.applications.domain.changes import Change, Grant, Topic, compute_requested_grant
+from app.funding.applications.domain.form import Content
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+
+_OTHER_VERDICT = re.compile(r"avslå|avslag|avvisa|delvis|återremitt|bordlägg|\b(?:inte|ej)\b", re.IGNORECASE)
+
+SENTENCES = {
+    "registering.no_file": "Välj filen med ansökan.",
+    "registering.one_message": "Välj ett e-postmeddelande i taget, utan andra filer.",
+    "registering.gone": "Filen finns inte kvar. Välj den igen.",
+    "registering.nothing_usable": (
+        "Meddelandet har ingen text eller bilaga som Klubba kan läsa. Spara ansökan som PDF och välj den filen."
+    ),
+    "registering.done": "Filen är redan registrerad i ansökan {number}.",
+    "registering.late": "Utlysningens sista dag hade passerat. Skriv varför ansökan ändå tas emot.",
+    "registering.marked": "Filen hör till något som har sekretessmarkering. Ange bestämmelsen också för ansökan.",
+    "registering.after_meeting": "Ansökan måste ha kommit in senast på sammanträdesdagen, {day}.",
+    "registering.nothing_changed": (
+        "Ange ett senare slutdatum, eller höj beloppen så att summan blir större än beviljade {total}. "
+        "Andra ändringar registrerar du från insatsens sida."
+    ),
+    "registering.same_group": "Gruppen har redan tagit ställning. Välj en annan grupp, eller välj dagordningen.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Registration:
+    """``answers`` are those of the form "Ansökan som bilaga", or of a change to the grant ``extends_id``."""
+
+    answers: Content
+    received_on: date
+    file_numbers: tuple[int, ...]  # from 1; the application first, and then its attachments
+    extends_id: int | None = None
+    call_id: int | None = None
+    late_reason: str = ""
+    provision: str = ""
+    what_number: str = ""
+    sends_receipt: bool = False
+
+
+class Destination(StrEnum):
+    """The button that registered the application."""
+
+    NONE = "register"
+    GROUP = "group"
+    AGENDA = "agenda"
+    DELEGATE = "delegate"
+
+
+@dataclass(frozen=True, slots=True)
+class GivenPosition:
+    """A position that a group took before the application was registered."""
+
+    body_id: int
+    taken_on: date | None
+    stance: Stance
+    ore: int | None
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class Routing:
+    """The application's next step, and the item or § that it belongs to."""
+
+    destination: Destination
+    position: GivenPosition | None = None
+    body_id: int | None = None
+    meets_on: date | None = None
+    meeting_only: bool = False
+    meeting_id: int | None = None
+    writes_proposal: bool = False
+    item_id: int | None = None
+    paragraph_id: int | None = None
+
+
+def choose_topic(before: Grant, answers: Content) -> Topic:
+    """Name a change after what it asks for: more money, with or without more time, or only more time."""
+    after = compute_requested_grant(Change(Topic.MONEY, before), answers)
+    if after.total > before.total:
+        return Topic.MONEY
+    if after.ends_on > before.ends_on:
+        return Topic.TIME
+    raise DomainError("registering.nothing_changed", total=format_kronor(before.total))
+
+
+def contradicts_full_grant(clauses: Sequence[str], full_grant: MatterRuling) -> bool:
+    """Tell whether typed att-satser may propose something else. A person then writes the proposal."""
+    return bool(list_other_amounts(clauses, full_grant)) or any(map(_OTHER_VERDICT.search, clauses))

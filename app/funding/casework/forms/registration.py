@@ -1,0 +1,236 @@
+"""The short form beside a received application: for a new one, and for an extension or a raise."""
+
+from collections.abc import Collection, Mapping
+from typing import Any, Self
+
+from flask import request
+from wtforms import BooleanField, Field, SelectField
+from wtforms.validators import InputRequired
+
+from app.funding.applications.domain import DIRECTION_WORDS, INHERITING, KIND_WORDS, STANCE_WORDS, Stance, changes
+from app.funding.applications.domain.form import BUDGET, IN_SHORT, PURPOSES, Content
+from app.funding.applications.domain.refusals import AnswersRefused
+from app.funding.applications.forms import NumbersForm
+from app.funding.casework.domain.registration import Destination, GivenPosition, Registration, Routing
+from app.funding.casework.services.received import Received
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.kernel.http import forms
+from app.kernel.http.forms import DateField, MoneyField, TextField, ValidationError, coerce_id
+
+_YEARS_BACK, _YEARS_AHEAD = 2, 6
+_YEARS_SHOWN = 2  # before the period is typed
+
+
+class RegistrationForm(NumbersForm):
+    """The arrival, a position that a group has taken, and the next step. Subclasses add the answers."""
+
+    main_file = SelectField("Fil som är ansökan", coerce=coerce_id)
+    other_files = forms.MultiCheckboxField(
+        "Filer som hör till ansökan", coerce=coerce_id, description="Gruppen, styrelsen och sökanden kan läsa dem."
+    )
+    starts_on = DateField("Startdatum", "Fyll i insatsens startdatum.")
+    ends_on = DateField("Slutdatum", "Fyll i insatsens slutdatum.")
+    received_on = DateField("Ankomstdatum", "Fyll i vilken dag ansökan kom in.")
+    call_id = SelectField("Utlysning", coerce=coerce_id, default=0)
+    late_reason = TextField("Skäl att ta emot den efter sista dagen")
+    provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
+    sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
+
+    stance = SelectField(
+        "Gruppens ställningstagande",
+        choices={"": "Inget ännu"} | {str(key): word for key, word in STANCE_WORDS.items()},
+        default="",
+    )
+    position_body_id = SelectField("Grupp som har tagit ställning", coerce=coerce_id)
+    taken_on = DateField("Mötesdatum")
+    ore = MoneyField("Tillstyrkt belopp")
+    text = forms.ProseField("Gruppens skäl", description="Behövs om gruppen inte tillstyrker hela ansökan.")
+
+    body_id = SelectField("Grupp", coerce=coerce_id)
+    meets_on = DateField("Gruppens möte", looks_ahead=True)
+    meeting_only = BooleanField("Gruppen tar ställning på sitt möte, utan skriftliga yttranden")
+    meeting_id = SelectField("Sammanträde", coerce=coerce_id)
+    writes_proposal = BooleanField("Skriv ett annat förslag på nästa sida")
+
+    years: range  # those that have fields for amounts
+    extends_id: int | None = None
+
+    def offer(
+        self, received: Received, *, calls: Mapping[int, str], groups: Mapping[int, str], meetings: Mapping[int, str]
+    ) -> None:
+        """Set the choices. Among several files or groups, none is chosen beforehand."""
+        names = {number: file.filename for number, file in enumerate(received.files, start=1)}
+        _set_choices(self.main_file, {0: "Välj fil", **names} if len(received.documents) > 1 else names)
+        self.other_files.choices = list(names.items())[: len(received.documents)]
+        _set_choices(self.call_id, {0: "Ingen utlysning", **calls})
+        _set_choices(self.meeting_id, {**meetings, 0: "Ett senare sammanträde"})
+        for field in (self.body_id, self.position_body_id):
+            _set_choices(field, groups if len(groups) == 1 else {0: "Välj grupp", **groups})
+        if not self.is_submitted():
+            self.received_on.data = received.arrived_on
+            self.other_files.data = list(names)[: len(received.documents)]
+
+    @property
+    def destination(self) -> Destination:
+        return next((each for each in Destination if each == request.form.get("do")), Destination.NONE)
+
+    def validate_main_file(self, field: Field) -> None:
+        if not field.data:
+            raise ValidationError("Välj vilken fil som är ansökan.")
+
+    def validate_body_id(self, field: Field) -> None:
+        if self.destination is Destination.GROUP and not field.data:
+            raise ValidationError("Välj vilken grupp som ska bereda ansökan.")
+
+    def validate_position_body_id(self, field: Field) -> None:
+        if self.stance.data and not field.data:
+            raise ValidationError("Välj vilken grupp som har tagit ställning.")
+
+    def validate_stance(self, field: Field) -> None:
+        if not field.data and (self.taken_on.data or self.text.data):
+            raise ValidationError("Välj gruppens ställningstagande, eller ta bort mötesdatum och skäl.")
+
+    def validate_taken_on(self, field: Field) -> None:
+        if field.data and field.data > clock.today():
+            raise ValidationError("Mötet har inte varit ännu. Ange den dag då gruppen tog ställning.")
+
+    def add_domain_error(self, error: DomainError) -> None:
+        """Show each refused answer at the field that it was typed in."""
+        if not isinstance(error, AnswersRefused):
+            super().add_domain_error(error)
+            return
+        for fault in error.faults:
+            self._refused = self._refused or fault.code.endswith(".personal_number")
+            name = "organisation" if fault.path == ("organisation", "name") else fault.path[1]
+            if name in self:
+                self[name].errors = [*self[name].errors, fault.text]
+            else:
+                self.general_errors.append(fault.text)
+
+    def list_amount_fields(self, year: int) -> list[Field]:
+        return [field for field in self if field.name.startswith(f"ore_{year}")]
+
+    @property
+    def shown_years(self) -> Collection[int]:
+        """The period's years, and any other that has an amount. A script keeps this up while she types."""
+        first = (self.starts_on.data or clock.today()).year
+        last = self.ends_on.data.year if self.ends_on.data else first + _YEARS_SHOWN - 1
+        filled = {year for year in self.years for field in self.list_amount_fields(year) if field.data or field.errors}
+        return {*range(first, last + 1), *filled}
+
+    def to_answers(self) -> Content:
+        raise NotImplementedError
+
+    def to_registration(self) -> Registration:
+        return Registration(
+            answers=self.to_answers(),
+            received_on=db.require(self.received_on.data),
+            file_numbers=(self.main_file.data, *(self.other_files.data or ())),
+            extends_id=self.extends_id,
+            call_id=self.call_id.data or None,
+            late_reason=self.late_reason.data or "",
+            provision=self.provision.data or "",
+            what_number=self.what_number.data or "",
+            sends_receipt=self.sends_receipt.data,
+        )
+
+    def to_routing(self) -> Routing:
+        position = None
+        if self.stance.data:
+            position = GivenPosition(
+                self.position_body_id.data,
+                self.taken_on.data,
+                Stance(self.stance.data),
+                self.ore.data,
+                self.text.data or "",
+            )
+        return self.to_dataclass(
+            Routing, destination=self.destination, position=position, meeting_id=self.meeting_id.data or None
+        )
+
+
+def _set_choices(field: SelectField, labels: Mapping[int, str]) -> None:
+    """A list that the page leaves out has its first choice."""
+    field.choices = list(labels.items())
+    if not field.raw_data:
+        field.data = next(iter(labels))
+
+
+class NewApplicationForm(RegistrationForm):
+    """The facts that lists, the decision and the agreement need."""
+
+    organisation = TextField("Sökande", "Fyll i vilken organisation som söker.")
+    organisation_number = TextField("Organisationsnummer")
+    contact_name = TextField("Kontaktperson")
+    contact_email = forms.EmailField("E-postadress")
+    signatory = TextField("Behörig firmatecknare", description="Namn och titel på den som undertecknar.")
+    name = TextField("Insatsens namn", "Fyll i insatsens namn.")
+    in_short = TextField(IN_SHORT.label, limit=IN_SHORT.limit)
+    kind = SelectField(
+        "Ansökan gäller",
+        choices={str(kind): word for kind, word in KIND_WORDS.items() if kind not in INHERITING},
+        default="new",
+    )
+    direction = forms.EnumRadioField("Inriktning", DIRECTION_WORDS, "Välj insatsens inriktning.")
+    purposes = forms.MultiCheckboxField(
+        "Syfte enligt 7 § lagen om finansiell samordning", [InputRequired("Välj minst ett syfte.")], choices=PURPOSES
+    )
+
+    @classmethod
+    def for_received(cls, received: Received) -> Self:
+        years = range(clock.today().year - _YEARS_BACK, clock.today().year + _YEARS_AHEAD + 1)
+        sender = received.sender
+        known = {"contact_name": sender.plain_name, "contact_email": sender.email} if sender else {}
+        form = cls.with_fields({f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}, data=known)
+        form.years = years
+        return form
+
+    def to_answers(self) -> Content:
+        people = []
+        if self.contact_name.data or self.contact_email.data:
+            people.append({"role": "contact", "name": self.contact_name.data, "email": self.contact_email.data})
+        if self.signatory.data:
+            people.append({"role": "signatory", "name": self.signatory.data})
+        initiative = {
+            name: str(self[name].data or "")
+            for name in ("name", "in_short", "kind", "direction", "starts_on", "ends_on")
+        }
+        applied = {str(year): ore for year in self.years if (ore := self[f"ore_{year}"].data)}
+        return {
+            "organisation": {"name": self.organisation.data, "organisation_number": self.organisation_number.data},
+            "contacts": {"people": people},
+            "initiative": initiative,
+            "purpose": {"purposes": self.purposes.data},
+            BUDGET: {"applied": applied},
+        }
+
+
+class ExtensionForm(RegistrationForm):
+    """A running grant's period and amounts, to be changed into those that are applied for."""
+
+    reason = TextField("Skäl för ändringen, i en mening")
+
+    change: changes.Change
+
+    @classmethod
+    def for_grant(cls, application_id: int, grant: changes.Grant, *, begun: bool) -> Self:
+        change = changes.Change(changes.Topic.TIME, grant, begun)
+        fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
+        for row, cost in change.rows:
+            for year in change.years:
+                fields[changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
+        known = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
+        form = cls.with_fields(fields, data=known)
+        form.years, form.change, form.extends_id = change.years, change, application_id
+        return form
+
+    def to_answers(self) -> Content:
+        answers = {"reason": self.reason.data}
+        if self.ends_on.data != self.change.before.ends_on:
+            answers["ends_on"] = str(self.ends_on.data)
+        if not self.change.begun and self.starts_on.data != self.change.before.starts_on:
+            answers["starts_on"] = str(self.starts_on.data)
+        amounts = {field.name: field.data for year in self.years for field in self.list_amount_fields(year)}
+        return {changes.CHANGE: answers, changes.AMOUNTS: amounts}

@@ -1,0 +1,64 @@
+"""The item or § that an application is registered on, and the applications that it may continue or repeat."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.documents.files.models import FileVersion
+from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD
+from app.funding.applications.models import Application
+from app.funding.applications.queries import find_application_for_case
+from app.funding.applying.queries import list_applications_with
+from app.funding.initiatives.domain import FINISHED_STATES
+from app.funding.initiatives.models import Initiative
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.meetings.agenda.models import AgendaItem, Annex, Meeting
+from app.meetings.agenda.queries import get_meeting
+from app.meetings.agenda.queries.agenda import list_item_annexes
+from app.meetings.agenda.queries.earlier import list_paragraph_annexes
+from app.meetings.minutes.queries.writing import get_paragraph
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """An agenda item or a §. One that ``is_taken`` has a case that an application cannot replace."""
+
+    meeting: Meeting
+    heading: str
+    annexes: Sequence[Annex]
+    is_taken: bool
+    item_id: int | None = None
+    paragraph_id: int | None = None
+    position: int = 0
+
+
+def find_origin(session: Session, *, item_id: int, paragraph_id: int) -> Origin | None:
+    if paragraph_id:
+        row = get_paragraph(session, paragraph_id)
+        annexes = list(list_paragraph_annexes(session, row.id))
+        if row.agenda_item:
+            annexes += list_item_annexes(session, row.agenda_item)
+        is_taken = bool(row.case_id and find_application_for_case(session, row.case_id))
+        meeting = get_meeting(session, row.meeting_id)
+        return Origin(meeting, row.heading, annexes, is_taken, paragraph_id=row.id, position=row.position)
+    if item_id:
+        item = db.or_404(session.get(AgendaItem, item_id))
+        return Origin(item.meeting, item.heading, list_item_annexes(session, item), bool(item.case_id), item.id)
+    return None
+
+
+def list_running_grants(session: Session) -> Sequence[Initiative]:
+    statement = select(Initiative).where(
+        Initiative.application_id.is_not(None),
+        Initiative.state.not_in(FINISHED_STATES),
+        Initiative.ends_on >= clock.today() - CHANGE_GRACE_PERIOD,
+    )
+    return session.scalars(statement.order_by(Initiative.name, Initiative.id)).all()
+
+
+def list_applications_with_bytes(session: Session, checksums: Collection[str]) -> Sequence[Application]:
+    file_ids = session.scalars(select(FileVersion.id).where(FileVersion.sha256.in_(checksums))).all()
+    return list_applications_with(session, (), file_ids)

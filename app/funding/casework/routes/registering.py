@@ -1,0 +1,202 @@
+"""The page that registers an application which came as a file or by e-mail.
+
+Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files) or ``meddelande`` (in Inkommet),
+``punkt`` or ``paragraf`` (where it is decided), and ``insats`` (the granted application that it continues).
+"""
+
+from dataclasses import replace
+from typing import Any
+
+from flask import Blueprint, flash, redirect, request, url_for
+
+from app.association.inbox import documents as previews
+from app.association.saved_mail.queries import screen_message
+from app.association.saved_mail.queries.kinship import find_kinship
+from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, detect_incoming_type, format_size
+from app.documents.files.queries import get_file_version
+from app.funding.agreements.queries import in_force
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.changes import describe_applied_amount
+from app.funding.applications.models import Application
+from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.applications.queries import calls as call_queries
+from app.funding.casework.domain.registration import Destination, Routing
+from app.funding.casework.forms.registration import ExtensionForm, NewApplicationForm, RegistrationForm
+from app.funding.casework.queries import registration as queries
+from app.funding.casework.queries.registration import Origin
+from app.funding.casework.services.received import Received, read_inbox, read_stored, store_uploads
+from app.funding.casework.services.registration import register_file
+from app.funding.preparation import queries as preparation
+from app.funding.preparation.services.handover import list_board_meetings
+from app.funding.rulings.queries import find_proposal
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, coerce_id
+from app.kernel.http.web import GET_POST, ViewResponse, download, show_inline
+from app.kernel.text.emails import Attachment
+from app.kernel.text.swedish import format_day
+
+pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
+
+_STATE = ("fil", "meddelande", "punkt", "paragraf", "insats")
+_NEXT_STEPS = {
+    ApplicationState.IN_PREPARATION: " Ansökan är under beredning.",
+    ApplicationState.READY_FOR_BOARD: " Ansökan är inte på någon dagordning ännu.",
+    ApplicationState.ON_AGENDA: " Ansökan är på dagordningen, med förslaget att bevilja den.",
+}
+
+
+@pages.route("", methods=GET_POST)
+@requires(HANDLE_APPLICATION)
+def register() -> ViewResponse:
+    """Take the file, and then show it beside the form."""
+    origin = _find_origin()
+    if origin and origin.is_taken:
+        flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
+        return redirect(_build_origin_url(origin), 303)
+    try:
+        received = _find_received(origin)
+    except DomainError as error:
+        flash(format_error(error), "warning")
+        return redirect(_build_url(fil=0, meddelande=None), 303)
+    if received is None:
+        return _take_upload(origin)
+    form = _build_form(received, origin)
+    if form.validate_on_submit():
+        routing = form.to_routing()
+        if origin:
+            routing = replace(
+                routing, meeting_id=origin.meeting.id, item_id=origin.item_id, paragraph_id=origin.paragraph_id
+            )
+        if application := form.run_for_result(
+            register_file,
+            actor=require_actor(),
+            received=received,
+            registration=form.to_registration(),
+            routing=routing,
+        ):
+            amount = describe_applied_amount(application.applied_ore)
+            message = f"Ansökan är registrerad med diarienummer {application.case_number}. Den gäller {amount}."
+            flash(message + _NEXT_STEPS.get(application.state, ""), "success")
+            return redirect(_build_next_url(application, routing, origin), 303)
+    return _render_form(form, received, origin)
+
+
+@pages.get("/fil")
+@requires(HANDLE_APPLICATION)
+def file() -> ViewResponse:
+    """Download the received file ``nr``, or with ``sida`` show one of its pages as a picture."""
+    received = db.or_404(_find_received(_find_origin()))
+    chosen = db.or_404(dict(enumerate(received.documents, start=1)).get(_get_id("nr")))
+    filename = clean_filename(chosen.filename)
+    if page := _get_id("sida"):
+        image, media_type = db.or_404(previews.render_page(chosen, page))
+        return show_inline(download(image, filename=filename, media_type=media_type))
+    return download(chosen.content, filename=filename, media_type=detect_incoming_type(filename, chosen.content))
+
+
+def _get_id(name: str) -> int:
+    return coerce_id(request.args.get(name))
+
+
+def _build_url(endpoint: str = "registering.register", **changes: Any) -> str:
+    state: dict[str, Any] = {name: request.args.getlist(name) for name in _STATE}
+    return url_for(endpoint, **state | changes)
+
+
+def _find_origin() -> Origin | None:
+    return queries.find_origin(db.session(), item_id=_get_id("punkt"), paragraph_id=_get_id("paragraf"))
+
+
+def _find_received(origin: Origin | None) -> Received | None:
+    """Return what the URL names, or an item's only annex. ``fil=0`` asks for another file."""
+    session = db.session()
+    if "file" in request.files:
+        return None
+    if message_id := _get_id("meddelande"):
+        return read_inbox(session, message_id)
+    annex_ids = [annex.file_version_id for annex in origin.annexes] if origin else []
+    file_ids = request.args.getlist("fil", type=coerce_id)
+    if not file_ids and len(annex_ids) == 1:
+        file_ids = annex_ids
+    stored = [get_file_version(session, file_id) for file_id in dict.fromkeys(file_ids) if file_id]
+    if any(each.id not in annex_ids and each.document.kind not in {RECEIVED_KIND, EMAIL_KIND} for each in stored):
+        raise NotFound
+    return read_stored(session, stored) if stored else None
+
+
+def _take_upload(origin: Origin | None) -> ViewResponse:
+    form = Form()
+    if form.validate_on_submit():
+        uploads = [Attachment(each.filename, each.read()) for each in request.files.getlist("file") if each.filename]
+        if file_ids := form.run_for_result(store_uploads, actor=require_actor(), uploads=uploads):
+            return redirect(_build_url(fil=file_ids, meddelande=None), 303)
+    return form.render(
+        "funding/casework/register_file.html", origin=origin, own_url=_build_url, upload_limit=settings().max_upload
+    )
+
+
+def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
+    session, today = db.session(), clock.today()
+    form: RegistrationForm
+    if granted_id := _get_id("insats"):
+        current = db.or_404(in_force.find_in_force(session, granted_id))
+        form, calls = ExtensionForm.for_grant(granted_id, current.grant, begun=current.begun), []
+        obstacle = in_force.check_change_allowed(session, current.applications[-1], current)
+        if obstacle and not form.is_submitted():
+            form.add_domain_error(obstacle)
+    else:
+        form = NewApplicationForm.for_received(received)
+        calls = [
+            *call_queries.list_open_calls(session, today),
+            *call_queries.list_recently_closed_calls(session, today),
+        ]
+    groups = {body.id: body.name for body in preparation.list_groups(session)}
+    meetings = {}
+    for meeting in sorted(list_board_meetings(session), key=lambda each: each.summoned):
+        note = ", kallelsen är skickad" if meeting.summoned else ""
+        meetings[meeting.meeting_id] = f"{meeting.body_name} den {format_day(meeting.held_on)}{note}"
+    form.offer(received, calls={call.id: call.title for call in calls}, groups=groups, meetings=meetings)
+    if not form.is_submitted():
+        form.sends_receipt.data = not (origin and origin.paragraph_id)  # the board has already met
+        if len(groups) == 1 and (coming := preparation.list_meetings_since(session, list(groups), today)):
+            form.meets_on.data = coming[0].held_on
+    return form
+
+
+def _render_form(form: RegistrationForm, received: Received, origin: Origin | None) -> ViewResponse:
+    session, message, checksum = db.session(), received.message, received.message_sha256
+    return form.render(
+        "funding/casework/register.html",
+        received=received,
+        origin=origin,
+        own_url=_build_url,
+        back=_build_origin_url(origin) if origin else url_for("applications.index"),
+        previews=previews.list_previews(received.documents, _get_id("visa")),
+        format_size=format_size,
+        screening=message and screen_message(session, message, sha256=checksum, size=received.message_size),
+        kinship=message and find_kinship(session, checksum, message),
+        duplicates=queries.list_applications_with_bytes(session, received.checksums),
+        grants=queries.list_running_grants(session),
+        continued=form.extends_id and in_force.find_in_force(session, form.extends_id),
+        has_groups=bool(preparation.list_groups(session)),
+    )
+
+
+def _build_origin_url(origin: Origin) -> str:
+    if origin.paragraph_id:
+        return url_for("minutes.edit", day=origin.meeting.day, oppen=origin.position, _anchor="ruling_verdict")
+    return url_for("meetings.agenda", day=origin.meeting.day, _anchor=f"arende-{origin.item_id}")
+
+
+def _build_next_url(application: Application, routing: Routing, origin: Origin | None) -> str:
+    if routing.destination is Destination.AGENDA and not find_proposal(db.session(), application.id):
+        return url_for("applications.proposal", application_id=application.id)
+    if origin:
+        return _build_origin_url(origin)
+    if routing.destination is Destination.DELEGATE:
+        return url_for("delegation.new", arende=application.case_id)
+    return url_for("applications.workspace", application_id=application.id)

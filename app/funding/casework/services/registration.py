@@ -1,0 +1,120 @@
+"""Register an application that came as a file, in one transaction. The file is the application."""
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_association
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
+from app.documents.files.domain import choose_annex_title
+from app.documents.files.queries import lock_versions_with
+from app.funding.agreements.queries.in_force import find_in_force
+from app.funding.applications import notifications, queries, services
+from app.funding.applications.domain import ApplicationEvent
+from app.funding.applications.domain.answers import list_personal_numbers
+from app.funding.applications.domain.refusals import AnswerError, AnswersRefused
+from app.funding.applications.models import Application
+from app.funding.applying.queries import list_applications_with
+from app.funding.applying.services import changes, drafts, submissions
+from app.funding.casework.domain.registration import Registration, Routing, choose_topic
+from app.funding.casework.services import intake
+from app.funding.casework.services.received import Received, register_received
+from app.funding.casework.services.routing import send_on
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db, secrecy
+
+
+def register_file(
+    session: Session, *, actor: Actor, received: Received, registration: Registration, routing: Routing
+) -> Application:
+    """Create the application with its case, mark it as complete, and send it on.
+
+    Raises:
+        AnswersRefused: with paths that begin with the page's key.
+        DomainError: as each of the steps does.
+    """
+    for file in received.stored:
+        lock_versions_with(session, file.sha256)  # of two clicks at once, one sees the other
+    for earlier in list_applications_with(session, (), [file.id for file in received.stored]):
+        raise DomainError("registering.done", number=earlier.case_number)
+    application = _create_draft(session, actor, registration)
+    _save_answers(session, actor, application, registration)
+    _open_case(session, actor, application, registration)
+    _attach_files(session, actor, application, received, registration)
+    submission = submissions.create_submission(session, actor=actor, application=application)
+    log_text = f"diarieförde ansökan, som kom in {registration.received_on}"
+    services.advance_application(
+        session, actor, application, ApplicationEvent.SUBMIT, log_text, reason=registration.late_reason
+    )
+    intake.register_application(session, actor=actor, application_id=application.id)
+    send_on(session, actor, application, routing)
+    if registration.sends_receipt:  # last, since it says when the application is taken up
+        submissions.email_receipt(session, application, submission)
+    return application
+
+
+def _create_draft(session: Session, actor: Actor, registration: Registration) -> Application:
+    if registration.extends_id is None:
+        return drafts.create_draft(session, actor=actor, call_id=registration.call_id, on_paper=True, as_file=True)
+    current = db.or_404(find_in_force(session, registration.extends_id))
+    latest = queries.get_application_for_update(session, current.applications[-1].id)
+    topic = choose_topic(current.grant, registration.answers)
+    return changes.begin_change(
+        session, actor=actor, application_id=latest.id, topic=topic, on_paper=True, as_file=True
+    )
+
+
+def _save_answers(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
+    faults = []
+    for key, answers in registration.answers.items():
+        row = queries.find_section_row(session, application.id, key)
+        try:
+            drafts.save_section(
+                session,
+                actor=actor,
+                application_id=application.id,
+                key=key,
+                version=row.version_id if row else 0,
+                content=answers,
+                no_personal_numbers=list_personal_numbers(answers) if registration.what_number else (),
+                what_number=registration.what_number,
+            )
+        except AnswersRefused as refusal:
+            faults += [AnswerError((key, *fault.path), fault.code, fault.text) for fault in refusal.faults]
+    if not faults:
+        blockers = submissions.check_answers(session, application).blockers
+        faults = [AnswerError((each.section, each.field), each.code, each.text) for each in blockers]
+    if faults:
+        raise AnswersRefused(faults)
+
+
+def _open_case(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
+    submissions.check_arrival_day(registration.received_on)
+    if submissions.is_late(application, registration.received_on) and not registration.late_reason:
+        raise DomainError("registering.late", field="late_reason")
+    submissions.open_case(session, actor, application, registration.received_on)
+    session.flush()
+    if registration.provision:
+        mark = Confidentiality(registration.provision, get_association(session).name, clock.today())
+        register.mark_case(session, actor=actor, case_id=queries.get_case_id(application), serial=None, mark=mark)
+
+
+def _attach_files(
+    session: Session, actor: Actor, application: Application, received: Received, registration: Registration
+) -> None:
+    chosen = register_received(
+        session, actor, application, received, registration.file_numbers, registration.received_on
+    )
+    texts = {"files": [file.filename for file in chosen], "text": registration.answers}
+    for place in (drafts.get_attachment_names_place(application.id), notifications.get_screening_place(application)):
+        services.approve_false_positives(
+            session, actor=actor, place=place, where="ansökan", texts=texts, reason=registration.what_number
+        )
+    for file in chosen:
+        if secrecy.list_grounds(session, file) and not secrecy.list_grounds(session, application):
+            raise DomainError("registering.marked", field="provision")
+        drafts.check_new_file(session, application.id, file.filename)
+        title = submissions.RECEIVED_TITLE if file is chosen[0] else choose_annex_title("", file.filename)
+        services.attach_file(session, actor, application, title, file)
+    session.flush()

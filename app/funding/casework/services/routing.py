@@ -1,0 +1,100 @@
+"""Send a newly registered application to a group, an agenda or a §."""
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.funding.applications.domain import Stance
+from app.funding.applications.models import Application
+from app.funding.applications.queries import get_case_id
+from app.funding.casework.domain.registration import Destination, GivenPosition, Routing, contradicts_full_grant
+from app.funding.preparation.services import rounds
+from app.funding.rulings.domain.positions import draft_proposal
+from app.funding.rulings.queries import list_applied_lines
+from app.funding.rulings.services import proposals
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+from app.meetings.agenda.queries import get_meeting
+from app.meetings.agenda.queries.agenda import get_item
+from app.meetings.agenda.services.linking import link_matter
+from app.meetings.minutes.services.cases import set_case
+
+
+def send_on(session: Session, actor: Actor, application: Application, routing: Routing) -> None:
+    """One that is meant for an agenda waits, ready for the board, while it lacks a meeting or a proposal."""
+    if routing.position:
+        _record_position(session, actor, application, routing.position)
+    if routing.destination is Destination.GROUP:
+        _ask_group(session, actor, application, routing)
+    is_proposed = False
+    if routing.destination is Destination.AGENDA:
+        _end_preparation(session, actor, application, routing)
+        is_proposed = _propose_grant(session, actor, application, routing)
+    if routing.meeting_id is None:
+        return
+    session.flush()
+    meeting, case_id = get_meeting(session, routing.meeting_id), get_case_id(application)
+    arrived_on = clock.local_date(db.require(application.submitted_at))
+    if routing.paragraph_id and arrived_on > meeting.held_on:
+        raise DomainError("registering.after_meeting", field="received_on", day=str(meeting.held_on))
+    if routing.paragraph_id:
+        set_case(session, actor=actor, meeting=meeting, paragraph_id=routing.paragraph_id, case_id=case_id)
+    elif routing.item_id:
+        link_matter(session, actor=actor, meeting=meeting, item_id=routing.item_id, case_id=case_id)
+    elif is_proposed:
+        register.matter_called(session, actor, case_id, meeting.id)
+
+
+def _record_position(session: Session, actor: Actor, application: Application, position: GivenPosition) -> None:
+    round_ = rounds.assign_to_group(
+        session,
+        actor=actor,
+        application_id=application.id,
+        body_id=position.body_id,
+        meets_on=position.taken_on,
+        meeting_only=True,
+    )
+    rounds.set_position(
+        session,
+        actor=actor,
+        application_id=application.id,
+        version=round_.version_id,
+        stance=position.stance,
+        ore=position.ore,
+        text=position.text,
+    )
+
+
+def _ask_group(session: Session, actor: Actor, application: Application, routing: Routing) -> None:
+    if routing.position and routing.position.body_id == routing.body_id:
+        raise DomainError("registering.same_group", field="body_id")
+    rounds.assign_together(
+        session,
+        actor=actor,
+        application_ids=[application.id],
+        body_id=db.require(routing.body_id),
+        meets_on=routing.meets_on,
+        due_on=None,
+        meeting_only=routing.meeting_only,
+    )
+
+
+def _end_preparation(session: Session, actor: Actor, application: Application, routing: Routing) -> None:
+    if routing.position:
+        rounds.close_round(session, actor=actor, application_id=application.id)
+    else:
+        rounds.skip_preparation(session, actor=actor, application_id=application.id, reason="valt vid registreringen")
+
+
+def _propose_grant(session: Session, actor: Actor, application: Application, routing: Routing) -> bool:
+    """Propose the whole amount, as the page says, unless the office, the group or the item wants something else."""
+    if routing.writes_proposal or (routing.position and routing.position.stance is not Stance.GRANT):
+        return False
+    ruling = draft_proposal(None, list_applied_lines(session, application.id))
+    if routing.item_id:
+        clauses = get_item(session, meeting_id=db.require(routing.meeting_id), item_id=routing.item_id).free_texts
+        if contradicts_full_grant(clauses, proposals.to_matter_ruling(session, application, ruling)):
+            return False
+    proposals.save_proposal(session, actor=actor, application_id=application.id, version=0, proposed_ruling=ruling)
+    return True

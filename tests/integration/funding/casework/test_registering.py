@@ -1,0 +1,253 @@
+"""Registering an application that came as a file or by e-mail."""
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from app.association.inbox.models import InboxMessage
+from app.association.register.models import Record
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.documents.files.services import read_content
+from app.funding.applications import queries
+from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain.changes import Topic
+from app.funding.applications.models import Application, Preparation
+from app.funding.preparation.services.agenda import list_application_papers
+from app.funding.rulings.queries import find_proposal
+from app.kernel.core.actor import Role
+from app.kernel.database import secrecy
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
+from app.meetings.agenda.services import agenda
+from app.meetings.minutes.queries.writing import list_paragraphs
+from app.records.erasure.queries.unsent import list_unsent_files
+from tests.factories.economy import create_financed_initiative
+from tests.factories.inbox import create_inbox_message
+from tests.factories.meetings import create_meeting, director
+from tests.factories.minutes import seed_minutes_opened
+from tests.factories.people import create_world
+from tests.integration.funding.applying.applicant_acts import open_call
+from tests.support.emails import build_eml
+
+PAGE = "/ansokningar/registrera"
+FILE, BUDGET = one_page_pdf("Ansökan"), one_page_pdf("Budget")
+SENT = "Wed, 01 Feb 2017 09:00:00 +0100"
+FACTS = {
+    "organisation": "Älvsta folkhögskola",
+    "name": "Steget vidare",
+    "signatory": "Rut Ek, rektor",
+    "starts_on": "2017-05-01",
+    "ends_on": "2018-04-30",
+    "ore_2017": "100 000",
+    "ore_2018": "50 000 kr",
+    "direction": "individual",
+    "purposes": "finance_efforts",
+    "received_on": "2017-02-01",
+}
+
+
+@pytest.fixture
+def world(db_session, clock):
+    return create_world(db_session)
+
+
+def drop(office, content=FILE, name="Ansökan.pdf", query=""):
+    response = office.post(PAGE + query, data={"file": (BytesIO(content), name)})
+    assert response.status_code == 303, response.words
+    return response.location
+
+
+def submit(office, url, facts=FACTS, status=303, **values):
+    response = office.post(url, data={**office.get(url).form(), **facts, **values})
+    assert response.status_code == status, response.words
+    return response
+
+
+def find_latest(session):
+    return session.scalar(select(Application).order_by(Application.id.desc()))
+
+
+def read_all(rows):
+    return [read_content(row.file_version) for row in rows]
+
+
+def add_item(session, world, clause):
+    meeting = create_meeting(session, world)
+    return agenda.add_item(
+        session,
+        actor=director(world),
+        meeting=meeting,
+        kind=ItemKind.DECISION,
+        heading="Ansökan från skolan",
+        background="Egen text.",
+        clauses=[clause],
+    )
+
+
+def add_annex(office, item):
+    office.post(
+        f"/sammantraden/{item.meeting.day}/dagordning/{item.id}/bilagor", data={"file": (BytesIO(FILE), "Egen.pdf")}
+    )
+
+
+def test_file_reaches_the_register_and_the_board_once(office, db_session, world):
+    create_meeting(db_session, world)
+    url = drop(office)
+    assert not office.get(url).value("received_on")
+    submit(office, url, do="agenda", stance="grant", taken_on="2017-02-08")
+
+    application = find_latest(db_session)
+    assert (application.state, application.applied_ore) == (ApplicationState.ON_AGENDA, 150_000_00)
+    record = db_session.scalars(select(Record).filter_by(case_id=application.case_id, direction="in")).one()
+    assert (record.dated, read_all(record.files)) == (date(2017, 2, 1), [FILE])
+    (item,) = list_items_about_case(db_session, application.case_id)
+    assert read_all(list_item_annexes(db_session, item))[1:] == [FILE]
+    round_ = db_session.scalars(select(Preparation)).one()
+    assert (round_.position, round_.meets_on, round_.is_outdated) == (Stance.GRANT, date(2017, 2, 8), False)
+    submit(office, url, status=422)
+    assert find_latest(db_session) is application
+
+
+@pytest.mark.parametrize("is_in_inbox", [True, False])
+def test_email_proposes_its_sender_and_is_registered_whole(office, db_session, is_in_inbox):
+    email = build_eml(date=SENT, files={"Budget.pdf": BUDGET, "Ansökan.pdf": FILE, "Kort.vcf": b"BEGIN:VCARD"})
+    if is_in_inbox:
+        url, day = f"{PAGE}?meddelande={create_inbox_message(db_session, email).id}", "2017-02-15"
+    else:
+        url, day = drop(office, email, "Post.eml"), "2017-02-01"
+    page = office.get(url)
+    proposed = [page.value(name) or "" for name in ("contact_name", "contact_email", "received_on", "name")]
+    assert proposed == ["Åsa Öberg", "asa@kommun.example", day, ""]
+    submit(office, url, do="group", status=422)  # which of the two is the application?
+    submit(office, url, do="group", main_file="2", other_files=["1", "2"])
+
+    application = find_latest(db_session)
+    assert application.state is ApplicationState.IN_PREPARATION
+    assert read_all(queries.list_attachments(db_session, application.id)) == [FILE, BUDGET]
+    record = db_session.scalars(select(Record).filter_by(case_id=application.case_id, direction="in")).one()
+    assert read_all(record.files) == [email, BUDGET, FILE, b"BEGIN:VCARD"]
+    assert db_session.scalar(select(InboxMessage)) is None
+
+
+def test_text_of_an_email_can_be_the_application(office, db_session):
+    response = submit(office, drop(office, build_eml("Vi söker medel.", date=SENT), "Post.eml"), do="delegate")
+    application = find_latest(db_session)
+    assert read_all(queries.list_attachments(db_session, application.id)) == ["Vi söker medel.\n".encode("utf-8-sig")]
+    assert office.get(response.location).value("case_id") == str(application.case_id)
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"ends_on": "2017-01-01"},
+        {"ore_2019": "5"},
+        {"ore_2017": "", "ore_2018": ""},
+        {"received_on": "2017-03-01"},
+        {"organisation_number": "123"},
+        {"stance": "reject"},
+        {"stance": "grant", "do": "group"},
+    ],
+)
+def test_refusal_keeps_the_file_and_the_values(office, db_session, wrong):
+    url = drop(office)
+    page = submit(office, url, status=422, **wrong)
+    assert (page.value("name"), find_latest(db_session)) == ("Steget vidare", None)
+    submit(office, url)
+    assert find_latest(db_session).state is ApplicationState.REGISTERED
+
+
+def test_late_application_needs_a_reason(office, db_session):
+    call = open_call(db_session)
+    call.opens_on, call.closes_on = date(2017, 1, 1), date(2017, 1, 31)
+    url = drop(office)
+    submit(office, url, call_id=str(call.id), status=422)
+    submit(office, url, call_id=str(call.id), late_reason="Postgången")
+    assert find_latest(db_session).call_id == call.id
+
+
+@pytest.mark.parametrize("is_dropped_again", [True, False])
+def test_item_keeps_its_place_text_and_annex(office, db_session, world, is_dropped_again):
+    item = add_item(db_session, world, "bevilja 150 000 kr")
+    position, query = item.position, f"?punkt={item.id}"
+    add_annex(office, item)
+    submit(office, drop(office, query=query) if is_dropped_again else PAGE + query, do="agenda")
+
+    application = find_latest(db_session)
+    assert list_items_about_case(db_session, application.case_id) == [item]
+    assert (application.state, item.position, item.heading) == (
+        ApplicationState.ON_AGENDA,
+        position,
+        "Ansökan från skolan",
+    )
+    assert item.background.words.startswith("Egen text.")
+    assert [annex.title for annex in list_item_annexes(db_session, item)] == ["Egen", "Beredningsunderlag"]
+
+
+@pytest.mark.parametrize(
+    ("clause", "values"),
+    [
+        ("bevilja 90 000 kr", {}),
+        ("avslå ansökan", {}),
+        ("bevilja ansökan", {"writes_proposal": "y"}),
+        ("bevilja ansökan", {"stance": "grant_in_part", "ore": "90 000", "text": "Ramen räcker inte."}),
+    ],
+)
+def test_a_person_writes_any_other_proposal(office, db_session, world, clause, values):
+    item = add_item(db_session, world, clause)
+    response = submit(office, drop(office, query=f"?punkt={item.id}"), do="agenda", **values)
+    application = find_latest(db_session)
+    assert (find_proposal(db_session, application.id), item.case_id) == (None, application.case_id)
+    assert response.location == f"/ansokningar/{application.id}/forslag"
+    assert office.get(response.location).status_code == 200
+
+
+def test_secret_annex_needs_a_marked_case(office, db_session, world):
+    item = add_item(db_session, world, "bevilja ansökan")
+    add_annex(office, item)
+    item.secrecy = "OSL 31 kap. 16 §"
+    submit(office, f"{PAGE}?punkt={item.id}", status=422)
+    submit(office, f"{PAGE}?punkt={item.id}", provision=item.secrecy)
+    assert secrecy.list_grounds(db_session, find_latest(db_session))
+    file_id = list_item_annexes(db_session, item)[0].file_version_id
+    assert office.get(f"{PAGE}/fil?fil={file_id}&nr=1").status_code == 404
+
+
+def test_paragraph_gets_the_case_and_its_fields(client, sign_in, db_session, clock):
+    seed = seed_minutes_opened(db_session)
+    sign_in(client, Role.DIRECTOR)
+    row = [row for row in list_paragraphs(db_session, seed.meeting.id) if row.kind == "decision" and not row.case_id][
+        -1
+    ]
+    url = drop(client, query=f"?paragraf={row.id}")
+    submit(client, url, status=422)  # it cannot have come after the meeting
+    response = submit(client, url, received_on="2016-11-01")
+    assert row.case_id == find_latest(db_session).case_id
+    assert 'name="ruling_verdict"' in client.get(response.location).text
+
+
+@pytest.mark.parametrize(
+    ("amounts", "topic", "ore"), [({}, Topic.TIME, 0), ({"ore_2018_1": "40 000"}, Topic.MONEY, 40_000_00)]
+)
+def test_extension_is_filled_in_from_the_grant(office, db_session, world, amounts, topic, ore):
+    initiative, _ = create_financed_initiative(db_session, world)
+    url = drop(office, query=f"?insats={initiative.application_id}")
+    submit(office, url, {"received_on": "2017-02-01"}, status=422)
+    response = submit(office, url, {"received_on": "2017-02-01", "ends_on": "2018-06-30", **amounts}, do="agenda")
+
+    change = find_latest(db_session)
+    assert (change.topic, change.applied_ore, change.ends_on) == (topic, ore, date(2018, 6, 30))
+    assert (change.name, change.extends_id) == (initiative.name, initiative.application_id)
+    (attachment,) = queries.list_attachments(db_session, change.id)
+    assert [paper.file_version_id for paper in list_application_papers(db_session, change)] == [
+        attachment.file_version_id
+    ]
+    assert "Inte besvarat" not in office.get(response.location).words
+
+
+def test_unregistered_file_is_kept_for_a_day(office, db_session, clock):
+    drop(office)
+    assert list_unsent_files(db_session) == []
+    clock.stop("2017-02-17T12:00")
+    assert [file.filename for file in list_unsent_files(db_session)] == ["Ansökan.pdf"]
