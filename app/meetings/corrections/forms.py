@@ -34,7 +34,7 @@ class FirstPageFields:
             "page_guest_name": TextField("Namn"),
             "page_guest_title": TextField("Titel och organisation"),
         }
-        places = {paragraph.place: paragraph.label for paragraph in facts.paragraphs}
+        places = {str(paragraph.place): paragraph.label for paragraph in facts.paragraphs}
         seats = {
             str(index): f"Tjänstgjorde för {each.name}" for index, each in enumerate(facts.attendees) if each.seated
         }

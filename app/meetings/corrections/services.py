@@ -405,16 +405,16 @@ def countersign_correction(
         kind=ItemKind.NOTIFICATION,
         heading=f"{rendered.context['rubrik']}, {rendered.context['paragraf_rubrik']}",
         case_id=prepared.paragraph.case_id,
-        source_label=_describe_for_board(session, prepared.paragraph, correction),
+        source_label=_describe_for_board(session, correction),
         origin=Origin(correction_id=correction.id),
     )
     return correction
 
 
-def _describe_for_board(session: Session, paragraph: Paragraph, correction: Correction) -> str:
+def _describe_for_board(session: Session, correction: Correction) -> str:
     """Say who made a rättelse and, unless its § is secret, what it changed."""
     byline = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
-    if secrecy.list_grounds(session, paragraph):
+    if not _may_quote(session, correction):
         return byline
     return f"{byline}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
 
@@ -543,7 +543,18 @@ def map_meeting_notes(session: Session, meeting_id: int) -> dict[int, list[Parag
 def list_extract_texts(session: Session, meeting_id: int, numbers: Sequence[int]) -> list[str]:
     """Return the rättelser of some §§, and of the first page, which every extract repeats."""
     notes = map_meeting_notes(session, meeting_id)
-    return [note.text for number in sorted({FIRST_PAGE, *numbers}) for note in notes.get(number, ())]
+    texts = []
+    for note in notes.get(FIRST_PAGE, ()):
+        correction = queries.get_correction(session, meeting_id=meeting_id, number=note.number)
+        is_quoted = _may_quote(session, correction)
+        texts.append(note.text if is_quoted else f"{note.title} gäller {FIRST_PAGE_LABEL} och återges inte här.")
+    return texts + [note.text for number in sorted(set(numbers)) for note in notes.get(number, ())]
+
+
+def _may_quote(session: Session, correction: Correction) -> bool:
+    """Say whether a rättelse may be quoted elsewhere. The first page can name a guest of any secret §."""
+    paragraphs = minutes.list_paragraphs(session, correction.meeting_id) if correction.first_page else []
+    return not any(secrecy.list_grounds(session, row) for row in [correction, *paragraphs])
 
 
 def _build_notes(session: Session, rows: Sequence[queries.CorrectionRow]) -> list[ParagraphNote]:

@@ -13,7 +13,8 @@ from app.meetings.corrections import queries, services
 from app.meetings.minutes import exchange
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.writing import list_attendances
-from tests.factories import cycle
+from tests.factories import cycle, immediately
+from tests.factories.deciding import mark_secret
 from tests.factories.people import PASSWORD
 from tests.integration.meetings.corrections.test_exchange import export_round_trip
 from tests.support.second_factor import build_signing_credentials
@@ -164,3 +165,12 @@ def test_it_survives_an_export_but_a_damaged_one_is_refused(
     with pytest.raises(ImportRefused) as refused:
         exchange.import_meeting(db_session, actor=None, content=json.dumps(document).encode())
     assert [problem.path for problem in refused.value.problems] == ["$.corrections[0].first_page"]
+
+
+def test_extracts_do_not_quote_it_when_a_paragraph_is_secret(db_session, meeting, correct):
+    correct({"page_guest_name": "Tora Vinge"})
+    mark_secret(db_session, immediately.get_case_paragraph(db_session, meeting).case_id)
+
+    assert services.list_extract_texts(db_session, meeting.id, [2]) == [
+        "Rättelse 1 gäller protokollets första sida och återges inte här."
+    ]
