@@ -25,7 +25,7 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
     extras = {extra.get(f"{_W15}paraId"): dict(extra.items()) for extra in extended}
     marked = _map_marked_words(body)
     threads: dict[str, list[Remark]] = {}
-    by_paragraph: dict[str | None, list[Remark]] = {}
+    by_paragraph: dict[str | bytes | None, list[Remark]] = {}
     for comment in parse_part(archive, "word/comments.xml").iter(f"{W}comment"):
         text = _read_text(comment)
         if not text:

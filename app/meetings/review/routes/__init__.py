@@ -238,6 +238,7 @@ def _render_review_page(
         comment_url=url_for("review.comment", day=version.meeting.day, version_id=version.id),
         changed=[margin for margin in margins.values() if margin.changes],
         unresolved=[margin for margin in margins.values() if any(row.open for row in margin.comments)],
+        applicable_ids=[row.id for margin in margins.values() for row in margin.comments if row.is_applicable],
         earlier=last_read,
         open=open_,
         signs=is_signer,

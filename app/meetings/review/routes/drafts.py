@@ -144,6 +144,7 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
     may_send = may_write and actor.person_id not in chair_ids
     page = render_template(
         "meetings/review/draft.html",
+        applicable_ids=[row.id for row in comments if row.is_applicable],
         removable_ids={row.id for row in comments if row.is_removable_by(actor.person_id)},
         meeting=meeting,
         inside=actor.may(READ_MEETINGS, meeting),
