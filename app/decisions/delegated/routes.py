@@ -14,6 +14,7 @@ from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
 from app.decisions.matters.queries.contents import get_contents
 from app.decisions.matters.routes import between
+from app.decisions.matters.services.between import find_undecided_matter, get_matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
@@ -21,7 +22,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import capfirst, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, Panel, PanelLack, WaitingReason
 
@@ -84,12 +85,21 @@ def _build_form(session: Session) -> DecisionForm:
     """Build the form; with ``?rattar=ID`` it opens with what that decision says."""
     corrected_id = request.args.get("rattar", type=int) if request.method == "GET" else None
     if corrected_id is None:
-        return between.build_form(DecisionForm, {}, may_correct=True)
+        return between.build_form(DecisionForm, _get_initial_values(session), may_correct=True)
     corrected = queries.get_decision(session, corrected_id)
     values = {name: getattr(corrected, name) for name in ("kind", "decided_by_id", "ground", "case_id")}
     values["heading"] = f"Rättelse av {corrected.label}"
     ruling = services.find_correctable_ruling(session, corrected)
     return between.build_form(DecisionForm, values, ruling, may_correct=True)
+
+
+def _get_initial_values(session: Session) -> dict[str, object]:
+    """With ``?arende=ID``, choose that case, so that the ruling's fields are shown from the start."""
+    case_id = request.args.get("arende", "") if request.method == "GET" else ""
+    if not case_id or case_id not in services.build_case_choices(session):
+        return {}
+    matter = find_undecided_matter(session, int(case_id))
+    return {"case_id": matter.case_id, "heading": capfirst(matter.title)} if matter else {}
 
 
 def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:
@@ -102,13 +112,15 @@ def decision(decision_id: int) -> ViewResponse:
     """Show one decision as it was written, and where it was notified."""
     session = db.session()
     stored_decision = queries.get_decision(session, decision_id)
+    is_office = require_actor().may(domain.REGISTER_DELEGATED)
+    may_correct = is_office and services.find_correctable_ruling(session, stored_decision) is not None
     return render_template(
         "decisions/delegated/decision.html",
         decision=stored_decision,
         delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
         correction=services.find_correction(session, stored_decision),
-        may_correct=require_actor().may(domain.REGISTER_DELEGATED)
-        and services.find_correctable_ruling(session, stored_decision) is not None,
+        may_correct=may_correct,
+        matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
         context=stored_decision.file_version.data,
         entries=audit_log.list_entries(session, stored_decision),
     )

@@ -97,6 +97,10 @@ class CheckForm(AccountForm):
     )
 
 
+class OfficeEntryForm(SendForm, CheckForm):
+    """The assurance and the check, on the page where the office enters an owner's request."""
+
+
 class NoteForm(StepForm):
     """A step that requires a reason."""
 

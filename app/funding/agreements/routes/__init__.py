@@ -35,6 +35,7 @@ from app.funding.agreements.forms import (
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts, in_force, signatory
 from app.funding.agreements.routes import notes
+from app.funding.agreements.routes.with_letter import find_unsent_letter
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
@@ -243,6 +244,8 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         shown_version=shown_version,
         holding_note=holding_note,
         payment_undo=notes.find_undo(session, application) if only_names_are_left or not form.parts else None,
+        offer_form=VersionForm(formdata=None, version=shown_version),
+        letter=find_unsent_letter(session, application),
         is_saved=row is not None,
         notes=margin_notes,
         subject=notes.get_subject(application),
@@ -423,7 +426,15 @@ def _get_context_or_404(application: Application) -> documents.Context:
 def _take_step(application: Application, action: str) -> ViewResponse:
     service, with_server, without_server = _STEPS[action]
     message = with_server if settings.settings().smtp_host else without_server
+    ticked_version = request.form.get("letter") if action == "offer" else None
+    unsent = find_unsent_letter(db.session(), application) if ticked_version else None
+    if unsent and unsent.version != ticked_version:
+        flash("Inget är skickat. Beslutsmeddelandet har ändrats sedan du öppnade sidan.", "warning")
+        return routes.redirect_to_page("applications.agreement", application.id)
     with db.transaction() as session:
+        if unsent:
+            letters.send_letter(session, actor=require_actor(), application_id=application.id)
+            message += f" Beslutsmeddelandet är {'skickat' if settings.settings().smtp_host else 'registrerat'}."
         service(session, actor=require_actor(), application_id=application.id)
     return routes.redirect_to_page(
         "applications.agreement", application.id, routes.message_if_emailed(application, message)

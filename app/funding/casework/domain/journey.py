@@ -207,6 +207,11 @@ _LETTER = NextStep(
 _AGREE = NextStep(
     "Skriv överenskommelsen", "applications.agreement", "Beslutet får genomföras när överenskommelsen är undertecknad."
 )
+_SEND_BOTH = NextStep(
+    "Skicka beslut och överenskommelse",
+    "applications.agreement",
+    "Beslutet är fattat. Läs beslutsmeddelandet och överenskommelsen, och skicka dem samtidigt.",
+)
 _SIGNED = NextStep(
     "Registrera underskriften",
     "applications.sign_agreement",
@@ -262,9 +267,10 @@ def _list_steps_before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
 
 
 def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
-    """List the step after a decision: the letter first, then any agreement (rule AGR)."""
+    """List the step after a decision: the letter, with or before any agreement (rule AGR)."""
     if not facts.letter_sent:
-        return (_LETTER,)
+        awaits_offer = facts.outcome in domain.GRANTED and facts.agreement in {None, AgreementState.DRAFT}
+        return (_SEND_BOTH, _LETTER) if awaits_offer else (_LETTER,)
     if facts.outcome is domain.ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
         return ()
     return (_SIGNED if facts.agreement is AgreementState.OFFERED else _AGREE,)

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import timedelta
 from hashlib import sha256
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, abort, flash, request, url_for
 from sqlalchemy.orm import Session
@@ -39,6 +39,9 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
 
@@ -138,6 +141,8 @@ def write(initiative_id: int) -> ViewResponse:
         initiative.owner,
     )
     form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
+    entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))
+    may_check = actor.may(domain.HANDLE_MONEY) and actor.may(domain.APPROVE_REQUEST)
     if form.validate_on_submit() and form.add_errors_and_check(check_payable(account, form.amounts)):
         saved = form.run_for_result(
             requesting.save_request,
@@ -149,11 +154,15 @@ def write(initiative_id: int) -> ViewResponse:
             **form.service_kwargs,
         )
         if saved:
+            if may_check and request.form.get("do") == _E.CHECK:
+                _submit_and_check(saved, entry_form)
             return redirect_to(".show", initiative_id=initiative.id, number=saved.number)
         form.version.data = open_request.version_id if open_request else 0
     conditions = list_conditions_in_effect(session, initiative.application_ids)
+    entry_form.show_conditions(reviewing.compute_conditions_version(conditions))
     return form.render(
         "funding/payments/write.html",
+        entry_form=entry_form if may_check else None,
         initiative=initiative,
         row=open_request,
         due=due,
@@ -164,6 +173,34 @@ def write(initiative_id: int) -> ViewResponse:
         conditions=withhold_conditions(session, actor, initiative, conditions),
         holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )
+
+
+def _get_last_project_code(session: Session, initiative: "Initiative") -> str:
+    codes = (other.project_code for other in queries.list_requests(session, initiative))
+    return next(filter(None, codes), "")
+
+
+def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryForm) -> None:
+    """Take a saved request as far towards approval as it can go. Its page then offers the step that is left.
+
+    Each step has its own transaction, so a refusal loses neither the files nor the step before it.
+    """
+    session, actor = db.session(), require_actor()
+    if not form.validate() or not form.run_service(
+        requesting.submit_request, actor=actor, row=payment_request, version=payment_request.version_id
+    ):
+        form.flash_errors()
+        return
+    account = queries.get_account(session, payment_request.initiative)
+    warnings = set(list_approver_warnings(session, actor, payment_request, account))
+    warnings.discard(_describe_new_account(payment_request))  # the approver confirms what the checker has entered
+    if warnings:
+        flash("Rekvisitionen är registrerad. Läs varningarna innan du lämnar den till attest.", "warning")
+        return
+    values = form.service_kwargs | {"version": payment_request.version_id}
+    if form.run_service(requesting.mark_request_checked, actor=actor, row=payment_request, **values):
+        flash("Rekvisitionen är registrerad och lämnad till attest.", "success")
+    form.flash_errors()
 
 
 def _list_new_uploads(form: forms.RequestForm, payment_request: PaymentRequest | None) -> list[tuple[str, bytes]]:
@@ -283,8 +320,7 @@ def _render_request_page(
     blockers_by_event = {_E.SEND: errors, _E.CHECK: errors + holds, _E.APPROVE: errors + holds}
     initial = {"version": payment_request.version_id, "day": clock.today()}
     if _E.CHECK in reasons:
-        codes = (other.project_code for other in queries.list_requests(session, initiative))
-        initial["project_code"] = next(filter(None, codes), "")
+        initial["project_code"] = _get_last_project_code(session, initiative)
     offered = [
         (event, step_spec, submitted_forms.get(event) or step_spec.form(formdata=None, prefix=event, data=initial))
         for event, step_spec in _STEPS.items()
@@ -412,21 +448,20 @@ def list_approver_warnings(
     ]
 
 
+def _describe_new_account(payment_request: PaymentRequest) -> str:
+    confirmation = "Det stäms av med insatsägaren av någon annan än den som registrerade det."
+    if confirmer := payment_request.account_confirmed_by:
+        confirmation = f"{confirmer.name} har stämt av det."
+    return f"{payment_request.giro} är inte registrerat för insatsen och har inte använts förut. {confirmation}"
+
+
 def _iter_payee_warnings(session: Session, actor: Actor, payment_request: PaymentRequest) -> Iterator[str]:
     """Yield warnings on a former owner, a new account, possible recusal and open claims."""
     initiative = payment_request.initiative
     if payment_request.payee != initiative.owner:
         yield f"Medlen går till {payment_request.payee}, men insatsägare är nu {initiative.owner}."
     elif payment_request.giro not in queries.load_payee(session, initiative).giros:
-        confirmer = payment_request.account_confirmed_by
-        confirmation_text = (
-            f"{confirmer.name} har stämt av det."
-            if confirmer
-            else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
-        )
-        yield (
-            f"{payment_request.giro} är inte registrerat för insatsen och har inte använts förut. {confirmation_text}"
-        )
+        yield _describe_new_account(payment_request)
     for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
         if seat.person_id == actor.person_id and member and member in payment_request.payee.casefold():

@@ -13,13 +13,13 @@ from tests.integration.funding.agreements.test_notes import answer
 from tests.support.paper import map_notes
 
 world = test_notes.world
-FINAL = "2020-02-29"
+FINAL = "2020-05-30"
 
 
 @pytest.fixture
 def granted(db_session, world):
     application = board.create_decided_application(db_session, world)
-    application.ends_on = date(2019, 12, 31)
+    application.ends_on = date(2020, 3, 31)
     return application
 
 
@@ -58,13 +58,13 @@ def test_added_dates_leave_the_question_open_and_survive_its_answer(db_session, 
     answer(office, url, "report_dates", "En gång om året, 15 januari")
 
     assert office.post(action, data=stale_answer).status_code == 422
-    expected = ["2017-11-01", "2018-01-15", "2018-11-01", "2019-01-15", "2019-11-01", FINAL]
+    expected = ["2017-11-01", "2018-01-15", "2018-11-01", "2019-01-15", "2019-11-01", "2020-01-15", FINAL]
     assert send_and_list_dates(db_session, office, url, granted) == expected
     assert get_charter(db_session).report_dates == "01-15"
 
 
 @pytest.mark.parametrize(
-    ("label", "last_dates"), [("Bara slutrapport", [FINAL]), ("15 januari och 15 augusti", ["2019-08-15", FINAL])]
+    ("label", "last_dates"), [("Bara slutrapport", [FINAL]), ("15 januari och 15 augusti", ["2020-01-15", FINAL])]
 )
 def test_one_answer_settles_the_dates(db_session, granted, office, url, label, last_dates):
     answer(office, url, "report_dates", label)

@@ -1,0 +1,43 @@
+"""The unsent decision letter, which the agreement's page offers to send in the same submission."""
+
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.documents.screening import queries as screening
+from app.funding.agreements.routes.notes import list_letter_notes
+from app.funding.applications import notifications
+from app.funding.applications.documents import Context
+from app.funding.applications.models import Application
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.services import letters
+from app.kernel.database import editing
+from app.kernel.text.sensitive import scan_data
+
+
+@dataclass(frozen=True, slots=True)
+class UnsentLetter:
+    """With an ``obstacle``, the letter is sent from its own page instead."""
+
+    context: Context
+    obstacle: str
+
+    @property
+    def version(self) -> str:
+        return str(editing.content_version([self.context, self.obstacle]))
+
+
+def find_unsent_letter(session: Session, application: Application) -> UnsentLetter | None:
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
+    if effect is None or ruling_queries.find_letter(session, effect[0].id):
+        return None
+    decision, context = letters.get_decision_and_letter(session, application)
+    obstacles = [f"{note.title}." for note in list_letter_notes(session, decision, context)]
+    findings = scan_data(context, place=notifications.get_screening_place(application), where="Brevet")
+    if screening.list_unapproved_findings(session, findings):
+        obstacles.append("En uppgift i brevet behöver prövas.")
+    is_secret = notifications.is_secret(session, application)
+    recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_secret)
+    if by_post or not recipients:
+        obstacles.append("Brevet behöver skickas på papper.")
+    return UnsentLetter(context, " ".join(obstacles))
