@@ -22,7 +22,7 @@ _LARGEST_ID = 2_147_483_647  # no row has a larger one
 
 
 @routes.pages.route("/ny", methods=GET_POST)
-@requires(policies.APPLY)
+@requires(policies.BEGIN_APPLICATION)
 def start() -> ViewResponse:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), is_office(require_actor(), None)

@@ -9,7 +9,7 @@ from app.funding.applications.domain.calls import CallState
 from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.forms import NamedForm
 from app.funding.applications.models import Application, Call
-from app.funding.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
+from app.funding.applications.policies import BEGIN_APPLICATION, MANAGE_CALLS, READ_PUBLIC
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applications.routes import build_absolute_url, build_application_url, build_invitation_url, pages
 from app.funding.applying.services.submissions import extend_submission_deadline
@@ -239,7 +239,7 @@ def public_call(call_id: int) -> ViewResponse:
     """Show one call to the public: purpose, criteria, dates and how to apply."""
     shown_call = queries.get_public_call(db.session(), call_id)
     actor = current_actor()
-    may_apply = actor is not None and actor.may(APPLY)
+    may_apply = actor is not None and actor.may(BEGIN_APPLICATION)
     return render_template("funding/calls/public_call.html", **_build_public_call_row(shown_call), may_apply=may_apply)
 
 
