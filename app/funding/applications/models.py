@@ -26,8 +26,9 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import calls, changes, opinions, tailoring
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CallDays, CallState
-from app.funding.applications.domain.form import LATEST_FORM
+from app.funding.applications.domain.form import BUDGET, LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.funding.applications.domain.shares import Share
 from app.kernel.core import clock
@@ -173,6 +174,7 @@ class Application(Base):
     case: Mapped[Case | None] = relationship()
     call: Mapped[Call | None] = relationship()
     extends: Mapped[Application | None] = relationship(remote_side="Application.id")
+    submissions: Mapped[list[Submission]] = relationship(order_by="Submission.number", viewonly=True)
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
@@ -186,6 +188,11 @@ class Application(Base):
         """The topic of a short-form change; None for any other application."""
         change = self.form.change
         return change.topic if change else None
+
+    @property
+    def is_received_file(self) -> bool:
+        """Whether a file that the office received is the application. The answers are then only the office's notes."""
+        return self.on_paper and self.form.start is tailoring.FormPreset.FILE
 
     @property
     def applicant(self) -> str:
@@ -403,6 +410,20 @@ class Submission(Base):
         """The tailored form as it was when this submission was sent."""
         return tailoring.deserialize_form(self.form_version, self.own_form)
 
+    @property
+    def applied_years(self) -> dict[int, int]:
+        """The öre that this version asks for, without the years that it asks nothing for."""
+        answers = self.content["sections"]
+        if change := self.form.change:
+            years = changes.sum_applied_by_year(change, answers)
+        else:
+            years = dict(read_budget(answers.get(BUDGET)).applied)
+        return {year: ore for year, ore in sorted(years.items()) if ore}
+
+    @property
+    def applied_ore(self) -> int:
+        return sum(self.applied_years.values())
+
 
 append_only(Submission, erasable={"own_form": REDACTED, "content": REDACTED})
 
@@ -609,6 +630,10 @@ class Preparation(Base):
         return self.position_text if self.position else ""
 
     @property
+    def opinion_givers(self) -> list[str]:
+        return [opinion.given_by for opinion in self.opinions if opinion.state is domain.OpinionState.SENT]
+
+    @property
     def stance_counts(self) -> str:
         """The opinions in a line: "2 tillstyrker, 1 delvis, 1 jäv"."""
         return opinions.describe_stances(self._voices, expects_more=self.expects_opinions)
@@ -647,8 +672,46 @@ class Preparation(Base):
         return opinions.propose_position(self._voices)
 
     @property
+    def earlier_version(self) -> Submission | None:
+        """The version that the group had, if the application has changed since.
+
+        That is the last one sent both by the day of the meeting and before the position was entered: the office
+        may enter a position days later. A meeting before the registration had the first version.
+        """
+        if not self.application.submissions:
+            return None
+        seen, *completed = self.application.submissions
+        for version in completed:
+            if self.position_at and version.submitted_at > self.position_at:
+                break
+            if self.meets_on and clock.local_date(version.submitted_at) > self.meets_on:
+                break
+            seen = version
+        return None if seen.sha256 == self.application.submissions[-1].sha256 else seen
+
+    @property
+    def seen_ore(self) -> int:
+        """The amount applied for in the version that the group had."""
+        return (self.earlier_version or self.application).applied_ore
+
+    @property
+    def seen_answers(self) -> dict[str, Any]:
+        if not self.application.submissions:
+            return {}
+        version = self.earlier_version or self.application.submissions[-1]
+        return dict(version.content["sections"])
+
+    @property
+    def is_outdated(self) -> bool:
+        """Whether the group has taken a position on a version that is no longer the application."""
+        return self.position is not None and self.earlier_version is not None
+
+    @property
     def sentence(self) -> str:
-        """The group's position as a Swedish sentence."""
+        """The group's position in Swedish, which never claims a version that the group has not seen."""
+        if self.position and self.is_outdated:
+            position = opinions.describe_past_position(self.group, self.position, self.position_ore, self.seen_ore)
+            return f"{position} {opinions.describe_unseen_version(self.group)}"
         return opinions.describe_position(self.group, self.position, self.position_ore)
 
     def describe_early_opinions(self, completions: Iterable[CompletionRequest]) -> str:

@@ -75,6 +75,7 @@ SENTENCES = {
     "preparation.due_passed": "Datumet har passerat. Välj i dag eller en senare dag.",
     "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
     "preparation.none_open": "Ansökan bereds inte just nu, så det här går inte att ändra.",
+    "preparation.cannot_pass_on": "Ansökan kan lämnas vidare när gruppen har tagit ställning, fram till beslutet.",
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
     "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
     "opinion.not_yours": ("Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."),
@@ -114,7 +115,7 @@ SENTENCES = {
     ),
     "group.round_gone": "En ansökan har tagits bort ur mötet sedan du öppnade sidan. Spara igen för att spara resten.",
     "group.above_applied": "Ansökan gäller {applied} för {year}. Skriv högst det beloppet.",
-    "group.undivided": "Fördela gruppens belopp på åren.",
+    "group.undivided": "{name} kan inte lämnas till styrelsen. Fördela gruppens belopp på åren.",
     "group.not_proposed": "{name} kan inte lämnas till styrelsen. {reasons}",
     "group.changed_by_others": (
         "Någon annan har ändrat ett ställningstagande sedan du öppnade sidan. Läs igenom förslagen och försök igen."
@@ -267,15 +268,20 @@ def validate_due_date(due_on: date | None, meets_on: date | None, *, today: date
         raise DomainError("preparation.due_after_meeting", field="due_on", day=meets_on.isoformat())
 
 
-def can_see_opinions(*, own_states: Sequence[OpinionState], others_open: bool, decided: bool = False) -> bool:
+def can_see_opinions(
+    *, own_states: Sequence[OpinionState], others_open: bool, decided: bool = False, concluded: bool = False
+) -> bool:
     """Return whether a person may see the organisations' opinions (rule PREP).
 
     ``own_states`` are the states of the person's own organisations' opinions; a group member who
     speaks for none of them waits until nobody is left to influence (``others_open``). A person who
     has declared a recusal has no part in the matter before it is ``decided`` (rule K12).
+    Nobody else waits once the group has ``concluded``.
     """
     if OpinionState.RECUSED in own_states and not decided:
         return False
+    if concluded:
+        return True
     if own_states:
         return OpinionState.OPEN not in own_states
     return not others_open
@@ -383,6 +389,21 @@ def describe_interested_attendees(
         sentence = f"{join_words(names)} företräder {organisation}, som är {join_words(roles)}."
         is_recused = any(is_same_organisation(organisation, member) for member in recused)
         sentences.append(sentence if is_recused else f"{sentence} {organisation} har inte anmält jäv.")
+    return sentences
+
+
+def describe_participating_writers(
+    writers: Iterable[str], attendees: Iterable[str], givers: Iterable[str]
+) -> list[str]:
+    """Name the application's writers who attended or gave an opinion on it. It judges nobody's jäv."""
+    present = {_split_name_words(attendee.partition(", ")[0]) for attendee in attendees}
+    with_opinion = {_split_name_words(name) for name in givers}
+    sentences = []
+    for name in writers:
+        if _split_name_words(name) in with_opinion:
+            sentences.append(f"{name} medverkar i ansökan och har lämnat ett yttrande om den.")
+        elif _split_name_words(name) in present:
+            sentences.append(f"{name} medverkar i ansökan och var med på mötet.")
     return sentences
 
 

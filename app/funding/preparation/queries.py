@@ -17,16 +17,15 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
-from app.funding.applications.domain.form import Content
 from app.funding.applications.models import (
     APPLICATION_PAPERS,
     Application,
     ApplicationFile,
     AppliedYear,
+    Collaborator,
     GroupMeeting,
     Opinion,
     Preparation,
-    Submission,
 )
 from app.funding.applications.queries import TOPIC
 from app.funding.preparation.domain import SendingKind
@@ -63,7 +62,9 @@ def list_rounds(session: Session, application_id: int) -> tuple[Preparation, ...
 def list_meeting_rounds(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
     """List the rounds on a group meeting's agenda, oldest first."""
     statement = _select_rounds(Preparation.meeting_id == meeting_id).options(
-        selectinload(Preparation.position_years), contains_eager(Preparation.application).joinedload(Application.call)
+        selectinload(Preparation.position_years),
+        contains_eager(Preparation.application).joinedload(Application.call),
+        contains_eager(Preparation.application).selectinload(Application.submissions),
     )
     return tuple(session.scalars(statement))
 
@@ -375,13 +376,23 @@ def list_meetings_since(session: Session, body_ids: Collection[int], day: date) 
     return session.scalars(statement.order_by(GroupMeeting.held_on, GroupMeeting.id)).all()
 
 
-def map_submitted_answers(session: Session, application_ids: Collection[int]) -> dict[int, Content]:
-    """Return each application's last submitted answers."""
-    statement = select(Submission.application_id, Submission.content).order_by(Submission.number)
-    answers: dict[int, Content] = {application_id: {} for application_id in application_ids}
-    for application_id, content in session.execute(statement.where(Submission.application_id.in_(application_ids))):
-        answers[application_id] = content["sections"]
-    return answers
+def map_seen_years(session: Session, rounds: Sequence[Preparation]) -> dict[int, dict[int, int]]:
+    """Return the öre by year in the version that each round's group had, by round id."""
+    current = map_applied_years(session, [round_.application_id for round_ in rounds])
+    years = {}
+    for round_ in rounds:
+        earlier = round_.earlier_version
+        years[round_.id] = earlier.applied_years if earlier else current[round_.application_id]
+    return years
+
+
+def map_writer_names(session: Session, application_ids: Collection[int]) -> dict[int, list[str]]:
+    """Return the names of those who work on each application."""
+    statement = select(Collaborator).where(Collaborator.application_id.in_(application_ids)).order_by(Collaborator.id)
+    names: dict[int, list[str]] = {application_id: [] for application_id in application_ids}
+    for row in session.scalars(statement.options(joinedload(Collaborator.person))):
+        names[row.application_id].append(row.person.name)
+    return names
 
 
 def map_applied_years(session: Session, application_ids: Collection[int]) -> dict[int, dict[int, int]]:

@@ -143,3 +143,20 @@ def describe_position(group: str, stance: Stance | None, ore: int | None = None)
         Stance.REJECT: f"{group} avstyrker ansökan.",
         Stance.REFER_BACK: f"{group} föreslår att ansökan återremitteras.",
     }[stance]
+
+
+def describe_past_position(group: str, stance: Stance, ore: int | None, applied_ore: int) -> str:
+    """Describe a stance together with the amount that was applied for when it was taken."""
+    application = "ansökan"
+    if applied_ore > 0:
+        application = f"ansökan om {format_kronor(applied_ore)}"
+    return {
+        Stance.GRANT: f"{group} tillstyrkte {application}.",
+        Stance.GRANT_IN_PART: f"{group} tillstyrkte {application} delvis, med högst {format_kronor(ore or 0)}.",
+        Stance.REJECT: f"{group} avstyrkte {application}.",
+        Stance.REFER_BACK: f"{group} föreslog att {application} skulle återremitteras.",
+    }[stance]
+
+
+def describe_unseen_version(group: str) -> str:
+    return f"{group} har inte tagit ställning till den kompletterade ansökan."

@@ -7,8 +7,6 @@ from app.funding.applications.domain import Stance
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
-_KRONA = 100  # öre
-
 
 @dataclass(frozen=True, slots=True)
 class Share:
@@ -59,19 +57,3 @@ def express_position(stance: Stance | None, ore: int | None, applied: Mapping[in
     if divisible and stance is Stance.REJECT:
         return Share(dict.fromkeys(applied, 0))
     return Share(chosen=stance)
-
-
-def divide_over_lines(years: Mapping[int, int], applied: Mapping[tuple[int, int], int]) -> dict[tuple[int, int], int]:
-    """Divide each year's öre over its (year, line) cells, in the proportions that are applied for.
-
-    Amounts are rounded down to whole kronor, and the remainder goes to the first lines that have room.
-    """
-    amounts = {}
-    for year, ore in years.items():
-        cells = {cell: asked for cell, asked in applied.items() if cell[0] == year}
-        total = sum(cells.values())
-        parts = {cell: ore * asked // total // _KRONA * _KRONA for cell, asked in cells.items()}
-        for cell, asked in cells.items():
-            parts[cell] += min(ore - sum(parts.values()), asked - parts[cell])
-        amounts.update(parts)
-    return amounts

@@ -42,8 +42,9 @@ from app.funding.casework.routes.applicant_page import (
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.routes import own_opinion
-from app.funding.preparation.routes.reading import build_document
+from app.funding.preparation.routes.reading import build_document, map_backgrounds
 from app.funding.preparation.services import opinions
+from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
 from app.funding.rulings.queries import agenda as placed_queries
@@ -218,8 +219,12 @@ def _list_shown_rounds(session: Session, access: Access, actor: Actor) -> list[_
     if not actor.may(policies.READ_PREPARATION, access):
         return []
     shown = []
-    for round_ in preparation_queries.list_rounds(session, access.application_id):
+    rounds = preparation_queries.list_rounds(session, access.application_id)
+    is_recused = opinions.is_recused_in_any(session, actor, rounds)
+    for round_ in rounds:
         is_visible = opinions.can_see_round_opinions(session, actor=actor, access=access, round_=round_)
+        if is_recused and round_ is not rounds[0]:
+            is_visible = False
         has_meeting = round_.meeting_id and actor.may(policies.READ_GROUPS, round_.body_id)
         meeting_url = url_for("applications.group_meeting", meeting_id=round_.meeting_id) if has_meeting else ""
         replaced = preparation_queries.list_replaced_opinions(session, round_) if is_visible else ()
@@ -346,6 +351,9 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         task=task,
         difference=placed_queries.find_difference(session, application) if can_handle and is_on_agenda else None,
         rounds=rounds,
+        background=map_backgrounds(session, actor, [application])[application.id],
+        next_groups=list_next_groups(session, latest_round) if can_handle else (),
+        extends_url=_find_extended_url(session, application, actor),
         early_opinions=latest_round.describe_early_opinions(completion_requests) if latest_round else "",
         reads_preparation=actor.may(policies.READ_PREPARATION, access),
         office=can_handle,
@@ -370,13 +378,25 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     )
 
 
+def _find_extended_url(session: Session, application: Application, actor: Actor) -> str:
+    """Return the URL of the application that this one continues, if the user may open it."""
+    earlier = application.extends
+    if earlier is None:
+        return ""
+    if earlier.moved_in:
+        is_readable = initiative_routes.build_initiative_link(session, earlier.id, actor) is not None
+    else:
+        is_readable = bool(queries.filter_readable_ids(session, actor, [earlier.id]))
+    return url_for("applications.workspace", application_id=earlier.id) if is_readable else ""
+
+
 def _build_file_rows(session: Session, application: Application, access: Access) -> list[dict[str, str]]:
     return [
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
             "text": file.title,
             "note": f"{file.file_version.filename}, {format_size(file.file_version.size)}",
-            "when": ui.iso_date(file.added_at),
+            "when": "" if application.is_received_file else ui.iso_date(file.added_at),
         }
         for file in queries.list_effective_attachments(session, access)
     ]

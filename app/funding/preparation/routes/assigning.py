@@ -14,12 +14,13 @@ from app.funding.preparation import queries
 from app.funding.preparation.domain import describe_notified
 from app.funding.preparation.forms.assigning import AssignForm, TimesForm
 from app.funding.preparation.routes import old_posts
-from app.funding.preparation.services import meetings, notices, rounds
+from app.funding.preparation.services import meetings, notices, passing_on, rounds
 from app.funding.preparation.services.links import check_request
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import pluralize
 
@@ -48,12 +49,7 @@ def prepare(application_id: int) -> ViewResponse:
             **form.service_kwargs,
         )
     ):
-        first = assigned[0]
-        subject = pluralize(len(assigned), "Ansökan", "ansökningar")
-        if first.meeting_only:
-            return _redirect_to_round(first, f"{subject} bereds av {first.group}. Ingen e-post har skickats.")
-        members = pluralize(len(first.opinions), "en medlem är ombedd", "medlemmar är ombedda")
-        return _redirect_to_round(first, f"{subject} bereds nu, och {members} att yttra sig.")
+        return _redirect_after_assigning(assigned)
     return form.render(
         "funding/preparation/prepare.html",
         application=application,
@@ -62,6 +58,33 @@ def prepare(application_id: int) -> ViewResponse:
         latest=queries.find_latest_round(session, application_id),
         send_check=check_request(session, application, [body.id for body in groups]),
     )
+
+
+@routes.pages.post(f"{_PAGE}/vidare")
+@requires(HANDLE_APPLICATION)
+def preparation_pass_on(application_id: int) -> ViewResponse:
+    """Pass the application to the next group."""
+    application, _ = routes.get_application_or_404(application_id, HANDLE_APPLICATION)
+    was_on_agenda = application.state is ApplicationState.ON_AGENDA
+    form, body_id = Form(), coerce_id(request.form.get("body_id", ""))
+    round_ = form.run_for_result(
+        passing_on.pass_on, actor=require_actor(), application_id=application_id, body_id=body_id
+    )
+    if round_ is None:
+        form.flash_errors()
+        return routes.redirect_to_page("applications.workspace", application_id)
+    if was_on_agenda:
+        flash("Ärendet är borttaget från dagordningen. Är kallelsen skickad behöver den revideras.", "warning")
+    return _redirect_after_assigning([round_])
+
+
+def _redirect_after_assigning(assigned: list[Preparation]) -> ViewResponse:
+    first = assigned[0]
+    subject = pluralize(len(assigned), "Ansökan", "ansökningar")
+    if first.meeting_only:
+        return _redirect_to_round(first, f"{subject} bereds av {first.group}. Ingen e-post har skickats.")
+    members = pluralize(len(first.opinions), "en medlem är ombedd", "medlemmar är ombedda")
+    return _redirect_to_round(first, f"{subject} bereds nu, och {members} att yttra sig.")
 
 
 def _redirect_to_round(round_: Preparation, message: str) -> ViewResponse:

@@ -9,7 +9,14 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.preparation.forms import LinkOpinionForm
-from app.funding.preparation.routes.reading import OpinionTask, Stop, build_document, find_next_stop, is_writable
+from app.funding.preparation.routes.reading import (
+    OpinionTask,
+    Stop,
+    build_document,
+    find_next_stop,
+    is_writable,
+    map_backgrounds,
+)
 from app.funding.preparation.services import links, opinions, rounds
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -150,6 +157,7 @@ def opinion(token: str) -> ViewResponse:
         document=build_document(session, application, content, file_rows),
         task=OpinionTask(round_, chosen, form, _build_url(token, chosen), stops, hints, link.name_draft(chosen)),
         drafts=links.describe_drafts(token, link),
+        background=map_backgrounds(session, link.holder, [application])[application.id],
         has_withheld=bool(withheld),
         visible=opinions.can_members_see_opinions(round_, {row.member_organisation_id for row in own_opinions}),
     )

@@ -18,8 +18,10 @@ from app.funding.preparation.domain import Occasion, SendingKind, choose_meeting
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, MoveMeetingForm, NewMeetingForm
 from app.funding.preparation.forms.old_posts import is_old_meeting_post
 from app.funding.preparation.routes import old_posts
+from app.funding.preparation.routes.reading import map_backgrounds
 from app.funding.preparation.services import handover, meetings, recipients, summoning
 from app.funding.preparation.services import rounds as services
+from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
@@ -160,12 +162,16 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
             "holders": recipients.map_holders(session, meeting)
             if meeting.calendar_sequence and meeting.held_on >= clock.today()
             else {},
+            "next_groups": {
+                column.round: list_next_groups(session, column.round) for column in sheet.columns if column.competes
+            },
             "replacing": request.form.getlist("replace", type=int),
         }
     return form.render(
         "funding/preparation/group_meeting.html",
         meeting=meeting,
         sheet=sheet.with_shares({part.column.round.id: part.share for part in form.submitted_positions}),
+        backgrounds=map_backgrounds(session, require_actor(), [column.application for column in sheet.columns]),
         can_edit=can_edit,
         is_held=meeting.held_on <= clock.today(),
         notes=notes,
@@ -236,6 +242,13 @@ def _redirect_after_handover(
         flash(f"Kvar hos gruppen tills kompletteringen har kommit: {names}.", "warning")
     if any(row.summoned and row.meeting_id == board_meeting_id for row in handover.list_board_meetings(db.session())):
         flash("Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse.", "warning")
+    if names := join_words(application.name for application in result.awaiting_amounts):
+        flash(
+            f"Gruppens belopp är ett annat än det sökta. Ange belopp och eventuella villkor i förslaget: {names}.",
+            "warning",
+        )
+    if len(result.awaiting_amounts) == 1:
+        return routes.redirect_to_page("applications.proposal", result.awaiting_amounts[0].id)
     return redirect_to(".group_meeting", meeting_id=meeting.id)
 
 
@@ -265,7 +278,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
             application_id = coerce_id(choice.removeprefix(MatterForm.UNASSIGNED))
             services.assign_to_meeting(session, actor=actor, meeting_id=meeting_id, application_id=application_id)
         else:
-            service = meetings.remove_matter if action == "remove" else meetings.add_matter
+            service = meetings.remove_matter if action == "remove" else services.take_up_round
             service(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(choice))
     return redirect_to("applications.group_meeting", meeting_id=meeting_id)
 

@@ -14,11 +14,16 @@ from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content,
 from app.funding.applications.domain.in_short import get_one_sentence
 from app.funding.applications.domain.reading import Reading, arrange_for_reading
 from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
+from app.funding.preparation.services.opinions import list_visible_events
+from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import describe_application
 from app.funding.rulings.queries.frame import load_frame_years
+from app.funding.rulings.queries.history import Event, map_histories
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +74,25 @@ def _map_money_left(session: Session, application: Application, applied: dict[in
         return {}
     years = load_frame_years(session, application=application, extra_years=applied)
     return {year.year: year.if_here for year in years if year.year in applied and year.if_here is not None}
+
+
+@dataclass(frozen=True, slots=True)
+class Background:
+    """An application's history as one reader may see it, and the results of the grant that it continues."""
+
+    events: Sequence[Event]
+    results: Sequence[str]
+
+
+def map_backgrounds(
+    session: Session, reader: Actor | LinkHolder, applications: Sequence[Application]
+) -> dict[int, Background]:
+    histories = map_histories(session, applications)
+    backgrounds = {}
+    for application in applications:
+        events = list_visible_events(session, reader, histories[application.id])
+        backgrounds[application.id] = Background(events, describe_results_so_far(session, application))
+    return backgrounds
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from app.funding.preparation import queries
 from app.funding.preparation.forms import ReasonForm
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
-from app.funding.preparation.services.opinions import can_see_round_opinions
+from app.funding.preparation.services.opinions import can_see_round_opinions, is_recused_in_any
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -112,10 +112,10 @@ def _get_for_brief_or_404(application_id: int) -> tuple[Application, Access]:
     """Return an application and its access facts; 404 unless its opinions are visible."""
     session = db.session()
     application, access = routes.get_application_or_404(application_id, READ_PREPARATION)
-    latest_round = queries.find_latest_round(session, application_id)
-    if latest_round is not None and not can_see_round_opinions(
-        session, actor=require_actor(), access=access, round_=latest_round
-    ):
+    actor, rounds = require_actor(), queries.list_rounds(session, application_id)
+    if rounds and not can_see_round_opinions(session, actor=actor, access=access, round_=rounds[0]):
+        raise NotFound
+    if is_recused_in_any(session, actor, rounds):
         raise NotFound
     return application, access
 

@@ -21,6 +21,7 @@ from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import build_comparison
 from app.funding.rulings.queries.agenda import find_placement
+from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.services.proposals import list_open_meetings, to_matter_ruling
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -119,14 +120,16 @@ def make_brief_paper(session: Session, actor: Actor, application: Application) -
 def list_application_papers(session: Session, application: Application) -> tuple[MatterPaper, ...]:
     """Return the application as it was last submitted, as papers to the meeting.
 
-    Where the attached file is the application, the few typed answers are only its cover.
+    Where the attached file is the application, the few typed answers are only its cover. Those that the office
+    has typed are left out.
     """
     papers = []
     for submission in application_queries.list_submissions(session, application.id)[:1]:
-        is_cover = submission.form.start is FormPreset.FILE
-        title = "Försättsblad till ansökan" if is_cover else "Ansökan"
-        papers.append(MatterPaper(f"{title}, {application.name}", submission.file_version_id))
-        if is_cover:
+        is_cover = submission.form.start is FormPreset.FILE and not application.topic
+        if not application.is_received_file:
+            title = "Försättsblad till ansökan" if is_cover else "Ansökan"
+            papers.append(MatterPaper(f"{title}, {application.name}", submission.file_version_id))
+        if is_cover or application.is_received_file:
             papers += [
                 MatterPaper(f"{attachment.title}, {application.name}", attachment.file_version_id)
                 for attachment in application_queries.list_submitted_attachments(session, submission)
@@ -137,14 +140,13 @@ def list_application_papers(session: Session, application: Application) -> tuple
 def build_default_background(session: Session, application: Application) -> str:
     """Build the initial background text shown above the proposal on the agenda."""
     answers = application_queries.get_answers(session, application.id)
-    latest_round = queries.find_latest_round(session, application.id)
     table = build_comparison(session, application)
     parts = (
         ruling_domain.describe_application(ruling_queries.build_matter(application), application.applied_ore),
         f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
         else read_value(answers.get("initiative", {}), "summary"),
-        latest_round.sentence if latest_round else "",
+        *load_history(session, application).summarize(),
     )
     return join_texts(parts, Notation.MARKED)
 

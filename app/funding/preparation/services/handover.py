@@ -10,15 +10,13 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import DecisionKind, Stance
-from app.funding.applications.domain.shares import divide_over_lines
 from app.funding.applications.models import Application, GroupMeeting, Preparation
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
 from app.funding.preparation.services import agenda, briefs, meetings, rounds, sheet
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Ruling, get_full_amounts
-from app.funding.rulings.domain.positions import draft_proposal
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.positions import draft_proposal, needs_division
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
 from app.kernel.core.actor import Actor
@@ -33,8 +31,6 @@ if TYPE_CHECKING:
     from app.association.register.domain import MeetingAhead
     from app.meetings.agenda.models import WaitingMatter
 
-_REFER_BACK_PURPOSE = "för ny beredning"
-
 
 @dataclass(slots=True)
 class Handover:
@@ -44,6 +40,7 @@ class Handover:
     proposed: list[str] = field(default_factory=list)
     without_position: list[str] = field(default_factory=list)
     awaiting_completion: list[str] = field(default_factory=list)
+    awaiting_amounts: list[Application] = field(default_factory=list)
 
 
 def list_board_meetings(session: Session) -> list[MeetingAhead]:
@@ -72,6 +69,8 @@ def hand_over(
             handover.without_position.append(round_.application.name)
         elif application_queries.find_open_completion_request(session, round_.application_id):
             handover.awaiting_completion.append(round_.application.name)
+        elif _needs_amounts(session, round_, replaces=round_.id in replacing):
+            handover.awaiting_amounts.append(round_.application)
         else:
             handover.proposed.append(round_.application.name)
             ready.append(round_)
@@ -128,7 +127,7 @@ def _propose(session: Session, actor: Actor, round_: Preparation, *, replaces: b
     stored = ruling_queries.find_proposal(session, round_.application_id)
     if stored is not None and not replaces:
         return
-    ruling = _draft_ruling(session, round_)
+    ruling = draft_ruling(session, round_)
     if stored is not None:
         ruling = replace(ruling, conditions=ruling_queries.read_ruling(stored).conditions)
     version = stored.version_id if stored else 0
@@ -137,18 +136,19 @@ def _propose(session: Session, actor: Actor, round_: Preparation, *, replaces: b
     )
 
 
-def _draft_ruling(session: Session, round_: Preparation) -> Ruling:
-    lines = ruling_queries.list_applied_lines(session, round_.application_id)
-    ruling = draft_proposal(get_position(round_), lines)
-    if round_.position is Stance.REFER_BACK:
-        return Ruling(DecisionKind.REFER_BACK, refer_to=_REFER_BACK_PURPOSE)
-    if round_.position is not Stance.GRANT_IN_PART:
-        return ruling
-    applied = queries.map_applied_years(session, [round_.application_id])[round_.application_id]
-    years = sheet.read_share(round_, applied, divisible=True).years
-    if not years:
-        raise DomainError("group.undivided")
-    return replace(ruling, amounts=divide_over_lines(years, get_full_amounts(lines)))
+def draft_ruling(session: Session, round_: Preparation) -> Ruling:
+    return draft_proposal(get_position(round_), ruling_queries.list_applied_lines(session, round_.application_id))
+
+
+def _needs_amounts(session: Session, round_: Preparation, *, replaces: bool) -> bool:
+    """Say whether a person must write the proposal: to divide a reduced amount, or since the amount has changed."""
+    if not replaces and ruling_queries.find_proposal(session, round_.application_id):
+        return False
+    if round_.seen_ore != round_.application.applied_ore:
+        return True
+    if round_.position_ore and not round_.share.years and len(queries.map_seen_years(session, [round_])[round_.id]) > 1:
+        raise DomainError("group.undivided", name=round_.application.name)
+    return needs_division(draft_ruling(session, round_))
 
 
 def deliver_report(

@@ -31,8 +31,9 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, editing, wordings
 from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.text.stored_text import spell_out_links
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -82,8 +83,22 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
     meeting = find_meeting_that_follows(session, round_)
     if meeting and day and not queries.find_group_meeting_on(session, body_id=meeting.body_id, held_on=day):
         return move_meeting(session, actor=actor, meeting_id=meeting.id, held_on=day)
-    round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
+    _change_meeting(session, actor, round_, get_or_create_meeting(session, actor=actor, body=round_.body, day=day))
     return None
+
+
+def _change_meeting(session: Session, actor: Actor, round_: Preparation, meeting: GroupMeeting | None) -> None:
+    """Move a round. The notes of a meeting that postponed it become an earlier wording, outside the next report."""
+    former_day = round_.meets_on
+    round_.meeting = meeting
+    if former_day is None or former_day > clock.today() or round_.position or not round_.notes:
+        return
+    if meeting is None or meeting.held_on > former_day:
+        note = wordings.Text(
+            f"round{round_.id}-notes", f"Anteckningar, {round_.application.name}", spell_out_links(round_.notes)
+        )
+        wordings.keep(session, wordings.Owner("preparation", round_.id, "meeting"), [note], user_id=actor.user_id)
+        round_.notes = ""
 
 
 def move_meeting(
@@ -253,13 +268,13 @@ def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_i
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
-    round_.meeting = require_not_cancelled(meeting)
+    _change_meeting(session, actor, round_, require_not_cancelled(meeting))
     _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
     return round_
 
 
 def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
-    """Remove a round from a group's meeting; its notes stay with the round.
+    """Remove a round from a group's meeting.
 
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
@@ -268,7 +283,7 @@ def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparatio
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
-    round_.meeting = None
+    _change_meeting(session, actor, round_, None)
     _record_audit(session, actor, meeting, "remove", f"tog bort ärendet {round_.application.name}")
     return round_
 

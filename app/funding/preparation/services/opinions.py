@@ -21,6 +21,7 @@ from app.funding.preparation.domain import (
     can_see_opinions,
     validate_stance,
 )
+from app.funding.rulings.queries.history import Event, History
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_auditor, is_office
 from app.kernel.core.errors import DomainError
@@ -155,7 +156,28 @@ def can_members_see_opinions(round_: Preparation, member_ids: Collection[int], *
         own_states=[opinion.state for opinion in relevant_opinions if opinion.member_organisation_id in member_ids],
         others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions) and not as_board,
         decided=round_.application.state in domain.SETTLED,
+        concluded=round_.position is not None or bool(round_.meeting and round_.meeting.file_version_id),
     )
+
+
+def is_recused_in_any(session: Session, reader: Actor | LinkHolder, rounds: Iterable[Preparation]) -> bool:
+    """Return whether a jäv in one round keeps a person from the positions of the others too (rule K12)."""
+    if isinstance(reader, Actor) and (is_office(reader, None) or is_auditor(reader, None)):
+        return False
+    for round_ in rounds:
+        own_states = [opinion.state for opinion in queries.list_own_opinions(session, round_, reader.person_id)]
+        if OpinionState.RECUSED in own_states and round_.application.state not in domain.SETTLED:
+            return True
+    return False
+
+
+def list_visible_events(session: Session, reader: Actor | LinkHolder, history: History) -> list[Event]:
+    """List the history for a page that already shows the latest round; a recused reader gets no positions."""
+    if history.is_plain:
+        return []
+    if is_recused_in_any(session, reader, history.rounds):
+        return [event for event in history.events if event.round is None]
+    return list(history.events)
 
 
 def can_see_proposal(actor: Actor, access: Access, rounds: Iterable[tuple[Preparation, bool]]) -> bool:

@@ -5,7 +5,6 @@ from sqlalchemy.orm import Session
 from app.funding.applications.domain import Stance
 from app.funding.applications.domain.shares import Share, derive_position, validate_share
 from app.funding.applications.models import Preparation
-from app.funding.applications.queries import get_effective_answers
 from app.funding.preparation import queries
 from app.funding.preparation.services import opinions, rounds, sheet
 from app.kernel.core import clock
@@ -32,11 +31,11 @@ def save_share(
         DomainError: on a year's amount; as ``rounds.set_position``.
     """
     round_ = opinions.require_open_round(queries.find_open_round_for_update(session, application_id))
-    applied = queries.map_applied_years(session, [application_id])[application_id]
+    applied = queries.map_seen_years(session, [round_])[round_.id]
     validate_share(share, applied)
     stance, ore = derive_position(share, applied)
     if round_.position and round_.share == Share():  # from a release that stored no shares
-        divisible = sheet.can_divide(round_.application, applied, get_effective_answers(session, application_id))
+        divisible = sheet.can_divide(round_.application, applied, round_.seen_answers)
         if share == sheet.read_share(round_, applied, divisible=divisible) and (text.strip() or stance is Stance.GRANT):
             stance, ore, share = round_.position, round_.position_ore, Share()
     is_early = round_.position is None and (round_.meets_on or clock.today()) > clock.today()

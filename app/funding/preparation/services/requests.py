@@ -19,6 +19,7 @@ from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import describe_application
 from app.funding.rulings.queries import build_matter
+from app.funding.rulings.queries.history import load_history
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -104,7 +105,7 @@ def build_personal_part(session: Session, batch: Batch, addressee: Addressee) ->
     sentences = application_queries.map_one_sentences(session, [round_.application_id for round_ in described])
     return render_text(
         "funding/preparation/email/_personal_part.txt",
-        descriptions=[_describe(round_, sentences.get(round_.application_id, "")) for round_ in described],
+        descriptions=[_describe(session, round_, sentences.get(round_.application_id, "")) for round_ in described],
         group=batch.first.group,
         meeting=meeting if meeting and meeting.held_on >= clock.today() else None,
         needs_login=needs_login,
@@ -112,7 +113,7 @@ def build_personal_part(session: Session, batch: Batch, addressee: Addressee) ->
     )
 
 
-def _describe(round_: Preparation, sentence: str) -> str:
+def _describe(session: Session, round_: Preparation, sentence: str) -> str:
     application = round_.application
     is_extension = application.kind is ApplicationKind.EXTENSION
     return render_text(
@@ -120,6 +121,7 @@ def _describe(round_: Preparation, sentence: str) -> str:
         summary=describe_application(build_matter(application), application.applied_ore),
         granted_until=application.extends.ends_on if is_extension and application.extends else None,
         sentence=sentence,
+        referral=load_history(session, application).last_referral,
     )
 
 

@@ -162,9 +162,33 @@ def _enter_preparation(session: Session, actor: Actor, application: Application,
         links.delete_opinion_links(session, earlier_round)
         if earlier_round.body_id == body.id:
             meetings.leave_meeting(earlier_round)
-        else:
+        elif earlier_round.position is None:
             notices.release_group(session, earlier_round, f"Ansökan bereds i stället av {body.name}.")
-    record_audit(session, actor, application, "reassign", f"{log_text} i stället")
+        if earlier_round.position is None:
+            log_text += " i stället"
+    record_audit(session, actor, application, "reassign", log_text)
+
+
+def _renew_if_outdated(session: Session, actor: Actor, round_: Preparation, day: date | None) -> Preparation:
+    """Start a new round if the group meets again about a completed application, so that its first position stays."""
+    if day is None or day == round_.meets_on or not round_.is_outdated:
+        return round_
+    if day < clock.local_date(round_.application.submissions[-1].submitted_at):
+        return round_  # only a corrected date
+    return assign_to_group(
+        session,
+        actor=actor,
+        application_id=round_.application_id,
+        body_id=round_.body_id,
+        meeting_only=round_.meeting_only,
+    )
+
+
+def take_up_round(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
+    """Put an open round on a meeting's agenda; raises as ``meetings.add_matter``."""
+    round_ = opinions.require_open_round(rows.get_round(session, preparation_id))
+    round_ = _renew_if_outdated(session, actor, round_, rows.get_group_meeting(session, meeting_id).held_on)
+    return meetings.add_matter(session, actor=actor, meeting_id=meeting_id, preparation_id=round_.id)
 
 
 def reschedule_round(
@@ -187,6 +211,7 @@ def reschedule_round(
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if due_on != round_.due_on or (due_on and meets_on and due_on > meets_on):  # one that has passed may stay
         domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
+    round_ = _renew_if_outdated(session, actor, round_, meets_on)
     is_new_day = due_on is not None and due_on != round_.due_on
     notified = meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
@@ -227,7 +252,7 @@ def set_position(
     text, notes = text.strip(), notes.strip()
     place = get_screening_place(round_.application)
     require_no_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
-    ore = domain.validate_stance(stance, ore, text, round_.application.applied_ore) if stance else None
+    ore = domain.validate_stance(stance, ore, text, round_.seen_ore) if stance else None
     values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
     texts = [
         (
@@ -241,6 +266,7 @@ def set_position(
     share = share or Share()
     if share.years != round_.share.years:
         texts.append(("", "Belopp per år", _format_years(share), _format_years(round_.share)))
+    is_about_earlier_version = stance is not None and round_.is_outdated  # a correction must not redate it
     values["chosen_stance"] = share.chosen
     if not (earlier := editing.save(session, round_, values, version=version, texts=texts)):
         return round_
@@ -248,7 +274,7 @@ def set_position(
     round_.position_years = [stored_years.get(year) or PositionYear(year=year) for year in sorted(share.years)]
     for row in round_.position_years:
         row.ore = share.years[row.year]
-    if "position" in earlier["before"]:
+    if "position" in earlier["before"] and not is_about_earlier_version:
         round_.position_at = clock.now() if stance else None
     log_text = f"registrerade ställningstagandet från {round_.body.name}"
     audit_log.record(session, actor=actor, action="preparation.position", subject=round_, sentence=log_text)

@@ -20,6 +20,7 @@ from app.funding.preparation.domain import (
     InvolvedParties,
     MoneyYear,
     describe_interested_attendees,
+    describe_participating_writers,
     extract_involved_parties,
 )
 from app.funding.preparation.services.opinions import can_see_round_opinions
@@ -52,6 +53,7 @@ class Column:
     undivided_ore: int | None  # a partial grant that was stored as one total for several years
     proposal: ApplicationDecision | None
     parties: InvolvedParties
+    writers: Sequence[str]
 
     @property
     def application(self) -> Application:
@@ -69,9 +71,10 @@ class Column:
         return derive_position(self.share, self.applied)
 
     def describe_interested(self, attendees: Sequence[str]) -> list[str]:
-        """Return what the report says of the attendees who represent the applicant or the owner."""
+        """Return what the report says of the attendees who represent the applicant or the owner, or write for them."""
         recused = [row.organisation for row in self.round.opinions if row.state is OpinionState.RECUSED]
-        return describe_interested_attendees(attendees, self.parties, recused=recused)
+        representatives = describe_interested_attendees(attendees, self.parties, recused=recused)
+        return representatives + describe_participating_writers(self.writers, attendees, self.round.opinion_givers)
 
     @property
     def competes(self) -> bool:
@@ -163,8 +166,8 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
     """Load the meeting for one person, with the same statements however many applications it has."""
     rounds = queries.list_meeting_rounds(session, meeting.id)
     ids = [round_.application_id for round_ in rounds]
-    answers = queries.map_submitted_answers(session, ids)
-    applied_years = queries.map_applied_years(session, ids)
+    writers = queries.map_writer_names(session, ids)
+    applied_years = queries.map_seen_years(session, rounds)
     latest_ids = queries.get_latest_round_ids(session, ids)
     sees_drafts = is_office(actor, None)
     proposals = queries.map_proposals(session, ids) if sees_drafts else {}
@@ -174,8 +177,8 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
     columns = []
     for round_ in rounds:
         application = round_.application
-        applied = applied_years[application.id]
-        is_divisible = can_divide(application, applied, answers[application.id])
+        applied = applied_years[round_.id]
+        is_divisible = can_divide(application, applied, round_.seen_answers)
         is_hidden = not can_see_round_opinions(
             session, actor=actor, access=Access(application.id, application.state), round_=round_
         )
@@ -184,7 +187,7 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
         own_states = [row.state for row in round_.opinions if row.member_organisation_id in own_member_ids]
         column = Column(
             round=round_,
-            about=describe_in_short(answers[application.id]),
+            about=describe_in_short(round_.seen_answers),
             applied=applied,
             takes_in_full=_compute_full_usage(session, application, applied),
             is_divisible=is_divisible,
@@ -195,7 +198,8 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
             share=share,
             undivided_ore=round_.position_ore if is_shown and share == Share() else None,
             proposal=proposals.get(application.id) if round_.id in latest_ids else None,
-            parties=extract_involved_parties(answers[application.id]),
+            parties=extract_involved_parties(round_.seen_answers),
+            writers=writers[application.id],
         )
         columns.append(column)
     return Sheet(columns, _compute_available(session, columns))

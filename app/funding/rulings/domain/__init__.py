@@ -531,9 +531,13 @@ def _iter_reject_clauses(_ruling: Ruling, matter: Matter, _lines: Sequence[Appli
 
 
 def _iter_refer_back_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    purpose = format_as_subclause(ruling.refer_to)
-    link = "" if purpose.startswith(("till ", "för ")) else "för att "
-    yield f"återremittera ärendet {link}{purpose}"
+    yield f"återremittera ärendet {format_referral_purpose(ruling.refer_to)}"
+
+
+def format_referral_purpose(refer_to: str) -> str:
+    """Return the words that follow "återremittera ärendet"."""
+    purpose = format_as_subclause(refer_to)
+    return purpose if purpose.startswith(("till ", "för ")) else f"för att {purpose}"
 
 
 def _iter_table_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:

@@ -1,11 +1,12 @@
 """A preparatory group's position, to draft a proposal from and compare it with. Pure."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.opinions import describe_position
-from app.funding.rulings.domain import AppliedLine, Ruling, get_full_amounts
+from app.funding.rulings.domain import AppliedLine, Cell, Ruling, get_full_amounts
+from app.kernel.text.stored_text import spell_out_links
 
 _KINDS = {
     Stance.GRANT: DecisionKind.GRANT,
@@ -17,16 +18,20 @@ _KINDS = {
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """A group's position; only a partial grant has an amount."""
+    """A group's position, as it bears on the application today; only a partial grant has amounts."""
 
     group: str
     stance: Stance
     ore: int | None = None
     reasons: str = ""
+    years: Mapping[int, int] = field(default_factory=dict)
+    # Only after a completion: what the group said of the earlier version, and that version's lines if it got all.
+    earlier_sentence: str = ""
+    supported_lines: Sequence[AppliedLine] = ()
 
     @property
     def sentence(self) -> str:
-        return describe_position(self.group, self.stance, self.ore)
+        return self.earlier_sentence or describe_position(self.group, self.stance, self.ore)
 
     def differs_from(self, ruling: Ruling) -> bool:
         """Return whether a ruling has another verdict or total than this position."""
@@ -36,12 +41,50 @@ class Position:
 def draft_proposal(position: Position | None, lines: Sequence[AppliedLine]) -> Ruling:
     """Draft a ruling from a group's position; a full grant if there is none.
 
-    A partial amount is never split over lines or years.
+    A partial grant has no amounts if a person must choose which costs to cut.
     """
     applied = get_full_amounts(lines)
     if position is None or position.stance is Stance.GRANT:
         return Ruling(DecisionKind.GRANT, applied)
     if position.stance is Stance.REFER_BACK:
-        return Ruling(DecisionKind.REFER_BACK)
-    amounts = dict.fromkeys(applied, position.ore) if position.ore and len(applied) == 1 else {}
+        reasons = " ".join(spell_out_links(position.reasons).split())
+        purpose = f"för ny beredning, med följande motivering: {reasons}" if reasons else ""
+        return Ruling(DecisionKind.REFER_BACK, refer_to=purpose)
+    amounts: dict[Cell, int] = {}
+    if position.ore and len(applied) == 1:
+        amounts = dict.fromkeys(applied, position.ore)
+    elif position.ore:
+        amounts = _place_earlier_lines(position.supported_lines, lines) or _place_years(position.years, applied)
     return Ruling(_KINDS[position.stance], amounts, reasons=position.reasons)
+
+
+def _place_earlier_lines(supported: Sequence[AppliedLine], lines: Sequence[AppliedLine]) -> dict[Cell, int]:
+    """Return an earlier version's amounts in today's cells; empty unless each of them still fits its cost."""
+    lines_by_text = {line.text: line for line in lines}
+    amounts = {}
+    for earlier in supported:
+        line = lines_by_text.pop(earlier.text, None)
+        for year, ore in earlier.years.items():
+            if line is None or ore > line.years.get(year, 0):
+                return {}
+            amounts[year, line.position] = ore
+    return amounts
+
+
+def _place_years(years: Mapping[int, int], applied: Mapping[Cell, int]) -> dict[Cell, int]:
+    """Return each year's amount in its cells; empty if any year can be divided in more than one way."""
+    amounts: dict[Cell, int] = {}
+    for year, ore in years.items():
+        cells = {cell: asked for cell, asked in applied.items() if cell[0] == year}
+        asked_ore = sum(cells.values())
+        if ore == asked_ore:
+            amounts.update(cells)
+        elif ore == 0 or (len(cells) == 1 and ore < asked_ore):
+            amounts.update(dict.fromkeys(cells, ore))
+        else:
+            return {}
+    return amounts
+
+
+def needs_division(draft: Ruling) -> bool:
+    return draft.kind is DecisionKind.GRANT_IN_PART and not draft.amounts

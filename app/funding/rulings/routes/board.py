@@ -1,5 +1,7 @@
 """The page for the office's proposal, and the redirect to the § that decides."""
 
+from dataclasses import replace
+
 from flask import request, url_for
 
 from app.decisions.matters.routes import redirect_to_paragraph
@@ -10,7 +12,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, application_view, redirect_to_page
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, get_full_amounts
-from app.funding.rulings.domain.positions import Position, draft_proposal
+from app.funding.rulings.domain.positions import Position, draft_proposal, needs_division
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
@@ -68,6 +70,9 @@ def _build_form(
 ) -> RulingForm:
     lines = queries.list_applied_lines(db.session(), application.id)
     ruling = queries.read_ruling(proposal_row) if proposal_row else draft_proposal(position, lines)
+    if position and position.years and not position.earlier_sentence and needs_division(ruling):
+        # Only the costs to cut need typing. A partial grant of everything cannot be saved.
+        ruling = replace(ruling, amounts=get_full_amounts(lines))
     return build_ruling_form(
         lines,
         ruling,

@@ -11,7 +11,7 @@ import pytest
 from app.association.organisation.models import Body
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
-from app.funding.applications.models import Preparation
+from app.funding.applications.models import Application, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_brief_context, format_position_clause
 from app.funding.preparation.services import briefs
@@ -140,7 +140,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
     ],
 )
 def test_group_position_is_worded_as_clause_and_sentence(stance, ore, clause, sentence):
-    preparation = Preparation(body=Body(name="LSG"), position=stance, position_ore=ore)
+    preparation = Preparation(application=Application(), body=Body(name="LSG"), position=stance, position_ore=ore)
     assert clause in format_position_clause(preparation, "Vägen vidare").replace("\u00a0", " ")
     assert sentence in preparation.sentence.replace("\u00a0", " ")
 

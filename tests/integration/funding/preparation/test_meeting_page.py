@@ -209,7 +209,9 @@ def test_without_a_board_meeting_everything_waits_and_the_report_finds_its_item(
 ):
     post(client, {"do": "report", "round1-ore_2017": "1", "round1-refers_back": "y", "round1-text": "Oklart."})
 
-    assert read_proposal(db_session, applications[0]) == Ruling(DecisionKind.REFER_BACK, refer_to="för ny beredning")
+    assert read_proposal(db_session, applications[0]) == Ruling(
+        DecisionKind.REFER_BACK, refer_to="för ny beredning, med följande motivering: Oklart."
+    )
     assert [application.state for application in applications] == ["ready_for_board", *["in_preparation"] * 2]
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
     standing = next(item for item in meeting.items if not item.clauses)
@@ -336,7 +338,7 @@ def test_rule_prep_a_member_sees_no_fields_and_only_what_her_opinion_opens(
     send_opinion_for_member(db_session, world, applications[0], 0)
     own = snapshot_opinion(db_session, applications[1], 0)
     opinions.recuse(db_session, actor=member(world, 0), opinion_id=own.id, version=own.version_id, ground=Ground.OTHER)
-    post(client, TYPED | {"round2-notes": "Sagt i rummet."})
+    post(client, TYPED | {"round2-notes": "Sagt i rummet.", "round3-ore_2017": ""})
     sign_in(other := new_client(), world.group_users[0])
 
     page = other.get(URL)
@@ -460,7 +462,7 @@ def test_rule_k12_the_proposal_and_the_money_left_give_no_hidden_position_away(
         return "300 000" in words, "bör sökanden betala" in words, bool(read_money(reader.get(URL)))
 
     recused, answered, silent, on_the_board = map(read, range(4))
-    assert (recused, silent) == ((False, False, False),) * 2
+    assert (recused, silent) == ((False, False, False), (True, True, True))
     assert (answered, on_the_board[:2]) == ((True, True, True), (True, True))
 
 

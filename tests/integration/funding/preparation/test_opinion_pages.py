@@ -64,7 +64,7 @@ def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
         actor=director_actor(world),
         application_id=application.id,
         version=get_latest_round(db_session, application).version_id,
-        stance=Stance.REJECT,
+        stance=None,
         text="Gruppens skäl.",
         notes="Sagt på mötet.",
     )

@@ -1,17 +1,9 @@
 """A group's position follows from its amounts."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
 from app.funding.applications.domain import Stance
-from app.funding.applications.domain.shares import (
-    Share,
-    derive_position,
-    divide_over_lines,
-    express_position,
-    validate_share,
-)
+from app.funding.applications.domain.shares import Share, derive_position, express_position, validate_share
 from app.kernel.core.errors import DomainError
 
 APPLIED = {2027: 250_00, 2028: 350_00}
@@ -53,19 +45,3 @@ def test_rule_part_no_year_gets_more_than_is_applied_for(year, ore):
 )
 def test_an_older_position_is_shown_as_amounts_unless_they_would_be_guessed(stance, ore, applied, divisible, share):
     assert express_position(stance, ore, applied, divisible=divisible) == share
-
-
-def test_a_years_amount_is_divided_in_proportion_and_whole_kronor():
-    applied = {(2027, 1): 200_00, (2027, 2): 100_00, (2028, 1): 50_00}
-    assert divide_over_lines({2027: 100_00}, applied) == {(2027, 1): 67_00, (2027, 2): 33_00}
-
-
-@given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.data())
-def test_dividing_loses_no_ore_and_exceeds_no_line(lines, data):
-    applied = {(2027, position): ore for position, ore in enumerate(lines)}
-    ore = data.draw(st.integers(0, sum(lines)))
-
-    amounts = divide_over_lines({2027: ore}, applied)
-
-    assert sum(amounts.values()) == ore
-    assert all(0 <= amounts[cell] <= applied[cell] for cell in applied)

@@ -43,3 +43,17 @@ def test_a_first_proposal_starts_from_the_position(position, lines, expected):
 )
 def test_a_proposal_differs_by_verdict_or_total(position, ruling, differs):
     assert position.differs_from(ruling) is differs
+
+
+@pytest.mark.parametrize(
+    ("years", "amounts"),
+    [
+        ({2027: 600, 2028: 50}, {(2027, 1): 500, (2027, 2): 100, (2028, 1): 50}),
+        ({2028: 200}, {(2028, 1): 200}),
+        ({2027: 500, 2028: 200}, {}),
+    ],
+)
+def test_a_years_amount_is_placed_only_if_there_is_one_way(years, amounts):
+    lines = [AppliedLine(1, "Lön", {2027: 500, 2028: 200}), LINES[1]]
+    position = Position("LSG", Stance.GRANT_IN_PART, sum(years.values()), years=years)
+    assert draft_proposal(position, lines).amounts == amounts

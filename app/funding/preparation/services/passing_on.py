@@ -1,0 +1,70 @@
+"""Pass an application from a group that has taken its position to the next group."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Preparation
+from app.funding.applications.queries import get_application_for_update
+from app.funding.preparation import queries
+from app.funding.preparation.services import agenda, handover, rounds
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import normalise_ruling
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+if TYPE_CHECKING:
+    from app.association.organisation.models import Body
+
+_PASSABLE = frozenset({ApplicationState.IN_PREPARATION, ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
+
+
+def list_next_groups(session: Session, latest: Preparation | None) -> list[Body]:
+    """List the groups that can be next: the others, and the same one if the application has changed."""
+    if latest is None or latest.position is None or latest.application.state not in _PASSABLE:
+        return []
+    groups = db.memoize(session, "preparatory groups", lambda: queries.list_groups(session))
+    return [group for group in groups if group.id != latest.body_id or latest.is_outdated]
+
+
+def pass_on(session: Session, *, actor: Actor, application_id: int, body_id: int) -> Preparation:
+    """Start a round at the group's next planned meeting, with written opinions if the last round had them.
+
+    Raises:
+        DomainError: ``preparation.cannot_pass_on``, ``board.meeting_begun``; as ``rounds.assign_to_group``.
+    """
+    application = get_application_for_update(session, application_id)
+    latest = queries.find_latest_round(session, application_id)
+    if latest is None or body_id not in [group.id for group in list_next_groups(session, latest)]:
+        raise DomainError("preparation.cannot_pass_on")
+    if application.state is ApplicationState.ON_AGENDA:
+        agenda.take_off_agenda(session, actor=actor, application_id=application_id)
+    if application.state is ApplicationState.READY_FOR_BOARD:
+        rounds.reopen_preparation(session, actor=actor, application_id=application_id)
+    _drop_drafted_proposal(session, latest)
+    planned = queries.list_meetings_since(session, [body_id], clock.today())
+    days = [meeting.held_on for meeting in planned if meeting is not latest.meeting and not meeting.file_version_id]
+    (round_,) = rounds.assign_together(
+        session,
+        actor=actor,
+        application_ids=[application_id],
+        body_id=body_id,
+        meets_on=min(days, default=None),
+        due_on=None,
+        meeting_only=latest.meeting_only,
+    )
+    return round_
+
+
+def _drop_drafted_proposal(session: Session, round_: Preparation) -> None:
+    """Delete a proposal that only repeats the position. It would pass for the office's own, and beat the next one."""
+    proposal = ruling_queries.find_proposal(session, round_.application_id)
+    lines = ruling_queries.list_applied_lines(session, round_.application_id)
+    drafted = normalise_ruling(handover.draft_ruling(session, round_), lines)
+    if proposal and ruling_queries.read_ruling(proposal) == drafted:
+        session.delete(proposal)

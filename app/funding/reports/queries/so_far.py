@@ -1,0 +1,63 @@
+"""The results and costs of a running grant, for those who judge an application to extend or change it."""
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_charter
+from app.funding.applications.domain import UNDECIDED
+from app.funding.applications.models import Application
+from app.funding.figures.domain.goals import VERDICT_WORDS
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.reports.queries import InitiativeResults, compute_public_results, get_schedule
+from app.funding.reports.queries.acceptance import load_reported_costs
+from app.kernel.core.money import format_kronor
+from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.swedish import format_day
+
+
+def describe_results_so_far(session: Session, application: Application) -> list[str]:
+    """Return paragraphs from the accepted reports; none unless an undecided application continues a grant.
+
+    They are read without a login and among the board's papers, so the counts are the public ones (rules SMALL, O3).
+    """
+    if application.extends_id is None or application.state not in UNDECIDED:
+        return []
+    initiative = initiatives.find_initiative_for_application(session, application.extends_id)
+    if initiative is None:
+        return []
+    schedule = get_schedule(session, initiative)
+    if not schedule.accepted:
+        return ["Ingen godkänd rapport om insatsen är registrerad."]
+    totals = compute_public_results(session, schedule, least=get_charter(session).smallest_group)
+    if totals is None:
+        return ["Insatsens rapporter har en sekretessmarkering och återges inte här."]
+    return [
+        f"De godkända rapporterna avser tiden från {format_day(totals.since)} till {format_day(totals.until)}.",
+        _describe_costs(session, initiative),
+        *_describe_results(totals),
+    ]
+
+
+def _describe_costs(session: Session, initiative: Initiative) -> str:
+    costs = load_reported_costs(session, initiative, always=True)
+    used = sum(costs.reported.values())
+    granted = sum(line.ore for line in initiatives.list_granted_lines(session, initiative))
+    text = f"Insatsen har använt {format_kronor(used)} av beviljade {format_kronor(granted)}."
+    if disallowed := sum(costs.disallowed.values()):
+        text += f" Av det använda godtar förbundet inte {format_kronor(disallowed)}."
+    return text
+
+
+def _describe_results(totals: InitiativeResults) -> list[str]:
+    paragraphs = []
+    if totals.results.whole["participants"] is None:
+        paragraphs.append("Antalet deltagare visas inte, eftersom små grupper döljs.")
+    elif summary := totals.results.summary():
+        paragraphs.append(f"{summary} {totals.results.hidden_note}".strip())
+    if totals.attended:
+        paragraphs.append(f"Utbildningar och andra aktiviteter har haft {totals.attended} deltagare.")
+    for goal in totals.goals:
+        if goal.verdict:  # the owner's comment and the value may identify a few people
+            text = mask_personal_numbers(goal.text).rstrip(".")
+            paragraphs.append(f"Mål: {text}. Bedömning: {VERDICT_WORDS[goal.verdict].lower()}.")
+    return paragraphs

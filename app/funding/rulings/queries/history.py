@@ -1,0 +1,135 @@
+"""The dated history of an application: the groups' positions, its completions and the board's återremisser."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from itertools import dropwhile, pairwise
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload
+
+from app.association.register.models import Record
+from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.changes import describe_applied_amount
+from app.funding.applications.domain.opinions import describe_past_position, describe_unseen_version
+from app.funding.applications.models import Application, CompletionRequest, Preparation
+from app.funding.rulings.domain import format_referral_purpose
+from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.kernel.core import clock
+from app.kernel.database import secrecy
+from app.kernel.text.swedish import format_day
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """One step. ``sentence`` quotes nobody, so it can be copied to an agenda; ``detail`` is reasons or a question."""
+
+    day: date
+    entered_at: datetime
+    sentence: str
+    detail: str = ""
+    round: Preparation | None = None  # of a position
+    is_referral: bool = False
+
+    @property
+    def dated_sentence(self) -> str:
+        return f"{format_day(self.day)}: {self.sentence}"
+
+
+@dataclass(frozen=True, slots=True)
+class History:
+    """An application's rounds and events, the earliest first."""
+
+    rounds: Sequence[Preparation]
+    events: Sequence[Event]
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether there is nothing to tell beyond the latest round."""
+        return all(event.round in self.rounds[-1:] for event in self.events)
+
+    @property
+    def last_referral(self) -> Event | None:
+        return next((event for event in reversed(self.events) if event.is_referral), None)
+
+    def summarize(self) -> list[str]:
+        """Return the paragraphs for an agenda item, without the completions that came before anybody's position."""
+        events = list(dropwhile(lambda event: not (event.round or event.is_referral), self.events))
+        if History(self.rounds, events).is_plain:
+            return [round_.sentence for round_ in self.rounds[-1:]]
+        paragraphs = [event.dated_sentence for event in events]
+        latest_by_group = {round_.body_id: round_ for round_ in self.rounds if round_.position}
+        outdated_groups = [round_.group for round_ in latest_by_group.values() if round_.is_outdated]
+        return paragraphs + [describe_unseen_version(group) for group in outdated_groups]
+
+
+def load_history(session: Session, application: Application) -> History:
+    return map_histories(session, [application])[application.id]
+
+
+def map_histories(session: Session, applications: Collection[Application]) -> dict[int, History]:
+    """Return the whole history of each application, by id. The caller decides who may read the positions."""
+    ids = [application.id for application in applications]
+    if not ids:
+        return {}
+    all_rounds = session.scalars(
+        select(Preparation)
+        .where(Preparation.application_id.in_(ids))
+        .options(joinedload(Preparation.body), joinedload(Preparation.meeting))
+        .order_by(Preparation.id)
+    ).all()
+    other_events = [*_iter_completions(session, applications), *_iter_referrals(session, ids)]
+    histories = {}
+    for application_id in ids:
+        rounds = [round_ for round_ in all_rounds if round_.application_id == application_id]
+        events = [event for owner_id, event in other_events if owner_id == application_id]
+        events += _iter_positions(rounds)
+        events.sort(key=lambda event: (event.day, event.entered_at))
+        histories[application_id] = History(rounds, events)
+    return histories
+
+
+def _iter_positions(rounds: Sequence[Preparation]) -> Iterator[Event]:
+    for round_ in rounds:
+        if round_.position and round_.position_at:
+            day = min(clock.local_date(round_.position_at), round_.meets_on or date.max)
+            sentence = describe_past_position(round_.group, round_.position, round_.position_ore, round_.seen_ore)
+            yield Event(day, round_.position_at, sentence, round_.reasons, round_)
+
+
+def _iter_completions(session: Session, applications: Collection[Application]) -> Iterator[tuple[int, Event]]:
+    completed = {application.id: application for application in applications if len(application.submissions) > 1}
+    if not completed:
+        return
+    requests = session.scalars(select(CompletionRequest).where(CompletionRequest.application_id.in_(completed)))
+    answers = {(request.application_id, request.answer_number) for request in requests}
+    for application in completed.values():
+        for before, after in pairwise(application.submissions):
+            if (application.id, after.number) not in answers and before.sha256 == after.sha256:
+                continue  # an e-mail that was taken for the answer by mistake
+            sentence = "Ansökan kompletterades."
+            if before.applied_ore != after.applied_ore:
+                old, new = describe_applied_amount(before.applied_ore), describe_applied_amount(after.applied_ore)
+                sentence += f" Det sökta beloppet ändrades från {old} till {new}."
+            elif before.applied_years != after.applied_years:
+                sentence += " Fördelningen mellan åren ändrades."
+            yield application.id, Event(clock.local_date(after.submitted_at), after.submitted_at, sentence)
+
+
+def _iter_referrals(session: Session, application_ids: Collection[int]) -> Iterator[tuple[int, Event]]:
+    rows = session.execute(
+        select(ApplicationDecision, RecordedDecision)
+        .join(RecordedDecision, RecordedDecision.record_id == ApplicationDecision.record_id)
+        .where(ApplicationDecision.application_id.in_(application_ids))
+        .where(ApplicationDecision.kind == DecisionKind.REFER_BACK)
+    ).all()
+    secret_record_ids = secrecy.map_grounds(session, Record, [paragraph.record_id for _, paragraph in rows])
+    for decision, paragraph in rows:
+        sentence = f"{paragraph.body_name} återremitterade ärendet ({paragraph.paragraph_label})."
+        question = ""
+        if paragraph.record_id in secret_record_ids:
+            question = "Syftet återges inte här, eftersom paragrafen har en sekretessmarkering."
+        elif decision.refer_to:
+            question = f"Ärendet återremitterades {format_referral_purpose(decision.refer_to)}."
+        event = Event(paragraph.meeting_on, paragraph.recorded_at, sentence, question, is_referral=True)
+        yield decision.application_id, event
