@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import json
 import re
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 
 import pytest
 from playwright.sync_api import expect
 
 from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
+from app.decisions.notice_board.queries import list_missing_boards
 from app.devtools import seed_minutes_play
 from app.devtools.demo.people import load_association
 from app.documents.sealing.services.export_job import run_next_export
 from app.kernel.core import clock as kernel_clock
 from app.kernel.database import db
+from app.meetings.agenda.queries import get_meeting_on
 from tests.browser import acts
 
 pytestmark = pytest.mark.thorough(reason="a long journey in the browser")
@@ -158,11 +160,17 @@ def the_notice_is_up(house, clock):
     anyone.goto("/anslagstavla", "Anslagstavla")
     anyone.expect_text("Styrelsens protokoll den 18 november 2016 är justerat")
     anyone.expect_text("Bestäms när justeringen är anslagen")  # no member has posted it yet
-    anyone.expect_text("torsdag 15 december 2016")  # taken down, three weeks and a day after the 23rd
+    anyone.expect_text("Dagen efter sista dag för överklagande")
     assert "den 18 november 2016" in anyone.page.request.get("/anslagstavla/flode.xml").text()
 
 
 def the_notice_comes_down_by_itself(app, house, clock):
+    with app.app_context(), db.new_transaction() as session:
+        meeting_id = get_meeting_on(session, date.fromisoformat(DAY)).id
+        board_ids = [board.id for board in list_missing_boards(session, meeting_id)]
+        notice_board.register_postings(
+            session, actor=None, meeting_id=meeting_id, board_ids=board_ids, posted_on=date(2016, 11, 23)
+        )
     clock.stop("2016-12-14T23:00")
     take_down_due_notices(app, watched_from=datetime(2016, 11, 23, 11, tzinfo=UTC))
     anyone = house.visitor()

@@ -208,7 +208,8 @@ def test_each_subscriber_gets_one_email_however_many_rounds_it_takes(
 
 def test_a_notice_is_taken_down_with_its_proof_after_the_try_without_the_lock(as_worker, db_session, world, clock):
     clock.stop(cycle.AFTERNOON)
-    cycle.create_attested_minutes(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    cycle.post_at_members(db_session, world, meeting)
     cycle.record_board_watch(db_session, until=clock.stop("2017-01-15T12:00"))
 
     with as_worker():

@@ -191,7 +191,8 @@ def test_unpublished_decision_leaves_every_list_and_returns_410(client, db_sessi
     assert client.get(decision_url(granted), follow_redirects=True).status_code == 410
 
 
-def test_removed_notice_redirects_to_the_minutes(client, db_session, meeting, publish, clock):
+def test_removed_notice_redirects_to_the_minutes(client, db_session, world, meeting, publish, clock):
+    cycle.post_at_members(db_session, world, meeting)
     notice = notice_url(db_session, meeting)
     publish()
     clock.stop("2017-06-01T12:00")
