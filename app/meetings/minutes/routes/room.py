@@ -36,7 +36,7 @@ from app.meetings.minutes.services import access, outcomes, rough_notes
 from app.meetings.minutes.services.between_warnings import warn_of_decisions_between
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 from app.meetings.minutes.services.rulings import list_fallen_problems
-from app.meetings.reader.forms import NoteForm
+from app.meetings.reader.routes.note_form import NoteForm
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

@@ -10,7 +10,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.meetings.minutes import routes
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.services import rough_notes
-from app.meetings.reader.forms import NoteForm
+from app.meetings.reader.routes.note_form import NoteForm
 
 
 @routes.pages.post(f"{routes.EDITOR_PATH}/anteckning/<int:paragraph_id>")

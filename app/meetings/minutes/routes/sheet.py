@@ -26,7 +26,7 @@ from app.meetings.minutes.policies import FREEZE_MINUTES
 from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import freezing, rough_notes
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
-from app.meetings.reader.forms import NoteForm
+from app.meetings.reader.routes.note_form import NoteForm
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:

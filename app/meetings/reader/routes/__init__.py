@@ -27,7 +27,7 @@ from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGE
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
-from app.meetings.reader.forms import NoteForm
+from app.meetings.reader.routes.note_form import NoteForm
 from app.meetings.reader.queries import NoteRow
 from app.meetings.reader.routes import annexes
 from app.meetings.reader.services import saved_copies

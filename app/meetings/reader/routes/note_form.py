@@ -1,8 +1,9 @@
-"""The form of a private note."""
+"""The form of a private note, for the papers and the minutes."""
 
 from typing import Any, Self
 
 from app.kernel.http.forms import Form, LongTextField, VersionField
+from app.kernel.http.web import ViewResponse
 from app.meetings.reader.queries import NoteRow
 
 
@@ -18,3 +19,7 @@ class NoteForm(Form):
         if stored is None:
             return cls(version=0, **kwargs)
         return cls(text=stored.text, version=stored.version, owner_id=stored.id, **kwargs)
+
+    def render_refused(self, back: str, back_label: str) -> ViewResponse:
+        """Show a refused note on a page of its own, with its text kept."""
+        return self.render("meetings/reader/note.html", back=back, back_label=back_label)
