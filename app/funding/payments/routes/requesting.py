@@ -155,7 +155,7 @@ def write(initiative_id: int) -> ViewResponse:
         )
         if saved:
             if may_check and request.form.get("do") == _E.CHECK:
-                _submit_and_check(saved, entry_form)
+                _submit_and_check(saved, entry_form, was_plan_shown=open_request is None)
             return redirect_to(".show", initiative_id=initiative.id, number=saved.number)
         form.version.data = open_request.version_id if open_request else 0
     conditions = list_conditions_in_effect(session, initiative.application_ids)
@@ -180,7 +180,7 @@ def _get_last_project_code(session: Session, initiative: "Initiative") -> str:
     return next(filter(None, codes), "")
 
 
-def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryForm) -> None:
+def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryForm, *, was_plan_shown: bool) -> None:
     """Take a saved request as far towards approval as it can go. Its page then offers the step that is left.
 
     Each step has its own transaction, so a refusal loses neither the files nor the step before it.
@@ -194,6 +194,8 @@ def _submit_and_check(payment_request: PaymentRequest, form: forms.OfficeEntryFo
     account = queries.get_account(session, payment_request.initiative)
     warnings = set(list_approver_warnings(session, actor, payment_request, account))
     warnings.discard(_describe_new_account(payment_request))  # the approver confirms what the checker has entered
+    if was_plan_shown:
+        warnings.difference_update(_iter_plan_warnings(session, payment_request, account))
     if warnings:
         flash("Rekvisitionen är registrerad. Läs varningarna innan du lämnar den till attest.", "warning")
         return
@@ -444,6 +446,7 @@ def list_approver_warnings(
         *_iter_payee_warnings(session, actor, payment_request),
         *_iter_amount_warnings(session, payment_request, account),
         *_iter_plan_warnings(session, payment_request, account),
+        *_iter_earlier_payment_warnings(session, payment_request.initiative, account),
         *_iter_evidence_warnings(session, payment_request),
     ]
 
@@ -496,18 +499,22 @@ def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, acc
 
 
 def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
-    """Yield warnings on the plan and on earlier payments."""
-    initiative = payment_request.initiative
-    due = queries.compute_due_now(session, initiative, account)
-    has_plan = plans.has_agreed_plan(session, initiative)
-    if has_plan:
-        for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
-            yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
+    if not plans.has_agreed_plan(session, payment_request.initiative):
+        return
+    due = queries.compute_due_now(session, payment_request.initiative, account)
+    for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
+        yield f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills."
+
+
+def _iter_earlier_payment_warnings(session: Session, initiative: "Initiative", account: Account) -> Iterator[str]:
     if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
         yield (f"{format_kronor(unclaimed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
-    if not account.parts and due.day and clock.today() - due.day > _OVERDUE:
+    if account.parts:
+        return
+    due = queries.compute_due_now(session, initiative, account)
+    if due.day and clock.today() - due.day > _OVERDUE:
         missing = "Ingen tidigare utbetalning är registrerad."
-        if has_plan:
+        if plans.has_agreed_plan(session, initiative):
             missing = f"Planens första utbetalning var {due.day}, men ingen är registrerad."
         yield f"{missing} Kontrollera i bokföringen att beloppet inte redan har betalats."
 

@@ -21,3 +21,13 @@ def test_the_owner_cannot_check_her_own_request(desk):
     desk.write(do="check", **{"entry-assured": "y"})
 
     assert desk.row.state == "draft"
+
+
+def test_an_amount_ahead_of_the_plan_that_the_form_showed_is_left_to_the_approver(desk):
+    desk.approved()
+    values = {"do": "check", "entry-assured": "y", "file": (BytesIO(b"new"), "Faktura.csv")}
+
+    desk.write(desk.clerk, staff="1 000", rent="", **values)
+
+    assert desk.row.state == "checked"
+    assert "mer än utbetalningsplanen" in desk.director.get(desk.row.place).words
