@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
+from typing import Any
 
 from flask import flash, request, url_for
 from sqlalchemy.orm import Session
@@ -126,7 +127,7 @@ def build_unregistered_note(meeting_id: int, item_key: str, clauses: Sequence[st
 def link_item(day: date, item_id: int) -> ViewResponse:
     """Link an item to the application of the case ``arende``, or to the waiting report ``rapport``."""
     meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
-    arguments = {"actor": require_actor(), "meeting": meeting, "item_id": item_id}
+    arguments: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "item_id": item_id}
     if waiting_id := request.args.get("rapport", type=int):
         if form.run_service(link_report, waiting_id=waiting_id, **arguments):
             flash("Rapporten är bifogad i ärendet.", "success")

@@ -31,7 +31,6 @@ def save_rough_note(day: date, paragraph_id: int) -> web.ViewResponse:
     if web.wants_json():
         return web.autosave_failed(form) if form.summary_errors else web.autosave_ok(form, version=version)
     if form.summary_errors:
-        back = routes.build_return_url(day, paragraph.place)
-        return form.render("meetings/reader/note.html", back=back, back_label="Protokoll")
+        return form.render_refused(routes.build_return_url(day, paragraph.place), "Protokoll")
     message = "Anteckningen står nu sist under Bakgrund." if is_moved else "Anteckningen är sparad."
     return routes.redirect_to_paragraph(message, day, paragraph.place)

@@ -27,9 +27,9 @@ from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGE
 from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import summoning
 from app.meetings.reader import domain, queries, services
-from app.meetings.reader.routes.note_form import NoteForm
 from app.meetings.reader.queries import NoteRow
 from app.meetings.reader.routes import annexes
+from app.meetings.reader.routes.note_form import NoteForm
 from app.meetings.reader.services import saved_copies
 
 if TYPE_CHECKING:
@@ -215,9 +215,7 @@ def note(day: date, item_id: int) -> ViewResponse:
     if not form.validate_on_submit():
         if web.wants_json():
             return web.autosave_failed(form)
-        return form.render(
-            "meetings/reader/note.html", back=url_for("reading.papers", day=day), back_label="Handlingar"
-        )
+        return form.render_refused(url_for("reading.papers", day=day), "Handlingar")
     with form.keeping_wordings(), db.transaction() as session:
         version = services.save_note(
             session,
