@@ -50,10 +50,10 @@ def _describe_costs(session: Session, initiative: Initiative) -> str:
 
 def _describe_results(totals: InitiativeResults) -> list[str]:
     paragraphs = []
-    if totals.results.whole["participants"] is None:
-        paragraphs.append("Antalet deltagare visas inte, eftersom små grupper döljs.")
-    elif summary := totals.results.summary():
-        paragraphs.append(f"{summary} {totals.results.hidden_note}".strip())
+    if summary := totals.results.summary():
+        paragraphs.append(summary)
+    if totals.results.hidden_note:
+        paragraphs.append(f"Tal som kan röja en grupp på färre än {totals.results.least} personer visas inte.")
     if totals.attended:
         paragraphs.append(f"Utbildningar och andra aktiviteter har haft {totals.attended} deltagare.")
     for goal in totals.goals:

@@ -252,9 +252,10 @@ def test_an_extension_shows_the_accepted_results_without_small_counts(client, cl
 
     paragraphs = [plain(text) for text in describe_results_so_far(db_session, extension)]
 
-    assert paragraphs[1:3] == [
+    assert paragraphs[1:4] == [
         "Insatsen har använt 37 400 kr av beviljade 200 000 kr.",
-        "Antalet deltagare visas inte, eftersom små grupper döljs.",
+        "Rapporterna omfattar 31 deltagare.",
+        "Tal som kan röja en grupp på färre än 20 personer visas inte.",
     ]
     assert read_brief(db_session, extension, "sammanfattning")[-len(paragraphs) :] == paragraphs
     for page in map(client.get, (URL, page_url(extension))):
