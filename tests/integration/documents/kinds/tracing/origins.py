@@ -208,7 +208,7 @@ ORIGINS = {
             setting(GENERAL_CLAUSES["andring"])[0].pattern + " Förbundets kansli kan medge .+ högst 10 procent .+"
         ),
         "bilaga": follows(
-            rf"Bilaga 1 är ansökan <typed> \(dnr 2027/\d{{4}}, version 1 från den {DAY_IN_WORDS}\), "
+            rf"Bilaga 1 är ansökan <typed> \(dnr 2027/\d{{4}}, inkommen den {DAY_IN_WORDS}\), "
             r"med de bilagor som hör till den\."
         ),
         "period": follows(f"{DAY_IN_WORDS} – {DAY_IN_WORDS}"),
