@@ -17,7 +17,8 @@ export function start(container) {
     const [first, last] = [readYear("starts_on"), readYear("ends_on")];
     for (const amount of queryAll(container, "[data-year]")) {
       const year = Number(amount.dataset.year);
-      amount.classList.toggle("without-js", (year < first || year > last) && !amount.querySelector("input").value);
+      const isEmpty = [...amount.querySelectorAll("input")].every((input) => !input.value);
+      amount.classList.toggle("without-js", (year < first || year > last) && isEmpty);
     }
   };
   container.addEventListener("input", update);

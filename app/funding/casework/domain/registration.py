@@ -31,6 +31,7 @@ SENTENCES = {
         "Ange ett senare slutdatum, eller höj beloppen så att summan blir större än beviljade {total}. "
         "Andra ändringar registrerar du från insatsens sida."
     ),
+    "registering.new_cost": "En ny kostnad utan ytterligare medel är en omfördelning. Registrera den från insatsen.",
     "registering.same_group": "Gruppen har redan tagit ställning. Välj en annan grupp, eller välj dagordningen.",
 }
 
@@ -90,6 +91,8 @@ def choose_topic(before: Grant, answers: Content) -> Topic:
     after = compute_requested_grant(Change(Topic.MONEY, before), answers)
     if after.total > before.total:
         return Topic.MONEY
+    if set(after.texts) - set(before.texts):
+        raise DomainError("registering.new_cost", field="new_cost")
     if after.ends_on > before.ends_on:
         return Topic.TIME
     raise DomainError("registering.nothing_changed", total=format_kronor(before.total))

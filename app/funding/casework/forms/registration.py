@@ -211,6 +211,7 @@ class ExtensionForm(RegistrationForm):
     """A running grant's period and amounts, to be changed into those that are applied for."""
 
     reason = TextField("Skäl för ändringen, i en mening")
+    new_cost = TextField("Namn på ny kostnad", description="Bara om ansökan gäller ytterligare medel till något nytt.")
 
     change: changes.Change
 
@@ -218,7 +219,7 @@ class ExtensionForm(RegistrationForm):
     def for_grant(cls, application_id: int, grant: changes.Grant, *, begun: bool) -> Self:
         change = changes.Change(changes.Topic.TIME, grant, begun)
         fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
-        for row, cost in change.rows:
+        for row, cost in enumerate([*grant.texts, "Ny kostnad"], start=1):
             for year in change.years:
                 fields[changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
         known = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
@@ -233,4 +234,5 @@ class ExtensionForm(RegistrationForm):
         if not self.change.begun and self.starts_on.data != self.change.before.starts_on:
             answers["starts_on"] = str(self.starts_on.data)
         amounts = {field.name: field.data for year in self.years for field in self.list_amount_fields(year)}
-        return {changes.CHANGE: answers, changes.AMOUNTS: amounts}
+        amounts[f"text_{len(self.change.rows) + 1}"] = self.new_cost.data
+        return {changes.CHANGE: answers, changes.AMOUNTS: {name: value for name, value in amounts.items() if value}}

@@ -169,6 +169,7 @@ def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
 
 def _render_form(form: RegistrationForm, received: Received, origin: Origin | None) -> ViewResponse:
     session, message, checksum = db.session(), received.message, received.message_sha256
+    group_ids = [body.id for body in preparation.list_groups(session)]
     return form.render(
         "funding/casework/register.html",
         received=received,
@@ -182,7 +183,8 @@ def _render_form(form: RegistrationForm, received: Received, origin: Origin | No
         duplicates=queries.list_applications_with_bytes(session, received.checksums),
         grants=queries.list_running_grants(session),
         continued=form.extends_id and in_force.find_in_force(session, form.extends_id),
-        has_groups=bool(preparation.list_groups(session)),
+        has_groups=bool(group_ids),
+        coming=preparation.list_meetings_since(session, group_ids, clock.today()),
     )
 
 
