@@ -15,7 +15,7 @@ _INVISIBLE = re.compile("[\u00ad\u200b\u200c\u200e\u200f\u202a-\u202e\u2060-\u20
 _PLAIN_LATIN = re.compile("[ -~À-ÿ]*")
 _LINE_BREAK = re.compile("\r\n|[\r\v\f\x85\u2028\u2029]")
 # A line that ends like this was wrapped in the middle of an att-sats.
-_MID_SENTENCE_END = re.compile(r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|från|i|med|och|om|på|samt|som|till|vid))$")
+MID_SENTENCE_END = re.compile(r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|från|i|med|och|om|på|samt|som|till|vid))$")
 _CONTROL = re.compile("[\x00-\x1f\x7f]")
 _XML_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
 _ILLEGAL_IN_XML = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -125,7 +125,7 @@ def _is_continuation(previous: str, line: str) -> bool:
         return False
     if _starts_with_att(line) and _TRAILING_CONJUNCTION.search(previous):
         return False
-    return _MID_SENTENCE_END.search(previous) is not None
+    return MID_SENTENCE_END.search(previous) is not None
 
 
 def _clause_start_predicate(lines: Sequence[str]) -> Callable[[str], bool]:

@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import NamedTuple
 
+from app.association.register.domain.funding_cases import states_verdict
+from app.kernel.text.cleaning import MID_SENTENCE_END
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_closing_heading, strip_heading_number
 from app.meetings.agenda.domain.heading_words import read_kind, read_standing_part
@@ -63,6 +65,7 @@ _LIST_LEAD = re.compile(
 )
 _ATT = re.compile(r"(?i)att\b\s*")
 _EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
+_SHORTEST_WRAPPED_LINE = 55  # characters
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
 _NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
@@ -372,8 +375,8 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
         item.clauses[-1] += f" {words}"
     elif words[0].islower() and not (item.notes or item.clauses) and len(item.heading + words) < MAX_HEADING_LENGTH:
         item.heading += f" {words}"
-    elif item.notes and words[0].islower():
-        item.notes[-1] += f" {words}"
+    elif item.notes and (words[0].islower() or MID_SENTENCE_END.search(item.notes[-1])):
+        item.notes[-1] = _join_wrapped(item.notes[-1], words)
     else:
         item.notes.append(words)
     return True
@@ -383,8 +386,18 @@ def _begins_clause(item: PastedItem, words: str) -> bool:
     """Tell an att-sats from a wrapped heading or sentence that goes on with "att"."""
     if item.clauses:
         return bool(_ATT.match(words))
-    is_complete = item.notes[-1].endswith(".") if item.notes else not _EXPECTS_ATT.search(item.heading)
-    return is_complete and words.startswith("att ")
+    if item.subordinate or not words.startswith("att "):
+        return False
+    if item.notes:
+        return item.notes[-1].endswith(".")
+    may_be_wrapped = len(item.heading) >= _SHORTEST_WRAPPED_LINE and not states_verdict(_strip_att(words))
+    return not may_be_wrapped and not _EXPECTS_ATT.search(item.heading)
+
+
+def _join_wrapped(line: str, continuation: str) -> str:
+    """Join "SUS-" and "stödjare" without a space, but not "hälso-" and "och sjukvård"."""
+    is_compound = re.search(r"\w-$", line) and continuation.split(maxsplit=1)[0] not in {"och", "eller", "samt"}
+    return line + continuation if is_compound else f"{line} {continuation}"
 
 
 def _is_under(line: _Line, parent: _Line, *, is_lettered_list: bool) -> bool:

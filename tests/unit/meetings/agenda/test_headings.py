@@ -203,3 +203,13 @@ def test_an_att_sats_needs_no_lead_in_on_a_line_of_its_own(text, heading, clause
     item, _ = read_agenda(f"5. {text}\n6. Resan")
 
     assert (item.heading, list(filter(None, item.clauses))) == (heading, clauses)
+
+
+@pytest.mark.parametrize("start", ["5. ", "5. Information\n• "])
+def test_wrapped_lines_are_joined_and_make_no_proposal(start):
+    heading = "Den nya myndigheten har under våren fått ett uppdrag av regeringen"
+    text = f"{start}{heading}\natt granska förbunden.\nDet sker i samråd med\nRegionens IT-\nenhet.\n6. Resan"
+
+    item = read_agenda(text)[-2]
+
+    assert (item.clauses, item.notes) == ([], ["Det sker i samråd med Regionens IT-enhet."])
