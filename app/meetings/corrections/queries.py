@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.domain import FIRST_PAGE
 from app.meetings.corrections.domain.first_page import FirstPageChange, apply_change
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -36,6 +37,11 @@ class CorrectionRow(NamedTuple):
     heading: str
     body_id: int
     is_first_page: bool
+
+    @property
+    def target(self) -> int:
+        """The number of the corrected §, or ``FIRST_PAGE``."""
+        return FIRST_PAGE if self.is_first_page else self.paragraph_number
 
 
 def _select_correction_rows(condition: ColumnElement[bool]) -> Select[*tuple[object, ...]]:

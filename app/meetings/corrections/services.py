@@ -536,7 +536,7 @@ def map_meeting_notes(session: Session, meeting_id: int) -> dict[int, list[Parag
     rows = queries.list_meeting_corrections(session, meeting_id)
     notes: dict[int, list[ParagraphNote]] = {}
     for row, note in zip(rows, _build_notes(session, rows), strict=True):
-        notes.setdefault(FIRST_PAGE if row.is_first_page else row.paragraph_number, []).append(note)
+        notes.setdefault(row.target, []).append(note)
     return notes
 
 

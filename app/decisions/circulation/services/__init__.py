@@ -28,6 +28,7 @@ from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries as corrections
+from app.meetings.corrections.domain import format_target
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.signing import queries as signing
@@ -195,5 +196,5 @@ def _render_email(minutes: SignedMinutes, audience: Audience, association: str, 
         audience=minutes.name_audience(audience),
         delivery=minutes.get_delivery(audience),
         link=link,
-        corrected=join_words(f"§ {number}" for number in sorted({row.paragraph_number for row in minutes.corrections})),
+        corrected=join_words(map(format_target, sorted({row.target for row in minutes.corrections}))),
     )
