@@ -345,6 +345,8 @@ def _has_only_heading(paragraph: ParagraphFacts) -> bool:
     The other standing §§ generate their own text, and Övriga frågor may head the §§ of its sub-items.
     """
     heads_others = paragraph.is_lettered and not paragraph.sub_items
+    if paragraph.is_lettered and not paragraph.from_proposal and paragraph.sub_items:
+        return False  # its sub-items are printed, and the secretary has marked it as done
     is_other_questions = paragraph.standing is StandingPart.OTHER_QUESTIONS and not heads_others
     return (
         (paragraph.standing is StandingPart.NONE or is_other_questions)

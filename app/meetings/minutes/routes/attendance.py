@@ -35,6 +35,7 @@ from app.meetings.minutes.domain.wall import list_undecided
 from app.meetings.minutes.forms import attendance as forms
 from app.meetings.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.queries import writing
+from app.meetings.minutes.routes.notes import confirm_roll
 from app.meetings.minutes.routes.outcomes import describe_substitute
 from app.meetings.minutes.services import attendance as attendance_services
 from app.meetings.minutes.services import changes, remote
@@ -59,6 +60,7 @@ def attendance(day: date) -> ViewResponse:
     _, facts = routes.load_writable_or_redirect(day)
     form = forms.RosterForm.of(facts)
     if form.run_on_submit(attendance_services.mark_presence, meeting=meeting):
+        confirm_roll(require_actor(), facts)
         _warn_of_overridden_ticks(facts)
         return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
     return _render_roster_page(meeting, facts, form)

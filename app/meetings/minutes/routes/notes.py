@@ -11,10 +11,12 @@ from app.association.organisation.queries import get_board
 from app.association.register.domain.funding_cases import list_named_cases
 from app.association.register.domain.wording import is_whole_sentence
 from app.association.register.services import list_funding_cases, map_recusal_hints
-from app.documents.confirmations.queries import list_with_answers
+from app.documents.confirmations.domain import CONFIRM
+from app.documents.confirmations.queries import is_confirmed, list_with_answers
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.database import db
 from app.kernel.http.authz import url_if_allowed
 from app.kernel.text.clauses import CONDITION_LABEL
 from app.kernel.text.notes import Answer, Note, NoteKind
@@ -37,6 +39,7 @@ from app.meetings.minutes.routes.problems import build_fix_url
 from app.meetings.minutes.routes.text_notes import list_text_notes
 
 _CONFIRM = "Det stämmer"
+_ROLL_TAKEN = "roll_taken"
 _KEEP = "Låt det stå"
 _TITLES = {
     "freeze.no_chair": "Ordförande saknas",
@@ -75,7 +78,9 @@ def list_notes(
     case_ids = {each.case_id for each in editable if each.case_id and list_recusals_at(facts, each.place)}
     hints_by_case = map_recusal_hints(session, case_ids)
     accepted_sentences = _collect_accepted_sentences(session, facts, editable)
-    notes = [*_list_problem_notes(facts, problems), _build_roster_note(facts)]
+    notes = list(_list_problem_notes(facts, problems))
+    if not is_confirmed(session, build_subject(facts), _ROLL_TAKEN, ""):
+        notes.append(_build_roster_note(facts))
     notes += _list_court_notes(facts)
     for paragraph in editable:
         notes += [
@@ -89,6 +94,13 @@ def list_notes(
         if assumed.notes_nothing(paragraph):
             notes.append(_build_empty_note(facts, paragraph))
     return list_with_answers(session, build_subject(facts), notes)
+
+
+def confirm_roll(actor: Actor, facts: MinutesFacts) -> None:
+    """Remember that the office has gone through the attendance itself, so that the lock need not ask about it."""
+    if actor.may(CONFIRM):
+        with db.transaction() as session:
+            confirm(session, actor=actor, subject=build_subject(facts), key=_ROLL_TAKEN, value="")
 
 
 def confirm_left_out(session: Session, actor: Actor, facts: MinutesFacts, removed: ParagraphFacts) -> None:

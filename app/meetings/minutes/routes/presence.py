@@ -14,6 +14,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.movements import describe_presence
 from app.meetings.minutes.forms.attendance import MovementForm
 from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.routes.notes import confirm_roll
 from app.meetings.minutes.routes.quick_actions import redirect_to_editor, run_or_flash
 from app.meetings.minutes.routes.sheet import render_in_paragraph
 from app.meetings.minutes.services import attendance, movements
@@ -46,7 +47,9 @@ def tick_presence(day: date) -> ViewResponse:
             paragraph_id=paragraph.id,
             present=attendance_id in present_ids,
         )
-        if is_saved and (paragraph.place > 1 or from_start_id):
+        if is_saved and paragraph.place == 1 and not from_start_id:
+            confirm_roll(require_actor(), facts)
+        elif is_saved:
             saved = queries.load_minutes(db.session(), meeting.id)
             flash(describe_presence(saved, db.or_404(saved.attendee(attendance_id))), "success")
     return redirect_to_editor(facts, "narvaro")

@@ -142,3 +142,13 @@ def test_a_newly_elected_chair_takes_over_and_signs_after_one_answer(office, ope
     chairs = {person.name: runs for person, runs in opened.facts.table.chairs}
     assert chairs == {"Ingrid Sandahl": [(1, 6)], "Karin Wallmark": [(7, 14)]}
     assert {signer.name for signer in list_signers(opened.facts) if signer.role is SignerRole.CHAIR} == set(chairs)
+
+
+def test_the_attendance_is_not_asked_about_once_the_office_has_taken_the_roll(office, pair):
+    member, substitute = pair
+    tick(office, 12, member)
+    assert find_note(office, "attendance")
+
+    tick(office, 1, substitute)
+
+    assert find_note(office, "attendance") is None
