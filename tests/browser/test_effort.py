@@ -13,9 +13,14 @@ from playwright.sync_api import expect
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.seed_minutes_play import one_page_pdf
+from app.kernel.core.actor import Role
 from tests.browser import acts, agenda
 from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in
 from tests.browser.counting import Counter, Installation
+from tests.factories.inbox import create_inbox_message
+from tests.factories.meetings import create_meeting
+from tests.factories.people import create_world
+from tests.support.emails import build_eml
 
 pytestmark = pytest.mark.thorough(reason="it counts clicks along a journey")
 
@@ -44,6 +49,23 @@ ITEMS = {  # with the six standing items, the group's report and the application
     "Regionalt stöd": (),
     "Sammanträdestider": (),
 }
+EMAILED = ("Språkbron", "Ung kraft")
+SECOND_AGENDA = """1. Ekonomisk uppföljning
+att godkänna uppföljningen
+2. Ansökan om medfinansiering, Språkbron
+att bevilja 150 000 kr
+3. Ansökan om medfinansiering, Ung kraft
+att bevilja 150 000 kr
+4. Internkontrollplan
+att anta planen
+5. Planeringsdag
+att hålla en planeringsdag i september"""
+DROP = """(target, bytes) => {
+  const dataTransfer = new DataTransfer();
+  dataTransfer.items.add(new File([new Uint8Array(bytes)], "Ansökan.eml"));
+  target.dispatchEvent(new PointerEvent("pointerdown", {bubbles: true}));  // a drop counts as a click
+  target.dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true, cancelable: true}));
+}"""
 
 
 def build_email_address(name):
@@ -102,13 +124,14 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
             minutes = counter.end_stage("minutes")
             for name in ("Bengt Alvik", "Kjell Asp"):
                 assert sign_from_email(house.visitor(), klubba, name).pages <= 4
-            sign(director, klubba)
+            secret = sign(director, klubba)
             announce_and_send(director)
             after_lock = counter.end_stage("notices, letter and agreement")
             assert klubba.find_link(build_email_address(APPLICANT), "/ansokningar/1/overenskommelse/las")
             publish(director)
             counter.end_stage("publication")
             total = counter.total
+        second = hold_second_meeting(director, counter, klubba, secret)
 
     report = counter.format_stages()
     print(report)  # noqa: T201 -- shown with -s, and when a limit fails
@@ -118,6 +141,32 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
     assert after_lock.pages <= 7
     assert total.clicks <= 75
     assert total.pages <= 70
+    assert second <= 45
+
+
+def load_emailed_application(session):
+    create_meeting(session, create_world(session))
+    create_inbox_message(session, build_application_email(EMAILED[0], 2017))
+
+
+def test_an_emailed_application_reaches_the_group_or_the_agenda(open_house, enter, clock):
+    director = open_house(load_emailed_application).visitor()
+    enter(director.page, Role.DIRECTOR)
+    counter = Counter(director)
+    director.goto("/diarium/inkommet")
+    director.link("Registrera som ansökan")
+    fill_registration(director, EMAILED[0], 2017)
+    director.press("Registrera och lämna till beredning")
+    director.expect_text("Ansökan är under beredning.")
+    assert counter.end_stage("to the group").clicks <= 4  # and the task that opens Inkommet
+
+    director.menu("Ansökningar")
+    with director.turning():
+        counter.choose_file(director.field("Inkommen ansökan"), "Post.eml", build_application_email(EMAILED[1], 2017))
+    fill_registration(director, EMAILED[1], 2017)
+    director.press("Registrera och lägg på dagordningen")
+    director.expect_text("Ansökan är på dagordningen")
+    assert counter.end_stage("to the agenda").clicks <= 5
 
 
 def test_a_small_association_holds_a_meeting(open_house, clock, record_property):
@@ -279,8 +328,8 @@ def hold_group_meeting(director):
     director.press("Skapa rapporten och förslaget")
 
 
-def plan_meeting(director):
-    director.fill("Datum", "2027-02-24")
+def plan_meeting(director, day="2027-02-24"):
+    director.fill("Datum", day)
     director.fill("Börjar", "9")
     director.fill("Slutar", "12")
     director.fill("Plats", "Kansliet")
@@ -361,6 +410,7 @@ def sign(signer, klubba):
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
     signer.fill("Kod från autentiseringsappen", strong.compute_totp_code(secret, compute_totp_counter(klubba.now())))
     signer.press("Justera protokollet §§ 1–13", "reservkoder")
+    return secret
 
 
 def sign_from_email(signer, klubba, name):
@@ -374,6 +424,7 @@ def sign_from_email(signer, klubba, name):
 def announce_and_send(director):
     director.link("Jag har sparat koderna", "Efter mötet")
     director.press("Varje kvartal i efterskott", "Efter mötet")
+    director.press("15 januari och 15 augusti", "Efter mötet")
     director.press("Det stämmer", "Efter mötet")
     director.press("Villkoren stämmer", "Efter mötet")
     director.press("Läs beslutsmeddelandet", "Efter mötet")
@@ -387,3 +438,76 @@ def publish(director):
     director.link("Granska och publicera")
     director.press("Publicera protokollet")
     director.expect_text("Protokollet är publicerat, version 1.")
+
+
+def build_application_email(name, year):
+    files = {f"{name}.pdf": one_page_pdf(name)}
+    return build_eml(f"Vi söker medel för {name}.", subject=name, date=f"1 Feb {year} 09:00 +0100", files=files)
+
+
+def fill_registration(director, name, year):
+    director.fill("Sökande", "Älvsta folkhögskola")
+    director.fill("Behörig firmatecknare", "Rut Ek, rektor")
+    director.fill("Insatsens namn", name)
+    director.fill("Startdatum", f"{year}-06-01")
+    director.fill("Slutdatum", f"{year}-12-31")
+    expect(director.page.locator("[data-year]:visible")).to_have_count(1)
+    director.fill(f"Sökt belopp {year}", "150 000")
+    director.choose("Individinriktad")
+    director.choose("Stödja samverkan mellan parterna")
+
+
+def hold_second_meeting(director, counter, klubba, secret):
+    """Return the clicks from planning to letters, with a pasted agenda and two e-mailed applications."""
+    with klubba.running("2027-02-24T12:30+01:00"):
+        summon_second_meeting(director)
+        summons = counter.end_stage("second summons")
+    with klubba.running("2027-03-24T12:10+01:00"):
+        director.goto("/logga-in")
+        director.fill("E-postadress", build_email_address(DIRECTOR))
+        director.fill("Lösenord", PASSWORD)
+        director.press("Logga in")
+        code = strong.compute_totp_code(secret, compute_totp_counter(klubba.now()))
+        director.fill("Kod från autentiseringsappen, eller en reservkod", code)
+        director.press("Logga in", acts.OVERVIEW)
+        counter.end_stage("second login")
+        finish_second_meeting(director, counter)
+        return summons.clicks + counter.end_stage("second minutes and letters").clicks
+
+
+def summon_second_meeting(director):
+    director.menu("Möten")
+    director.link("Planera sammanträde")
+    plan_meeting(director, "2027-03-24")
+    add_items(director, SECOND_AGENDA.splitlines())
+    headings = agenda.list_headings(director)
+    for name in EMAILED:
+        with director.turning("Registrera en ansökan"):
+            director.page.locator("[data-item]", has_text=name).evaluate(
+                DROP, list(build_application_email(name, 2027))
+            )
+        fill_registration(director, name, 2027)
+        director.select("Gruppens ställningstagande", "Tillstyrker")
+        director.press("Registrera och lägg på dagordningen", "Dagordning")
+    assert agenda.list_headings(director) == headings
+    expect(director.page.locator("a.file", has_text="Ansökan så som den kom in")).to_have_count(2)
+    director.link("Skicka kallelsen", "Granska kallelsen")
+    director.press(re.compile(r"^Skicka kallelsen till \d+ personer"))
+
+
+def finish_second_meeting(director, counter):
+    """Everything is decided as proposed, and the minutes are signed on paper."""
+    director.link("Öppna sammanträdet")
+    director.press("Öppna sammanträdet", "Protokoll")
+    choose_attester(director)
+    while (buttons := director.page.locator(".entry-questions button[name=do]")).count():
+        with director.turning():
+            buttons.first.click()
+    lock_minutes(director)
+    with director.page.expect_download():
+        director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
+    counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
+    director.press("Registrera att alla har undertecknat", "Efter mötet")
+    director.choose("Anslaget är uppsatt")
+    director.press("Skicka och registrera det markerade")
+    director.expect_text("Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet.")
