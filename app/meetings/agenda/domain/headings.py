@@ -376,7 +376,7 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
     elif words[0].islower() and not (item.notes or item.clauses) and len(item.heading + words) < MAX_HEADING_LENGTH:
         item.heading += f" {words}"
     elif item.notes and (words[0].islower() or MID_SENTENCE_END.search(item.notes[-1])):
-        item.notes[-1] = _join_wrapped(item.notes[-1], words)
+        item.notes[-1] = _continue_line(item.notes[-1], words)
     else:
         item.notes.append(words)
     return True
@@ -394,7 +394,7 @@ def _begins_clause(item: PastedItem, words: str) -> bool:
     return not may_be_wrapped and not _EXPECTS_ATT.search(item.heading)
 
 
-def _join_wrapped(line: str, continuation: str) -> str:
+def _continue_line(line: str, continuation: str) -> str:
     """Join "SUS-" and "stödjare" without a space, but not "hälso-" and "och sjukvård"."""
     is_compound = re.search(r"\w-$", line) and continuation.split(maxsplit=1)[0] not in {"och", "eller", "samt"}
     return line + continuation if is_compound else f"{line} {continuation}"
