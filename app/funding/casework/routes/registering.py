@@ -5,9 +5,10 @@ Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files
 """
 
 from dataclasses import replace
+from http import HTTPStatus
 from typing import Any
 
-from flask import Blueprint, flash, redirect, request, url_for
+from flask import Blueprint, flash, make_response, redirect, request, url_for
 
 from app.association.inbox import documents as previews
 from app.association.saved_mail.queries import screen_message
@@ -56,12 +57,12 @@ def register() -> ViewResponse:
     origin = _find_origin()
     if origin and origin.is_taken:
         flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
-        return redirect(_build_origin_url(origin), 303)
+        return make_response(redirect(_build_origin_url(origin), HTTPStatus.SEE_OTHER))
     try:
         received = _find_received(origin)
     except DomainError as error:
         flash(format_error(error), "warning")
-        return redirect(_build_url(fil=0, meddelande=None), 303)
+        return make_response(redirect(_build_url(fil=0, meddelande=None), HTTPStatus.SEE_OTHER))
     if received is None:
         return _take_upload(origin)
     form = _build_form(received, origin)
@@ -81,7 +82,7 @@ def register() -> ViewResponse:
             amount = describe_applied_amount(application.applied_ore)
             message = f"Ansökan är registrerad med diarienummer {application.case_number}. Den gäller {amount}."
             flash(message + _NEXT_STEPS.get(application.state, ""), "success")
-            return redirect(_build_next_url(application, routing, origin), 303)
+            return make_response(redirect(_build_next_url(application, routing, origin), HTTPStatus.SEE_OTHER))
     return _render_form(form, received, origin)
 
 
@@ -133,7 +134,7 @@ def _take_upload(origin: Origin | None) -> ViewResponse:
     if form.validate_on_submit():
         uploads = [Attachment(each.filename, each.read()) for each in request.files.getlist("file") if each.filename]
         if file_ids := form.run_for_result(store_uploads, actor=require_actor(), uploads=uploads):
-            return redirect(_build_url(fil=file_ids, meddelande=None), 303)
+            return make_response(redirect(_build_url(fil=file_ids, meddelande=None), HTTPStatus.SEE_OTHER))
     return form.render(
         "funding/casework/register_file.html", origin=origin, own_url=_build_url, upload_limit=settings().max_upload
     )
