@@ -38,7 +38,7 @@ AGREEMENT_TEMPLATE = "funding/agreements/_agreement_preview.html"
 _REPORT_CHOICES = {
     Rhythm.YEAR: "En gång om året, 15 januari",
     Rhythm.QUARTER: "Efter varje kvartal",
-    Rhythm.FINAL: "Bara slutrapport",
+    Rhythm.FINAL: "Bara slutrapport, för alla insatser",
 }
 
 
@@ -137,9 +137,12 @@ def _note_report_dates(
     days = report_plans.list_default_days(session, application, terms)
     if not days:
         return
+    # On a short grant, "only a final report" would be meant for that grant, but apply to the long ones too.
+    is_short = all(report.final for report in terms.reports)
     answers = [
         _press(label, application, {"report_dates": DATES_BY_RHYTHM[rhythm], **back})
         for rhythm, label in _REPORT_CHOICES.items()
+        if not (is_short and rhythm is Rhythm.FINAL)
     ]
     answers.append(Answer("Andra datum varje år", url_for("association.settings", _anchor="report_dates")))
     answers.append(_link("Egna datum för den här insatsen", application, "redovisning"))
@@ -149,7 +152,7 @@ def _note_report_dates(
         "När vill ni ha rapporter?",
         "Klubba föreslår lägesrapporter två gånger om året, och slutrapport "
         f"{get_charter(session).final_report_days} dagar efter insatsens slut. "
-        "Svaret gäller också kommande överenskommelser.",
+        "Svaret gäller också kommande överenskommelser. En kort insats får bara en slutrapport.",
         passages=tuple(day.isoformat() for day in days),
         within="redovisning",
         answers=tuple(answers),

@@ -53,7 +53,7 @@ def test_a_yearly_date_replaces_the_default_for_this_grant_only(db_session, gran
 def test_added_dates_leave_the_question_open_and_survive_its_answer(db_session, granted, office, url):
     page = answer(office, url, "yearly_days", "Lägg till 1 november varje år")
     assert not page.tree.xpath("//main//*[@value='offer']")
-    action, stale_answer = map_notes(page.text)["report_dates"].presses["Bara slutrapport"]
+    action, stale_answer = map_notes(page.text)["report_dates"].presses["Bara slutrapport, för alla insatser"]
 
     answer(office, url, "report_dates", "En gång om året, 15 januari")
 
@@ -64,7 +64,8 @@ def test_added_dates_leave_the_question_open_and_survive_its_answer(db_session, 
 
 
 @pytest.mark.parametrize(
-    ("label", "last_dates"), [("Bara slutrapport", [FINAL]), ("15 januari och 15 augusti", ["2020-01-15", FINAL])]
+    ("label", "last_dates"),
+    [("Bara slutrapport, för alla insatser", [FINAL]), ("15 januari och 15 augusti", ["2020-01-15", FINAL])],
 )
 def test_one_answer_settles_the_dates(db_session, granted, office, url, label, last_dates):
     answer(office, url, "report_dates", label)
