@@ -187,7 +187,8 @@ def _describe_money_left(years: Iterable[MoneyYear]) -> str:
         if row.available is None:
             continue
         if row.available < 0:
-            sentences.append(f"Ramen för {row.year} är redan överskriden med {money.format_kronor(-row.available)}.")
+            excess = money.format_kronor(-row.available)
+            sentences.append(f"Tidigare beslut och andra förslag överstiger ramen för {row.year} med {excess}.")
         else:
             sentences.append(f"För {row.year} finns {money.format_kronor(row.available)} att fördela.")
         if row.excess:
