@@ -134,7 +134,11 @@ def link_item(day: date, item_id: int) -> ViewResponse:
     else:
         case = db.or_404(register.find_funding_case(db.session(), request.args.get("arende", 0, type=int)))
         if item := form.run_for_result(link_matter, case_id=case.case_id, **arguments):
-            outcome = "är tillagda" if item.ruling else "följer med när ansökan är beredd"
+            outcome = (
+                "är tillagda"
+                if item.ruling
+                else "följer med när du lägger den på dagordningen från ansökan eller gruppens möte"
+            )
             flash(f"Ärendet är kopplat till {case.title}. Dess förslag och handlingar {outcome}.", "success")
     form.flash_errors()
     if request.form.get("back") == "summons":
