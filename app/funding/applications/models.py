@@ -195,6 +195,17 @@ class Application(Base):
         return self.on_paper and self.form.start is tailoring.FormPreset.FILE
 
     @property
+    def has_registered_facts(self) -> bool:
+        """Whether its answers are those of the office's one-page registration."""
+        is_supported = self.extends_id is None or self.topic in {changes.Topic.TIME, changes.Topic.MONEY}
+        return self.is_received_file and is_supported
+
+    @property
+    def begun_on(self) -> date:
+        """One that the office registers has arrived before its row is created."""
+        return clock.local_date(min(self.created_at, self.submitted_at or self.created_at))
+
+    @property
     def applicant(self) -> str:
         """The applying organisation; for a change of owner, the outgoing one."""
         change = self.form.change
@@ -245,6 +256,11 @@ class Application(Base):
     def about(self) -> str:
         """The Swedish heading for its subject, such as "Ansökan om förlängning"."""
         return f"Ansökan om {changes.get_subject_word(self.topic)}"
+
+    @property
+    def heading(self) -> str:
+        """The heading that its case and its agenda item are given."""
+        return f"{self.about}, {self.name}"
 
     @property
     def decision_words(self) -> str:
@@ -396,7 +412,8 @@ class Submission(Base):
     own_form: Mapped[dict[str, Any] | None] = mapped_column(
         info=holds.typed("Utlysningens frågor i en inskickad ansökan")
     )
-    # {"sections": …, "files": [{"title", "sha256", "filename"}]}
+    # {"sections": …, "files": [{"title", "sha256", "filename"}]}. A version that the office has typed also has
+    # "received_on" (a completion) or "correction": {"is_known_to_groups"}.
     content: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Svar i en inskickad ansökan", personal=True))
     sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the content in canonical JSON
     submitted_at: Mapped[datetime]
@@ -409,6 +426,20 @@ class Submission(Base):
     def form(self) -> tailoring.TailoredForm:
         """The tailored form as it was when this submission was sent."""
         return tailoring.deserialize_form(self.form_version, self.own_form)
+
+    @property
+    def is_correction(self) -> bool:
+        return "correction" in self.content
+
+    @property
+    def is_known_to_groups(self) -> bool:
+        """Whether it only corrects the office's notes to what the groups had already read in the file."""
+        return self.is_correction and bool(self.content["correction"]["is_known_to_groups"])
+
+    @property
+    def arrived_on(self) -> date:
+        day = self.content.get("received_on")
+        return date.fromisoformat(day) if day else clock.local_date(self.submitted_at)
 
     @property
     def applied_years(self) -> dict[int, int]:
@@ -682,9 +713,9 @@ class Preparation(Base):
             return None
         seen, *completed = self.application.submissions
         for version in completed:
-            if self.position_at and version.submitted_at > self.position_at:
-                break
-            if self.meets_on and clock.local_date(version.submitted_at) > self.meets_on:
+            is_after_position = self.position_at and version.submitted_at > self.position_at
+            is_after_meeting = self.meets_on and clock.local_date(version.submitted_at) > self.meets_on
+            if (is_after_position or is_after_meeting) and not version.is_known_to_groups:
                 break
             seen = version
         return None if seen.sha256 == self.application.submissions[-1].sha256 else seen
@@ -711,12 +742,21 @@ class Preparation(Base):
         """The group's position in Swedish, which never claims a version that the group has not seen."""
         if self.position and self.is_outdated:
             position = opinions.describe_past_position(self.group, self.position, self.position_ore, self.seen_ore)
-            return f"{position} {opinions.describe_unseen_version(self.group)}"
+            return f"{position} {self.describe_unseen_version()}"
         return opinions.describe_position(self.group, self.position, self.position_ore)
+
+    def describe_unseen_version(self) -> str:
+        seen = self.earlier_version
+        unseen = [version for version in self.application.submissions if seen and version.number > seen.number]
+        subject = "det rättade beloppet" if all(each.is_correction for each in unseen) else "den kompletterade ansökan"
+        return f"{self.group} har inte tagit ställning till {subject}."
 
     def describe_early_opinions(self, completions: Iterable[CompletionRequest]) -> str:
         """Say which opinions were given before the latest completion; empty if none was."""
-        completed_at = max((row.answered_at for row in completions if row.answered_at), default=None)
+        moments = [row.answered_at for row in completions if row.answered_at]
+        if self.application.is_received_file:  # its completions may come without a request
+            moments += [each.submitted_at for each in self.application.submissions if "received_on" in each.content]
+        completed_at = max(moments, default=None)
         if completed_at is None:
             return ""
         sent = [row for row in self.opinions if row.state is domain.OpinionState.SENT]

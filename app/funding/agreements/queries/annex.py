@@ -25,7 +25,7 @@ def cite_application(session: Session, application: Application) -> str:
     dating = f"version {submission.number} från den {format_day(clock.local_date(submission.submitted_at))}"
     if application.submitted_at and (application.on_paper or _is_own_file(application)):
         dating = f"inkommen den {format_day(clock.local_date(application.submitted_at))}"
-        if submission.number > 1:
+        if submission.number > 1 and not all(each.is_correction for each in application.submissions[1:]):
             dating += " och därefter kompletterad"
     return f"ansökan {application.name} (dnr {application.case_number}, {dating})"
 

@@ -156,7 +156,3 @@ def describe_past_position(group: str, stance: Stance, ore: int | None, applied_
         Stance.REJECT: f"{group} avstyrkte {application}.",
         Stance.REFER_BACK: f"{group} föreslog att {application} skulle återremitteras.",
     }[stance]
-
-
-def describe_unseen_version(group: str) -> str:
-    return f"{group} har inte tagit ställning till den kompletterade ansökan."

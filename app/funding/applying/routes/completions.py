@@ -122,7 +122,8 @@ def _render_completion_page(
 ) -> ViewResponse:
     session, actor = db.session(), require_actor()
     is_waiting = completion_request.state is CompletionState.OPEN and access.can_be_written
-    can_write = is_waiting and actor.may(policies.WRITE_APPLICATION, access)
+    registers = is_waiting and application.has_registered_facts and actor.may(policies.HANDLE_APPLICATION, access)
+    can_write = is_waiting and not registers and actor.may(policies.WRITE_APPLICATION, access)
     return form.render(
         "funding/applying/completion.html",
         application=application,
@@ -132,7 +133,8 @@ def _render_completion_page(
         reminded_at=queries.find_reminder_time(session, completion_request),
         is_waiting=is_waiting,
         writes=can_write,
-        sends=is_waiting and actor.may(policies.SUBMIT_APPLICATION, access),
+        registers=registers,
+        sends=is_waiting and not registers and actor.may(policies.SUBMIT_APPLICATION, access),
         office=actor.may(policies.HANDLE_APPLICATION, access),
         due_form=DueDateForm(formdata=None),
         today=clock.today(),

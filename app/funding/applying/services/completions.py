@@ -45,7 +45,7 @@ def restore_last_submission(session: Session, *, actor: Actor | None, completion
     Without this, half-written answers would go on to the groups and the board unsent.
     """
     application = completion.application
-    submitted = queries.get_submission(session, application.id, completion.before_number)
+    submitted = application_queries.list_submissions(session, application.id)[0]
     submitted_content = submitted.content
     current_answers = application_queries.get_answers(session, application.id)
     unsent_changes = compare_answers(application.form, submitted_content["sections"], current_answers)
@@ -299,10 +299,12 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
     return completion
 
 
-def close_with_answer(session: Session, actor: Actor, completion: CompletionRequest, text: str) -> Submission:
+def close_with_answer(
+    session: Session, actor: Actor, completion: CompletionRequest, text: str, **notes: object
+) -> Submission:
     """Make the application as it stands the next version, and the answer to the request."""
     application = completion.application
-    submission = create_submission(session, actor=actor, application=application)
+    submission = create_submission(session, actor=actor, application=application, **notes)
     for point in completion.points:
         sync_summary_columns(session, application, point.key, submission.content["sections"].get(point.key) or {})
     completion.answered_at, completion.answer_number = submission.submitted_at, submission.number

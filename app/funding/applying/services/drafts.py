@@ -221,6 +221,7 @@ def save_section(
     base_fingerprints: Mapping[str, str] | None = None,
     no_personal_numbers: Collection[str] = (),
     what_number: str = "",
+    is_office_note: bool = False,
 ) -> ApplicationSection:
     """Save one page's answers, merging concurrent edits; partial answers are accepted.
 
@@ -228,7 +229,8 @@ def save_section(
     ``base_fingerprints`` holds the fingerprints of the answers that the writer began from: with
     them, a field that only somebody else has changed keeps that person's text.
     ``no_personal_numbers`` are numbers that the writer confirms are not personnummer, and is not
-    asked about again; ``what_number`` explains them in the log.
+    asked about again; ``what_number`` explains them in the log. The office's notes on a received
+    file are not locked by the submission, and count at once.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.
@@ -238,7 +240,8 @@ def save_section(
     """
     application = application_queries.get_application_for_update(session, application_id)
     page = db.or_404(find_section(application.form, key))
-    require_editable_page(session, application, key)
+    if not is_office_note:
+        require_editable_page(session, application, key)
     row = application_queries.find_section_row(session, application.id, key)
     approved_numbers = list_personal_numbers(row.content) if row else []
     answers, errors = parse_answers(page, content, {*approved_numbers, *no_personal_numbers})
@@ -269,7 +272,7 @@ def save_section(
         row.content, row.saved_at, row.saved_by = answers, now, actor.name
         session.flush()
     # A completion counts in lists and sums only once it is submitted (services.completions).
-    if application.state is domain.ApplicationState.DRAFT:
+    if is_office_note or application.state is domain.ApplicationState.DRAFT:
         sync_summary_columns(session, application, key, row.content)
     return row
 

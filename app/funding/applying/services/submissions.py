@@ -55,15 +55,17 @@ if TYPE_CHECKING:
 RECEIVED_TITLE = "Ansökan så som den kom in"
 
 
-def create_submission(session: Session, *, actor: Actor | None, application: Application) -> Submission:
+def create_submission(
+    session: Session, *, actor: Actor | None, application: Application, **notes: object
+) -> Submission:
     """Snapshot the answers as the next submission, with its SHA-256 and Word document.
 
-    The content is ``{"sections": …, "files": [{"title", "sha256", "filename"}]}``; its hash is of
+    The content is ``{"sections": …, "files": [{"title", "sha256", "filename"}]}`` and the ``notes``; its hash is of
     the canonical JSON. Nothing is checked and no state changes: the callers do that.
     """
     files = _list_attached_files(session, application)
     sections = application_queries.get_answers(session, application.id)
-    content = {"sections": sections, "files": [asdict(file) for file in files]}
+    content = {"sections": sections, "files": [asdict(file) for file in files], **notes}
     number = queries.get_last_submission_number(session, application.id) + 1
     submitted_by = actor.name if actor else audit_log.SYSTEM_NAME
     details = documents.SubmissionDetails(number, clock.now(), submitted_by, checks.hash_submission(content))
@@ -296,7 +298,7 @@ def submit_application(
 
 def open_case(session: Session, actor: Actor, application: Application, arrived_on: date) -> str:
     """Date the application by its arrival, open its case, and return the case's heading."""
-    heading = f"{application.about}, {application.name}"
+    heading = application.heading
     application.case = register.open_case(
         session,
         actor=_get_registrar(actor, application),

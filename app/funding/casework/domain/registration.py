@@ -32,6 +32,20 @@ SENTENCES = {
         "Andra ändringar registrerar du från insatsens sida."
     ),
     "registering.new_cost": "En ny kostnad utan ytterligare medel är en omfördelning. Registrera den från insatsen.",
+    "registering.settled": "Uppgifterna går inte att ändra, eftersom ansökan är avgjord eller avslutad.",
+    "registering.meeting_begun": (
+        "Uppgifterna går inte att ändra, eftersom sammanträdet har börjat. Anteckna rätt uppgifter i paragrafen."
+    ),
+    "registering.unsent": "En komplettering är påbörjad. Registrera den eller återkalla begäran innan du rättar.",
+    "registering.stale": "Uppgifterna har ändrats sedan du öppnade sidan. Välj Avbryt och börja om.",
+    "registering.unchanged": "Ingen uppgift är ändrad.",
+    "registering.before_application": "Kompletteringen kan inte ha kommit före ansökan, som kom in {day}.",
+    "registering.other_topic": (
+        "En förlängning kan inte bli en ansökan om ytterligare medel, eller tvärtom. "
+        "Avskriv ansökan och registrera den på nytt."
+    ),
+    "registering.group_saw": "Ansökan har redan beretts. Ange vilket belopp gruppen utgick från.",
+    "registering.proposal": "Förslaget till beslut stämmer inte med de nya uppgifterna. Ändra förslaget först. {fault}",
     "registering.same_group": "Gruppen har redan tagit ställning. Välj en annan grupp, eller välj dagordningen.",
 }
 
@@ -49,6 +63,7 @@ class Registration:
     provision: str = ""
     what_number: str = ""
     sends_receipt: bool = False
+    is_known_to_groups: bool | None = None  # whether they went by the corrected amount; None until that is asked
 
 
 class Destination(StrEnum):

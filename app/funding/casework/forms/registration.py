@@ -1,6 +1,7 @@
 """The short form beside a received application: for a new one, and for an extension or a raise."""
 
 from collections.abc import Collection, Mapping
+from types import MappingProxyType
 from typing import Any, Self
 
 from flask import request
@@ -8,9 +9,11 @@ from wtforms import BooleanField, Field, SelectField
 from wtforms.validators import InputRequired
 
 from app.funding.applications.domain import DIRECTION_WORDS, INHERITING, KIND_WORDS, STANCE_WORDS, Stance, changes
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, PURPOSES, Content
 from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.forms import NumbersForm
+from app.funding.applications.models import Application
 from app.funding.casework.domain.registration import Destination, GivenPosition, Registration, Routing
 from app.funding.casework.services.received import Received
 from app.kernel.core import clock
@@ -32,11 +35,17 @@ class RegistrationForm(NumbersForm):
     )
     starts_on = DateField("Startdatum", "Fyll i insatsens startdatum.")
     ends_on = DateField("Slutdatum", "Fyll i insatsens slutdatum.")
-    received_on = DateField("Ankomstdatum", "Fyll i vilken dag ansökan kom in.")
+    received_on = DateField("Ankomstdatum", "Fyll i vilken dag handlingen kom in.")
     call_id = SelectField("Utlysning", coerce=coerce_id, default=0)
     late_reason = TextField("Skäl att ta emot den efter sista dagen")
     provision = TextField("Sekretessbestämmelse", description="Fyller du i en bestämmelse markeras hela ärendet.")
     sends_receipt = BooleanField("Skicka kvitto till sökanden med e-post")
+    group_saw = SelectField(
+        "Belopp som gruppen utgick från",
+        choices={"": "Välj belopp", "right": "Det rätta, som står i filen", "wrong": "Det felregistrerade"},
+        default="",
+    )
+    version = forms.VersionField()  # the number of the submission that is amended
 
     stance = SelectField(
         "Gruppens ställningstagande",
@@ -54,14 +63,16 @@ class RegistrationForm(NumbersForm):
     meeting_id = SelectField("Sammanträde", coerce=coerce_id)
     writes_proposal = BooleanField("Skriv ett annat förslag på nästa sida")
 
+    keeps_no_wordings = "every version of the facts is kept as a submission"
     years: range  # those that have fields for amounts
     extends_id: int | None = None
+    stored: Content = MappingProxyType({})  # the answers that are amended
 
     def offer(
         self, received: Received, *, calls: Mapping[int, str], groups: Mapping[int, str], meetings: Mapping[int, str]
     ) -> None:
         """Set the choices. Among several files or groups, none is chosen beforehand."""
-        names = {number: file.filename for number, file in enumerate(received.files, start=1)}
+        names = {number: file.filename for number, file in enumerate(received.files, start=1)} or {1: "Ingen fil"}
         _set_choices(self.main_file, {0: "Välj fil", **names} if len(received.documents) > 1 else names)
         self.other_files.choices = list(names.items())[: len(received.documents)]
         _set_choices(self.call_id, {0: "Ingen utlysning", **calls})
@@ -134,6 +145,7 @@ class RegistrationForm(NumbersForm):
             provision=self.provision.data or "",
             what_number=self.what_number.data or "",
             sends_receipt=self.sends_receipt.data,
+            is_known_to_groups={"right": True, "wrong": False}.get(self.group_saw.data),
         )
 
     def to_routing(self) -> Routing:
@@ -180,31 +192,55 @@ class NewApplicationForm(RegistrationForm):
 
     @classmethod
     def for_received(cls, received: Received) -> Self:
-        years = range(clock.today().year - _YEARS_BACK, clock.today().year + _YEARS_AHEAD + 1)
         sender = received.sender
         known = {"contact_name": sender.plain_name, "contact_email": sender.email} if sender else {}
+        return cls._build(known, clock.today().year)
+
+    @classmethod
+    def for_application(cls, application: Application, answers: Content) -> Self:
+        people = answers.get("contacts", {}).get("people") or ()
+        first_by_role = {person.get("role"): person for person in reversed(people)}
+        known = {**answers.get("initiative", {}), **answers.get("purpose", {})}
+        for name in ("organisation", "organisation_number", "starts_on", "ends_on", "direction"):
+            known[name] = getattr(application, name)
+        known |= {f"contact_{name}": value for name, value in first_by_role.get("contact", {}).items()}
+        known["signatory"] = first_by_role.get("signatory", {}).get("name")
+        known |= {f"ore_{year}": ore for year, ore in read_budget(answers.get(BUDGET)).applied.items()}
+        form = cls._build(known, clock.local_date(application.created_at).year)
+        form.stored = answers
+        return form
+
+    @classmethod
+    def _build(cls, known: Mapping[str, Any], this_year: int) -> Self:
+        years = range(this_year - _YEARS_BACK, this_year + _YEARS_AHEAD + 1)
         form = cls.with_fields({f"ore_{year}": MoneyField(f"Sökt belopp {year}") for year in years}, data=known)
         form.years = years
         return form
 
     def to_answers(self) -> Content:
-        people = []
-        if self.contact_name.data or self.contact_email.data:
-            people.append({"role": "contact", "name": self.contact_name.data, "email": self.contact_email.data})
-        if self.signatory.data:
-            people.append({"role": "signatory", "name": self.signatory.data})
+        """Stored answers and people that the form has no fields for are kept."""
+        typed = {
+            "contact": {"name": self.contact_name.data, "email": self.contact_email.data},
+            "signatory": {"name": self.signatory.data},
+        }
+        people = [
+            person | typed.pop(person.get("role"), {}) for person in self.stored.get("contacts", {}).get("people") or ()
+        ]
+        people += [{"role": role, **person} for role, person in typed.items()]
+        people = [person for person in people if person.get("name") or person.get("email")]
         initiative = {
             name: str(self[name].data or "")
             for name in ("name", "in_short", "kind", "direction", "starts_on", "ends_on")
         }
         applied = {str(year): ore for year in self.years if (ore := self[f"ore_{year}"].data)}
-        return {
+        pages: Content = {
             "organisation": {"name": self.organisation.data, "organisation_number": self.organisation_number.data},
             "contacts": {"people": people},
             "initiative": initiative,
             "purpose": {"purposes": self.purposes.data},
             BUDGET: {"applied": applied},
         }
+        return {key: {**self.stored.get(key, {}), **answers} for key, answers in pages.items()}
 
 
 class ExtensionForm(RegistrationForm):
@@ -216,13 +252,20 @@ class ExtensionForm(RegistrationForm):
     change: changes.Change
 
     @classmethod
-    def for_grant(cls, application_id: int, grant: changes.Grant, *, begun: bool) -> Self:
+    def for_grant(
+        cls, application_id: int, grant: changes.Grant, *, begun: bool, answers: Content | None = None
+    ) -> Self:
         change = changes.Change(changes.Topic.TIME, grant, begun)
         fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
         for row, cost in enumerate([*grant.texts, "Ny kostnad"], start=1):
             for year in change.years:
                 fields[changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
         known = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
+        if answers:
+            asked = changes.compute_requested_grant(changes.Change(changes.Topic.MONEY, grant, begun), answers)
+            known = {**answers[changes.CHANGE], **answers[changes.AMOUNTS]}
+            new_cost = known.get(f"text_{len(change.rows) + 1}")
+            known |= {"starts_on": asked.starts_on, "ends_on": asked.ends_on, "new_cost": new_cost}
         form = cls.with_fields(fields, data=known)
         form.years, form.change, form.extends_id = change.years, change, application_id
         return form

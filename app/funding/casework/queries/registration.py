@@ -19,6 +19,7 @@ from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import get_meeting
 from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.queries.earlier import list_paragraph_annexes
+from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries.writing import get_paragraph
 
 
@@ -62,3 +63,8 @@ def list_running_grants(session: Session) -> Sequence[Initiative]:
 def list_applications_with_bytes(session: Session, checksums: Collection[str]) -> Sequence[Application]:
     file_ids = session.scalars(select(FileVersion.id).where(FileVersion.sha256.in_(checksums))).all()
     return list_applications_with(session, (), file_ids)
+
+
+def has_unsigned_ruling(session: Session, application: Application) -> bool:
+    """Tell whether a § rules on the application but is not signed yet. It need not have an agenda item."""
+    return any(session.scalars(select(Paragraph.ruling).filter_by(case_id=application.case_id, record_id=None)))

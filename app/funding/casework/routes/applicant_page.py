@@ -187,7 +187,7 @@ def _load_applicant_facts(
     decision = ruling_queries.find_decision_in_effect(session, application.id)
     return ApplicantFacts(
         state=application.state,
-        begun_on=clock.local_date(application.created_at),
+        begun_on=application.begun_on,
         taken=workspace.map_event_days(session, application),
         promise=get_expected_schedule(session, application),
         completion_open=access.completion_open,

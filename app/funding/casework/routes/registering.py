@@ -2,6 +2,7 @@
 
 Its URL holds all state, so a refused form keeps the file: ``fil`` (stored files) or ``meddelande`` (in Inkommet),
 ``punkt`` or ``paragraf`` (where it is decided), and ``insats`` (the granted application that it continues).
+With ``rattar`` or ``kompletterar`` (an application), the page corrects or completes one that is already registered.
 """
 
 from dataclasses import replace
@@ -21,10 +22,13 @@ from app.funding.applications.domain.changes import describe_applied_amount
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.queries import calls as call_queries
+from app.funding.applications.queries import get_answers
+from app.funding.applications.routes import get_application_or_404, redirect_to_page
 from app.funding.casework.domain.registration import Destination, Routing
 from app.funding.casework.forms.registration import ExtensionForm, NewApplicationForm, RegistrationForm
 from app.funding.casework.queries import registration as queries
 from app.funding.casework.queries.registration import Origin
+from app.funding.casework.services import amending
 from app.funding.casework.services.received import Received, read_inbox, read_stored, store_uploads
 from app.funding.casework.services.registration import register_file
 from app.funding.preparation import queries as preparation
@@ -42,7 +46,7 @@ from app.kernel.text.swedish import format_day
 
 pages = Blueprint("registering", __name__, url_prefix="/ansokningar/registrera")
 
-_STATE = ("fil", "meddelande", "punkt", "paragraf", "insats")
+_STATE = ("fil", "meddelande", "punkt", "paragraf", "insats", "rattar", "kompletterar")
 _NEXT_STEPS = {
     ApplicationState.IN_PREPARATION: " Ansökan är under beredning.",
     ApplicationState.READY_FOR_BOARD: " Ansökan är inte på någon dagordning ännu.",
@@ -54,7 +58,12 @@ _NEXT_STEPS = {
 @requires(HANDLE_APPLICATION)
 def register() -> ViewResponse:
     """Take the file, and then show it beside the form."""
-    origin = _find_origin()
+    origin, amended = _find_origin(), _find_amended()
+    if amended and (obstacle := amending.find_obstacle(db.session(), amended)):
+        flash(format_error(obstacle), "warning")
+        return redirect_to_page("applications.workspace", amended.id)
+    if amended and _get_id("rattar"):
+        return _amend(amended, Received((), arrived_on=clock.today()))
     if origin and origin.is_taken:
         flash("Ärendet har redan ett diarienummer. Ta bort kopplingen om det ska gälla en ny ansökan.", "warning")
         return make_response(redirect(_build_origin_url(origin), HTTPStatus.SEE_OTHER))
@@ -64,7 +73,11 @@ def register() -> ViewResponse:
         flash(format_error(error), "warning")
         return make_response(redirect(_build_url(fil=0, meddelande=None), HTTPStatus.SEE_OTHER))
     if received is None:
-        return _take_upload(origin)
+        return _take_upload(origin, amended)
+    return _amend(amended, received) if amended else _register_new(received, origin)
+
+
+def _register_new(received: Received, origin: Origin | None) -> ViewResponse:
     form = _build_form(received, origin)
     if form.validate_on_submit():
         routing = form.to_routing()
@@ -108,6 +121,43 @@ def _build_url(endpoint: str = "registering.register", **changes: Any) -> str:
     return url_for(endpoint, **state | changes)
 
 
+def _find_amended() -> Application | None:
+    application_id = _get_id("rattar") or _get_id("kompletterar")
+    if not application_id:
+        return None
+    application, _ = get_application_or_404(application_id, HANDLE_APPLICATION)
+    if not application.has_registered_facts:
+        raise NotFound
+    return application
+
+
+def _amend(application: Application, received: Received) -> ViewResponse:
+    answers, before = get_answers(db.session(), application.id), application.submissions[-1]
+    form: RegistrationForm
+    if change := application.form.change:
+        granted_id = db.require(application.extends_id)
+        form = ExtensionForm.for_grant(granted_id, change.before, begun=change.begun, answers=answers)
+    else:
+        form = NewApplicationForm.for_application(application, answers)
+    form.offer(received, calls={}, groups={}, meetings={})
+    if not form.is_submitted():
+        form.version.data = before.number
+    if not form.validate_on_submit() or not form.run_for_result(
+        amending.amend,
+        actor=require_actor(),
+        application_id=application.id,
+        version=form.version.data or 0,
+        received=received,
+        facts=form.to_registration(),
+    ):
+        return _render_form(form, received, None, application)
+    message = "Kompletteringen är registrerad." if received.files else "Uppgifterna är rättade."
+    message += f" Ansökan gäller {describe_applied_amount(application.applied_ore)}."
+    if application.applied_ore != before.applied_ore and find_proposal(db.session(), application.id):
+        return redirect_to_page("applications.proposal", application.id, f"{message} Kontrollera förslaget.")
+    return redirect_to_page("applications.workspace", application.id, message)
+
+
 def _find_origin() -> Origin | None:
     return queries.find_origin(db.session(), item_id=_get_id("punkt"), paragraph_id=_get_id("paragraf"))
 
@@ -129,14 +179,18 @@ def _find_received(origin: Origin | None) -> Received | None:
     return read_stored(session, stored) if stored else None
 
 
-def _take_upload(origin: Origin | None) -> ViewResponse:
+def _take_upload(origin: Origin | None, amended: Application | None) -> ViewResponse:
     form = Form()
     if form.validate_on_submit():
         uploads = [Attachment(each.filename, each.read()) for each in request.files.getlist("file") if each.filename]
         if file_ids := form.run_for_result(store_uploads, actor=require_actor(), uploads=uploads):
             return make_response(redirect(_build_url(fil=file_ids, meddelande=None), HTTPStatus.SEE_OTHER))
     return form.render(
-        "funding/casework/register_file.html", origin=origin, own_url=_build_url, upload_limit=settings().max_upload
+        "funding/casework/register_file.html",
+        amended=amended,
+        origin=origin,
+        own_url=_build_url,
+        upload_limit=settings().max_upload,
     )
 
 
@@ -168,11 +222,14 @@ def _build_form(received: Received, origin: Origin | None) -> RegistrationForm:
     return form
 
 
-def _render_form(form: RegistrationForm, received: Received, origin: Origin | None) -> ViewResponse:
+def _render_form(
+    form: RegistrationForm, received: Received, origin: Origin | None, amended: Application | None = None
+) -> ViewResponse:
     session, message, checksum = db.session(), received.message, received.message_sha256
     group_ids = [body.id for body in preparation.list_groups(session)]
     return form.render(
-        "funding/casework/register.html",
+        "funding/casework/amend.html" if amended else "funding/casework/register.html",
+        amended=amended,
         received=received,
         origin=origin,
         own_url=_build_url,

@@ -72,7 +72,7 @@ def _build_step_rows(application: Application, access: Access, progress: Handlin
     office_steps = build_office_steps(
         ProgressFacts(
             state=application.state,
-            begun_on=clock.local_date(application.created_at),
+            begun_on=application.begun_on,
             taken=progress.taken,
             outcome=application.outcome,
             board_on=progress.board_on,

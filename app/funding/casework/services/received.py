@@ -130,14 +130,15 @@ def register_received(
 ) -> list[FileVersion]:
     """Register the arrival as one record, and return the chosen files. An e-mail is registered whole."""
     case = db.require(application.case)
+    heading = "Komplettering av ansökan" if application.submissions else case.heading
     checksums = received.checksums
     chosen = list(dict.fromkeys(checksums[number - 1] for number in numbers))
     if received.message is None:
         by_checksum = {file.sha256: file for file in received.stored}
         file_ids = [by_checksum[checksum].id for checksum in chosen]
-        register_in_case(session, actor, application, RecordDirection.IN, case.heading, file_ids, dated=day)
+        register_in_case(session, actor, application, RecordDirection.IN, heading, file_ids, dated=day)
     else:
-        facts = RecordFacts(RecordDirection.IN, day, application.organisation, case.heading)
+        facts = RecordFacts(RecordDirection.IN, day, application.organisation, heading)
         if received.inbox_id:
             record = inbox.register_message(
                 session, actor=actor, message_id=received.inbox_id, case_id=case.id, facts=facts

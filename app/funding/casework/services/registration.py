@@ -39,9 +39,9 @@ def register_file(
     for earlier in list_applications_with(session, (), [file.id for file in received.stored]):
         raise DomainError("registering.done", number=earlier.case_number)
     application = _create_draft(session, actor, registration)
-    _save_answers(session, actor, application, registration)
+    save_answers(session, actor, application, registration)
     _open_case(session, actor, application, registration)
-    _attach_files(session, actor, application, received, registration)
+    attach_files(session, actor, application, received, registration, submissions.RECEIVED_TITLE)
     submission = submissions.create_submission(session, actor=actor, application=application)
     log_text = f"diarieförde ansökan, som kom in {registration.received_on}"
     services.advance_application(
@@ -65,7 +65,7 @@ def _create_draft(session: Session, actor: Actor, registration: Registration) ->
     )
 
 
-def _save_answers(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
+def save_answers(session: Session, actor: Actor, application: Application, registration: Registration) -> None:
     faults = []
     for key, answers in registration.answers.items():
         row = queries.find_section_row(session, application.id, key)
@@ -79,6 +79,7 @@ def _save_answers(session: Session, actor: Actor, application: Application, regi
                 content=answers,
                 no_personal_numbers=list_personal_numbers(answers) if registration.what_number else (),
                 what_number=registration.what_number,
+                is_office_note=True,
             )
         except AnswersRefused as refusal:
             faults += [AnswerError((key, *fault.path), fault.code, fault.text) for fault in refusal.faults]
@@ -100,8 +101,13 @@ def _open_case(session: Session, actor: Actor, application: Application, registr
         register.mark_case(session, actor=actor, case_id=queries.get_case_id(application), serial=None, mark=mark)
 
 
-def _attach_files(
-    session: Session, actor: Actor, application: Application, received: Received, registration: Registration
+def attach_files(
+    session: Session,
+    actor: Actor,
+    application: Application,
+    received: Received,
+    registration: Registration,
+    main_title: str,
 ) -> None:
     chosen = register_received(
         session, actor, application, received, registration.file_numbers, registration.received_on
@@ -115,6 +121,6 @@ def _attach_files(
         if secrecy.list_grounds(session, file) and not secrecy.list_grounds(session, application):
             raise DomainError("registering.marked", field="provision")
         drafts.check_new_file(session, application.id, file.filename)
-        title = submissions.RECEIVED_TITLE if file is chosen[0] else choose_annex_title("", file.filename)
+        title = main_title if file is chosen[0] else choose_annex_title("", file.filename)
         services.attach_file(session, actor, application, title, file)
     session.flush()

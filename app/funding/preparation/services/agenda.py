@@ -74,7 +74,7 @@ def put_on_agenda(
         raise DomainError("board.proposal_outdated")
     matter = AgendaMatter(
         case_id=application_queries.get_case_id(application),
-        heading=f"{application.about}, {application.name}",
+        heading=application.heading,
         background=background.strip(),
         presenter=presenter.strip(),
         ruling=to_matter_ruling(session, application, ruling_queries.read_ruling(proposal)),

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.register.models import Record
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.changes import describe_applied_amount
-from app.funding.applications.domain.opinions import describe_past_position, describe_unseen_version
+from app.funding.applications.domain.opinions import describe_past_position
 from app.funding.applications.models import Application, CompletionRequest, Preparation
 from app.funding.rulings.domain import format_referral_purpose
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
@@ -59,8 +59,8 @@ class History:
             return [round_.sentence for round_ in self.rounds[-1:]]
         paragraphs = [event.dated_sentence for event in events]
         latest_by_group = {round_.body_id: round_ for round_ in self.rounds if round_.position}
-        outdated_groups = [round_.group for round_ in latest_by_group.values() if round_.is_outdated]
-        return paragraphs + [describe_unseen_version(group) for group in outdated_groups]
+        outdated = [round_ for round_ in latest_by_group.values() if round_.is_outdated]
+        return paragraphs + [round_.describe_unseen_version() for round_ in outdated]
 
 
 def load_history(session: Session, application: Application) -> History:
@@ -107,13 +107,18 @@ def _iter_completions(session: Session, applications: Collection[Application]) -
         for before, after in pairwise(application.submissions):
             if (application.id, after.number) not in answers and before.sha256 == after.sha256:
                 continue  # an e-mail that was taken for the answer by mistake
-            sentence = "Ansökan kompletterades."
+            if after.is_correction and before.applied_years == after.applied_years:
+                continue
+            if all(version.is_known_to_groups for version in application.submissions[1 : after.number]):
+                continue  # no other event names the wrong amount
+            sentence = "Kansliet rättade en felregistrering." if after.is_correction else "Ansökan kompletterades."
+            amount = "Det registrerade beloppet" if after.is_correction else "Det sökta beloppet"
             if before.applied_ore != after.applied_ore:
                 old, new = describe_applied_amount(before.applied_ore), describe_applied_amount(after.applied_ore)
-                sentence += f" Det sökta beloppet ändrades från {old} till {new}."
+                sentence += f" {amount} ändrades från {old} till {new}."
             elif before.applied_years != after.applied_years:
                 sentence += " Fördelningen mellan åren ändrades."
-            yield application.id, Event(clock.local_date(after.submitted_at), after.submitted_at, sentence)
+            yield application.id, Event(after.arrived_on, after.submitted_at, sentence)
 
 
 def _iter_referrals(session: Session, application_ids: Collection[int]) -> Iterator[tuple[int, Event]]:

@@ -1,0 +1,67 @@
+"""Carry an application's changed facts over to its proposal and its agenda items."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.models import Application
+from app.funding.applications.queries import get_case_id
+from app.funding.preparation.services import briefs
+from app.funding.preparation.services.agenda import build_default_background, list_application_papers
+from app.funding.rulings import queries
+from app.funding.rulings.queries.agenda import find_placement
+from app.funding.rulings.services import following, proposals
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.text.notation import Notation
+from app.kernel.text.stored_text import join_texts
+from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.queries import list_items_about_case
+from app.meetings.agenda.services import edit_item
+from app.meetings.agenda.services.annexes import attach_stored_files
+
+
+@contextmanager
+def refreshing_agendas(session: Session, actor: Actor, application: Application) -> Iterator[None]:
+    """Wrap a change of the facts. Generated text is replaced; text that a person has edited gets an addition."""
+    old_heading, old_text = application.heading, build_default_background(session, application)
+    old_file_ids = {paper.file_version_id for paper in list_application_papers(session, application)}
+    old_facts = queries.build_matter(application), queries.list_applied_lines(session, application.id)
+    yield
+    if old_facts != (queries.build_matter(application), queries.list_applied_lines(session, application.id)):
+        _refresh_proposal(session, actor, application)
+    text, papers = build_default_background(session, application), list_application_papers(session, application)
+    added = [(paper.title, paper.file_version_id, "") for paper in papers if paper.file_version_id not in old_file_ids]
+    for item in list_items_about_case(session, get_case_id(application)):
+        if item.meeting.state not in AGENDA_OPEN:
+            continue
+        if text != old_text:
+            kept = () if item.background in ("", old_text) else (item.background, "Uppgifterna har därefter ändrats.")
+            edit_item(
+                session,
+                actor=actor,
+                meeting=item.meeting,
+                item_id=item.id,
+                version=item.version_id,
+                heading=application.heading if item.heading == old_heading else item.heading,
+                background=join_texts([*kept, text], Notation.MARKED),
+            )
+        attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=added)
+        briefs.renew_attached_brief(session, actor, application, item)
+
+
+def _refresh_proposal(session: Session, actor: Actor, application: Application) -> None:
+    """A full grant stays a full grant, and a partial one keeps its amounts. A sent item follows too."""
+    row = queries.find_proposal(session, application.id)
+    if row is None or application.state not in proposals.PROPOSABLE:
+        return
+    ruling = queries.read_ruling(row)
+    try:
+        proposals.save_proposal(
+            session, actor=actor, application_id=application.id, version=row.version_id, proposed_ruling=ruling
+        )
+    except DomainError as error:
+        raise DomainError("registering.proposal", fault=format_error(error)) from error
+    if find_placement(session, application):
+        following.update_item(session, actor=actor, application_id=application.id)
