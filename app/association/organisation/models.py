@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -65,7 +65,8 @@ class Body(Base):
     name: Mapped[str] = mapped_column(unique=True, info=holds.corrected("Namn på ett organ"))
     kind: Mapped[BodyKind]
     ended_on: Mapped[date | None]
-    attaches_packet: Mapped[bool] = mapped_column(default=False)  # the latest choice, offered at the next summons
+    # the latest choice, offered at the next summons
+    attaches_packet: Mapped[bool] = mapped_column(default=False, server_default=false())
 
 
 class Seat(Base):
