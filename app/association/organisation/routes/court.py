@@ -11,7 +11,7 @@ from app.association.organisation.routes import pages
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, LongTextField
-from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to, sanitize_redirect_url
 
 
 class CourtForm(Form):
@@ -27,11 +27,15 @@ class CourtForm(Form):
 @pages.route("/forbundet/forvaltningsratt", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def court() -> ViewResponse:
-    """Save the court, and return to the page that asked for it."""
+    """Save a court that is missing, and return to the page that asked for it."""
     charter = queries.get_charter(db.session())
     back = sanitize_redirect_url(request.args.get("next") or url_for("association.index"))
-    form = CourtForm(obj=charter)
-    if form.validate_on_submit():
+    form = CourtForm()
+    if charter.appeal_court and not form.is_submitted():
+        return redirect_to("association.settings", _anchor="appeal_court")
+    if charter.appeal_court and charter.appeal_court != form.appeal_court.data:
+        form.general_errors.append("Någon har redan angett förvaltningsrätten. Den ändras under Inställningar.")
+    elif form.validate_on_submit():
         changed = replace(charter, appeal_court=form.appeal_court.data or "")
         if form.run_service(services.change_settings, actor=require_actor(), charter=changed):
             flash("Förvaltningsrätten är sparad.", "success")
