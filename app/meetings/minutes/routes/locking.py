@@ -11,7 +11,7 @@ from app.association.accounts.services.send_check import check_before_send
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import policies, queries, routes
@@ -71,8 +71,9 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
 @requires(policies.FREEZE_MINUTES)
 def mark_reworded(day: date) -> ViewResponse:
     """Save the answer that a §'s decision only rewords its proposal."""
-    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
-    paragraph = db.or_404(routes.find_posted_paragraph(queries.load_minutes(db.session(), meeting.id)))
+    meeting, facts = routes.load_writable_or_redirect(day)
+    authorize(policies.FREEZE_MINUTES, meeting)
+    paragraph = db.or_404(routes.find_posted_paragraph(facts))
     run_or_flash(set_reworded, meeting, paragraph_id=paragraph.id, digest=request.form.get("digest", ""))
     return routes.see_other(routes.build_return_url(day, paragraph.place))
 

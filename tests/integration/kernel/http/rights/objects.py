@@ -402,7 +402,11 @@ BY_ENDPOINT = {
     ),
     "review.apply": _COMMENTS,
     "review.open_field": _COMMENTS,
-    "registering.file": query("SELECT id AS meddelande, 1 AS nr FROM inbox_message"),
+    "registering.file": query("SELECT '?nr=1&meddelande=' || id AS query_string FROM inbox_message"),
+    "meetings.link_item": query(
+        "SELECT held_on AS day, x.id AS item_id, '?arende=' || (SELECT min(case_id) FROM application) AS query_string "
+        f"FROM agenda_item x {_IN_MEETING} WHERE state = 'drafting' LIMIT 1"
+    ),
     "review.reopen": _COMMENTS,
     "review.resolve": _COMMENTS,
     "saved_mail.propose": query(
@@ -452,7 +456,8 @@ def map_urls_by_endpoint(app, session):
         for row in rows:
             if rule.arguments - set(rule.defaults or {}) <= row.keys():
                 values = {name: row[name] for name in rule.arguments & row.keys()}
-                paths[rule.endpoint][rule.build({**values, **(rule.defaults or {})})[1]] = None
+                _, path = rule.build({**values, **(rule.defaults or {})})
+                paths[rule.endpoint][path + row.get("query_string", "")] = None
 
     for rule in app.url_map.iter_rules():
         area = rule.endpoint.partition(".")[0], frozenset(rule.arguments - set(rule.defaults or {}))

@@ -120,6 +120,12 @@ BY_OFFICE = NO_CLAUSE | {"decided_by_id": "1", "heading": "{}", "ground": "{}"}
 NEWEST_CASE = {"case_id": "SELECT max(case_id) FROM application"}
 NEWEST_DECISION = "SELECT '/sammantraden/beslut/arende/' || case_id || '/' || id FROM record ORDER BY id DESC LIMIT 1"
 IN_SESSION = "/protokoll/skriv/5"
+RECEIVED = "SELECT '/ansokningar/registrera?fil=' || max(id) FROM file_version"
+EXTENSION = RECEIVED.replace(" FROM", " || '&insats=' || (SELECT max(id) FROM application WHERE moved_in) FROM")
+ARRIVAL = {"received_on": "2026-12-20", "stance": "grant", "text": "{}", "provision": "{}"}
+RAISE = ARRIVAL | {"reason": "{}", "new_cost": "{}", "ore_2027*": "10000"}
+REGISTRATION = ARRIVAL | {"starts_on": "2027-03-01", "ends_on": "2027-12-31", "ore_2027": "1000"}
+REGISTRATION |= {"organisation_number": "", "contact_email": "ny@example.org"}
 
 LAST = ("accounts.", "association.")  # these change who may do what, and the names that every e-mail has
 
@@ -249,6 +255,10 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(OFFICE, "SELECT '/insatser/' || id || '/mal' FROM initiative WHERE activity_id IS NOT NULL ORDER BY id"),
     states.add_imported_initiative,
     Visit(OFFICE, "SELECT '/insatser/' || max(id) || '/mal' FROM initiative"),
+    states.receive_application,
+    Visit(OFFICE, RECEIVED, values=REGISTRATION, unseen={"late_reason": "{}"}, press="Registrera bara"),
+    states.receive_application,
+    Visit(OFFICE, EXTENSION, values=RAISE, unseen={"late_reason": "{}"}, press="Registrera bara"),
     states.put_application_before_board,
     Visit(OFFICE, MOTION, values=GRANT | AMENDMENT),
     Visit(OFFICE, MOTION, values=REJECTION | AMENDMENT),

@@ -18,6 +18,7 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState, tailoring
+from app.funding.casework.services.received import store_uploads
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
@@ -28,6 +29,7 @@ from app.funding.preparation.services import planning as group_planning
 from app.funding.preparation.services.meetings import plan_meetings
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.text.emails import Attachment
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import create_meeting
@@ -107,6 +109,10 @@ def add_idea(session: Session) -> None:
 def add_late_paper(session: Session) -> None:
     closed = session.scalar(text("SELECT id FROM application_call WHERE closes_on < :day"), {"day": str(clock.today())})
     create_application(session, on_paper=True, call_id=closed)
+
+
+def receive_application(session: Session) -> None:
+    store_uploads(session, actor=_get_office(session), uploads=[Attachment("Ansökan.txt", b"Vi vill ha medel.")])
 
 
 def add_imported_initiative(session: Session) -> None:
