@@ -138,7 +138,7 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
     record_property("effort", report)
     assert 13 < summons.clicks + minutes.clicks <= 40
     assert after_lock.clicks <= 10
-    assert after_lock.pages <= 7
+    assert after_lock.pages <= 8  # with the first agreement's question on report dates
     assert total.clicks <= 75
     assert total.pages <= 70
     assert second <= 45
