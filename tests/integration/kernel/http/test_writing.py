@@ -23,7 +23,7 @@ from app.kernel.database.wordings import EarlierWording
 from app.meetings.agenda.forms import AuthorForm, HeadingForm, ItemForm
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.forms import ParagraphForm
-from app.meetings.reader.routes import NoteForm
+from app.meetings.reader.routes.note_form import NoteForm
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.retention.services.unsent import delete_draft
@@ -83,9 +83,14 @@ def write_as_author(session, world, as_user):
 
 
 def write_paragraph(session, world, as_user):
-    cycle.create_closed_meeting(session, world)
-    editor = f"{MINUTES}/protokoll/skriv"
-    return Writing(as_user(world.director), f"{editor}?oppen=2", (f"{MINUTES}/las",), lists=(editor,))
+    paragraph = cycle.load_minutes_facts(session, cycle.create_closed_meeting(session, world)).at(2)
+    editor, form_id = f"{MINUTES}/protokoll/skriv", f"paragraf-{paragraph.id}"
+    return Writing(as_user(world.director), f"{editor}?oppen=2", (f"{MINUTES}/las",), form_id, (editor,))
+
+
+def write_rough_note(session, world, as_user):
+    text = write_paragraph(session, world, as_user)
+    return Writing(text.client, text.page, (), text.form_id.replace("paragraf", "paragrafanteckning"))
 
 
 def write_in_meeting_mode(session, world, as_user):
@@ -147,6 +152,7 @@ CASES = {
     write_paragraph: ("meetings/minutes/editor.html", ParagraphForm),
     write_in_meeting_mode: ("meetings/minutes/_room_sheet.html", ParagraphForm),
     write_note: ("meetings/reader/_parts.html", NoteForm),
+    write_rough_note: ("meetings/minutes/_rough_note.html", NoteForm),
     write_application: ("funding/applying/section.html", SectionForm),
     write_budget: ("funding/applying/budget.html", BudgetForm),
     write_opinion: ("funding/preparation/_own_opinion.html", OpinionForm),
