@@ -91,8 +91,8 @@ READ_APPLICATION = permission(
 )
 # Begin an application; the office does it for one that came on paper.
 APPLY = permission("applications.apply", is_applicant, is_office)
-# Answer a call. Somebody who has an account for a seat becomes an applicant too by beginning.
-BEGIN_APPLICATION = permission("applications.begin", is_applicant, is_office, is_preparatory_member, is_board)
+# Answer a call. A member of a group becomes an applicant too by beginning.
+BEGIN_APPLICATION = permission("applications.begin", is_applicant, is_office, is_preparatory_member)
 # Change the answers, the attachments.
 WRITE_APPLICATION = permission("applications.write", is_writer, (is_office, is_on_paper))
 # Answers that are not sent yet, and remarks between those who write.

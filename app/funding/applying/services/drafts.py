@@ -48,7 +48,7 @@ from app.funding.applications.services import (
 from app.funding.applying import queries
 from app.funding.applying.domain import build_own_contact
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, is_board, is_office, is_preparatory_member
+from app.kernel.core.actor import Actor, is_office, is_preparatory_member
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
 from app.kernel.text.stored_text import pack_texts, unpack_texts
@@ -109,7 +109,7 @@ def create_draft(
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
         create_collaborator(session, actor, draft, person_id, domain.WriterPart.SUBMIT)
-        if is_preparatory_member(actor, None) or is_board(actor, None):
+        if is_preparatory_member(actor, None):
             ensure_applicant_seat(session, actor, person_id)
     if earlier is not None:
         _inherit_answers(session, actor, earlier, draft)

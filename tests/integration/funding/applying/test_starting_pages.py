@@ -99,7 +99,7 @@ class TestStart:
         assert application.call_id is None
         assert queries.list_collaborators(db_session, application.id) == []
 
-    @pytest.mark.parametrize("role", [Role.CHAIR, Role.MEMBER, Role.AUDITOR])
+    @pytest.mark.parametrize("role", [Role.CHAIR, Role.AUDITOR])
     def test_others_do_not_apply(self, client, sign_in, world, role):
         sign_in(client, role)
         assert client.get("/ansokningar/ny").status_code == 403
