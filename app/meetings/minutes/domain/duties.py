@@ -1,5 +1,6 @@
 """Changes of chair, secretary and attesters: when one needs a reason, or may be missing (rule ATT). Pure."""
 
+import re
 from collections.abc import Collection
 
 from app.association.organisation.domain.offices import Office
@@ -8,6 +9,12 @@ from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.elections import read_elections
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
+
+# Such a chair holds no office, but leads the rest of the meeting just as one who does.
+_CHAIR_FOR_THE_DAY = re.compile(
+    r"(?i)\b(?:(?:mötes|sammanträdes|tillfällig )?ordförande (?:för|vid|på|under) (?:dagens |detta )?"
+    r"(?:mötet?|sammanträdet?|dagen)|(?:mötes|sammanträdes|tillfällig )ordförande)\b"
+)
 
 
 def are_duties_settled(facts: MinutesFacts) -> bool:
@@ -38,7 +45,7 @@ def find_elected_chair_not_leading(facts: MinutesFacts, paragraph: ParagraphFact
     if not later_places:
         return None
     for clause in paragraph.clauses:
-        for election in read_elections(clause):
+        for election in read_elections(_CHAIR_FOR_THE_DAY.sub("ordförande", clause)):
             begins_later = election.first_day is not None and election.first_day > facts.hours.last_day
             if election.office is not Office.CHAIR or begins_later:
                 continue

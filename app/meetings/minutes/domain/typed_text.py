@@ -81,7 +81,7 @@ def list_unrecorded_events(facts: MinutesFacts, paragraph: ParagraphFacts) -> li
         kind = _find_event_kind(sentence)
         if kind is None:
             continue
-        places = _list_meant_places(facts, paragraph, sentence)
+        places = _list_meant_places(facts, paragraph, sentence, kind)
         named = _list_named(facts, paragraph.place, sentence)
         unrecorded = [
             person
@@ -94,12 +94,14 @@ def list_unrecorded_events(facts: MinutesFacts, paragraph: ParagraphFacts) -> li
     return events
 
 
-def _list_meant_places(facts: MinutesFacts, paragraph: ParagraphFacts, sentence: str) -> list[int]:
+def _list_meant_places(facts: MinutesFacts, paragraph: ParagraphFacts, sentence: str, kind: ChangeKind) -> list[int]:
     """List the §§ that a sentence may be about. Jäv in any matter may be declared under the standing items."""
     numbers = _CITED_NUMBER.findall(sentence)
     if cited := [other.place for other in facts.paragraphs if str(other.number) in numbers]:
         return cited
-    return [paragraph.place] if paragraph.standing is StandingPart.NONE else list(facts.table.every)
+    if kind is ChangeKind.RECUSED and paragraph.standing is not StandingPart.NONE:
+        return list(facts.table.every)
+    return [paragraph.place]
 
 
 def _find_event_kind(sentence: str) -> ChangeKind | None:

@@ -82,6 +82,16 @@ def test_nothing_is_asked_once_the_attendance_agrees(office, opened, pair):
     assert find_events(facts, f"Karin anmäler jäv i {facts.at(9).label}.") == [(RECUSED, ["Karin"])]
 
 
+def test_a_late_arrival_does_not_explain_a_departure_under_a_standing_item(office, opened, pair):
+    for place in (1, 4):
+        tick(office, place, pair[0])
+    facts = opened.facts
+
+    events = list_unrecorded_events(facts, replace(facts.paragraphs[-1], background="Karin lämnar mötet."))
+
+    assert [event.kind for event in events] == [LEFT]
+
+
 def test_a_recusal_in_text_changes_nothing_until_the_question_is_followed(office, opened, pair):
     before = opened.facts.attendees
     save(office, background="Karin Wallmark anmäler jäv. Beloppet är för högt??")
@@ -132,8 +142,10 @@ def test_a_newly_elected_chair_takes_over_and_signs_after_one_answer(office, ope
     for clause in ("Ingrid Sandahl till ordförande", "Karin Wallmark till ordförande från och med 2017-01-01"):
         save(office, **{"clauses-0": f"utse {clause}"})
         assert find_note(office, "elected_chair") is None
-    save(office, **{"clauses-0": "utse Karin Wallmark till ordförande"})
-    note = find_note(office, "elected_chair")
+    for title in ("mötesordförande", "ordförande för dagens sammanträde", "ordförande"):
+        save(office, **{"clauses-0": f"utse Karin Wallmark till {title}"})
+        note = find_note(office, "elected_chair")
+        assert note, title
 
     after = press(office, note, f"Karin Wallmark ledde från {opened.facts.at(7).label}")
 
