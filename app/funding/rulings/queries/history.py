@@ -28,7 +28,7 @@ class Event:
     entered_at: datetime
     sentence: str
     detail: str = ""
-    round: Preparation | None = None  # of a position
+    round: Preparation | None = None  # of a position, or of opinions that led to none
     is_referral: bool = False
 
     @property
@@ -95,6 +95,12 @@ def _iter_positions(rounds: Sequence[Preparation]) -> Iterator[Event]:
             day = min(clock.local_date(round_.position_at), round_.meets_on or date.max)
             sentence = describe_past_position(round_.group, round_.position, round_.position_ore, round_.seen_ore)
             yield Event(day, round_.position_at, sentence, round_.reasons, round_)
+        elif round_ is not rounds[-1] and round_.closed_at and round_.opinion_givers:
+            sentence = (
+                f"Beredningen i {round_.group} avslutades utan ställningstagande. "
+                f"Skriftliga yttranden: {round_.stance_counts}."
+            )
+            yield Event(clock.local_date(round_.closed_at), round_.closed_at, sentence, round=round_)
 
 
 def _iter_completions(session: Session, applications: Collection[Application]) -> Iterator[tuple[int, Event]]:

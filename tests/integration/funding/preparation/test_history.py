@@ -111,6 +111,17 @@ def test_one_click_passes_it_on_and_the_board_gets_both_positions(client, db_ses
     assert plain(item.background).endswith(f"{no} {yes}")
 
 
+def test_an_opinion_is_still_told_after_a_change_of_group(db_session, world, application):
+    send_opinion_for_member(db_session, world, application, 0)
+    group = add_second_group(db_session, world)
+
+    rounds.assign_to_group(db_session, actor=director_actor(world), application_id=application.id, body_id=group.id)
+
+    (event,) = read_brief(db_session, application)
+    assert "LSG" in event
+    assert "1 tillstyrker" in event
+
+
 @pytest.mark.parametrize("recused_round", [1, 2])
 def test_rule_k12_a_recusal_in_any_round_hides_the_earlier_position(
     client, sign_in, db_session, world, application, recused_round
