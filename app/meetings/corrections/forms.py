@@ -46,8 +46,10 @@ class FirstPageFields:
             self.fields |= {
                 f"page_{index}_name": TextField("Namn", "Ange namnet."),
                 f"page_{index}_presence": SelectField("Närvaro", choices=choices, default=""),
-                f"page_{index}_first": SelectField("Från och med", choices=places, coerce=int, default=1),
-                f"page_{index}_last": SelectField("Till och med", choices=places, coerce=int, default=len(places)),
+                f"page_{index}_first": SelectField("Felet gäller från och med", choices=places, coerce=int, default=1),
+                f"page_{index}_last": SelectField(
+                    "Felet gäller till och med", choices=places, coerce=int, default=len(places)
+                ),
             }
 
     def read(self, form: Form) -> FirstPageChange:

@@ -64,6 +64,10 @@ SENTENCES = {
     "correction.ends_before_start": "Sluttiden ligger före starttiden. Kontrollera klockslagen.",
     "correction.backwards": "Den sista paragrafen för {name} ligger före den första.",
     "correction.no_presence": "Välj vilken närvaro som gäller vid de valda paragraferna.",
+    "correction.presence_unchanged": (
+        "Protokollet anger redan den närvaron för {name} vid {spans}. Välj de paragrafer där det står fel. "
+        "Den som kom senare eller gick tidigare rättas till frånvarande vid dem."
+    ),
     "correction.signer_absent": (
         "{name} har undertecknat protokollet för de paragraferna och kan inte rättas till frånvarande. "
         "Ta upp felet på nästa sammanträde."

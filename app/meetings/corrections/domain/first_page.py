@@ -11,6 +11,7 @@ from typing import Any, Self
 
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.movements import is_attending
 from app.meetings.minutes.domain.outcomes import format_sitting_hours
 from app.meetings.minutes.domain.presence import NO_CLAIM, Attendee, Change
 from app.meetings.minutes.domain.roster import RosterLine, build_roster
@@ -143,6 +144,19 @@ def _check_person(before: MinutesFacts, after: MinutesFacts, change: PersonChang
             raise DomainError("correction.signer_absent", name=person.name)
     if change.serves_for is not None and not any(person in after.table.servers(place) for place in places):
         raise DomainError("correction.seat_taken", name=person.name, regular=after.attendees[change.serves_for].name)
+    is_same = _list_presence(before, change.index, places) == _list_presence(after, change.index, places)
+    if change.is_present is not None and is_same:
+        raise DomainError("correction.presence_unchanged", name=person.name, spans=before.spans(list(places)))
+
+
+def _list_presence(facts: MinutesFacts, index: int, places: range) -> list[tuple[bool, list[int]]]:
+    """For each place, say whether an attendee is there, and in whose seat they serve as a substitute."""
+    person = facts.attendees[index]
+    states = []
+    for place in places:
+        seat_ids = [each.replaces.id for each in facts.table.serving(place) if each.person == person and each.replaces]
+        states.append((is_attending(person, place), seat_ids))
+    return states
 
 
 def _group_lines(facts: MinutesFacts) -> dict[str, tuple[RosterLine, ...]]:

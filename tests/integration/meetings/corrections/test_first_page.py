@@ -140,6 +140,7 @@ def test_what_cannot_be_right_is_refused(world, people, regulars, as_user):
         "före starttiden": {"page_closed_at": "01.00"},
         "kan inte rättas till frånvarande": {f"page_{chair}_presence": "absent"},
         "kan inte tjänstgöra": {f"page_{substitute}_presence": str(regulars[0])},
+        "anger redan": {f"{regular}_presence": "present", f"{regular}_first": "3", "page_place": "Stadshuset"},
         "Välj vilken närvaro": {f"{regular}_first": "3"},
         "före den första": {f"{regular}_presence": "absent", f"{regular}_first": "3", f"{regular}_last": "2"},
     }
