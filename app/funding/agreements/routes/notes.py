@@ -125,8 +125,7 @@ def find_holding_question(session: Session, application: Application, terms: Ter
     """Return the first open question that must be answered before any page offers to send the agreement."""
     if payment_question := _find_payment_question(session, application, terms):
         return payment_question
-    # An association that has already signed agreements is asked about reports too, but is not stopped.
-    if report_plans.is_assumed(session, application, terms) and not queries.get_last_signatory(session):
+    if report_plans.is_assumed(session, application, terms):
         return next(_note_report_dates(session, application, terms, {}))
     return None
 

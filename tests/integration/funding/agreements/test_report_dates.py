@@ -8,6 +8,8 @@ from app.association.organisation.queries import get_charter
 from app.funding.agreements import queries
 from app.funding.agreements.domain.named_days import find_yearly_days
 from tests.factories import board
+from tests.factories.meetings import director
+from tests.factories.reports import create_initiative
 from tests.integration.funding.agreements import test_notes
 from tests.integration.funding.agreements.test_notes import answer
 from tests.support.paper import map_notes
@@ -61,6 +63,14 @@ def test_added_dates_leave_the_question_open_and_survive_its_answer(db_session, 
     expected = ["2017-11-01", "2018-01-15", "2018-11-01", "2019-01-15", "2019-11-01", "2020-01-15", FINAL]
     assert send_and_list_dates(db_session, office, url, granted) == expected
     assert get_charter(db_session).report_dates == "01-15"
+
+
+def test_an_earlier_agreement_is_no_answer(db_session, world, office, url):
+    earlier = create_initiative(db_session, director(world))
+    queries.find_agreement(db_session, earlier.application_id).our_signatory = "Ingrid Sandahl, ordförande"
+    db_session.commit()
+
+    assert not office.get(url).tree.xpath("//main//*[@value='offer']")
 
 
 @pytest.mark.parametrize(
