@@ -72,12 +72,14 @@ class Page(TestResponse):
     def form(self, action: str | None = None) -> dict[str, Any]:
         """Return what a browser would send from the form with this action.
 
-        Without an action: the first POST of the open row, the main part, or the whole page.
+        Without an action: the first POST of the open row, the main part, or the whole page, except a private note.
         """
         opened = [li for li in self.tree.iter("li") if "entry-open" in li.get("class", "")]
         scopes = [*opened, *self.tree.iter("main"), self.tree]
         forms = [form for scope in scopes for form in scope.iter("form")]
         for form in forms:
+            if not action and "rough-note" in form.get("class", ""):
+                continue
             is_match = form.get("action") == action if action else form.get("method") == "post"
             if is_match:
                 return form_values(form)
