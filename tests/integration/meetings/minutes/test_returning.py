@@ -24,8 +24,8 @@ def submit_form(browser: HtmlClient, url: str, **values: Any) -> Page:
 
 
 def test_cancel_returns_to_meeting_mode_from_every_form(office: HtmlClient) -> None:
-    urls = [link for link in list_action_urls(office.get(ROOM)) if not link.endswith("/narvaro")]
-    assert len(urls) == 10
+    urls = list_action_urls(office.get(ROOM))
+    assert len(urls) == 11
     for link in urls:
         page = office.get(link)
         cancel = next(a for a in page.tree.iter("a") if (a.text or "").strip() == "Avbryt")

@@ -64,14 +64,15 @@ def list_papers(page):
 @pytest.mark.slow
 def test_every_kind_with_a_page_is_text_under_its_annex(db_session, world, meeting, member, attach):
     """The page's lint refuses an id that occurs twice."""
-    names = [*(kind.name for kind in PAGES), "insatsrapport", "rapport", "protokoll"]
+    names = [*(kind.name for kind in PAGES), "insatsrapport", "rapport"]
     for name in names:
         attach(KINDS[name])
+    attach(KINDS["protokoll"], plats="Biblioteket")  # the same bytes would be attached only once
     make.send_summons(db_session, world, meeting)
 
     papers = list_papers(member.get(PAGE))
 
-    assert len(papers) == len(names)
+    assert len(papers) == len(names) + 1
     for paper in papers:
         levels = [int(element.tag[1]) for element in paper.iter() if element.tag in {f"h{n}" for n in range(1, 7)}]
         assert (levels[0], min(levels[1:], default=4)) == (3, 4), text_of(paper)[:80]
