@@ -422,7 +422,7 @@ def test_a_review_that_is_tabled_with_its_proposal_waits_again_when_all_the_minu
     review = add_duty(db_session, actor=director, facts=facts, case_id=get_document(db_session).case_id)
     take_up_first(office, meeting)
     propose(office, path, meeting)
-    at = open_at(db_session, world, clock, meeting, NAME)
+    at = open_at(db_session, world, clock, meeting, "Översyn")  # the item keeps its heading
     outcomes.set_outcome(db_session, **at, outcome=Outcome.TABLED)
     cycle.close(db_session, world, meeting)
     freezing.declare_immediate(db_session, **at)
