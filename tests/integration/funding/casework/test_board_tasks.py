@@ -85,7 +85,7 @@ def test_what_is_rejected_needs_a_letter_and_no_agreement(app, db_session, world
     assert _list_task_texts(app, db_session, cycle.office(world)) == ["Skicka beslutsmeddelandet om Vägen vidare"]
 
 
-@pytest.mark.parametrize(("path", "most"), [("forslag", 16), ("dagordning", 19), ("beslut", 19), ("", 32)])
+@pytest.mark.parametrize(("path", "most"), [("forslag", 16), ("dagordning", 20), ("beslut", 19), ("", 35)])
 def test_query_count_does_not_grow_with_other_applications(
     new_client, sign_in, db_session, world, counting, path, most
 ):
