@@ -222,9 +222,9 @@ def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
 
 
 def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
-    """Map each initiative to its grants less returns, for a budget's three years."""
+    """Map each initiative within the frame to its grants less returns, for a budget's three years."""
     years = [year + year_offset for year_offset in YEAR_OFFSETS]
-    ledger = funding.read_grants(session, years)
+    ledger = funding.read_grants(session, years).within_frame()
     granted = (activity for budget_year in years for activity in ledger.list_activities(budget_year, [Measure.GRANTED]))
     amounts = {
         BudgetItem.of(activity): tuple(ledger.committed(budget_year, activity) for budget_year in years)

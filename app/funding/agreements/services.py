@@ -119,7 +119,7 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     )
     fields = [("terms", "Övriga villkor", terms.terms, stored.terms)]
     editing.ensure_current(session, agreement, version=version, fields=fields)
-    _replace_terms(session, agreement, terms)
+    replace_terms(session, agreement, terms)
     services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement
 
@@ -167,7 +167,7 @@ def take_back_payment_rhythm(session: Session, *, actor: Actor, rhythm: PaymentR
     change_settings(session, actor=actor, charter=replace(charter, payment_rhythm=""))
 
 
-def _replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
+def replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
     agreement.reports, agreement.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
     write_terms(agreement, terms)
@@ -201,7 +201,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         raise error
     stored = drafts.read_terms(agreement)
     if terms.payments != stored.payments or terms.reports != stored.reports:  # the plans have followed the settings
-        _replace_terms(session, agreement, terms)
+        replace_terms(session, agreement, terms)
     agreement.terms, agreement.our_signatory = terms.terms, terms.our_signatory
     context = agreement_documents.build_agreement_context(session, application, terms)
     file = agreement.file_version = files.render_and_store(
@@ -301,7 +301,7 @@ def following_revision(
             recall_agreement(session, actor=actor, application_id=application.id)
     elif before and agreement.state is AgreementState.DRAFT and not drafts.check_agreement_is_due(application):
         after = drafts.build_terms_paid_by(session, application, rhythm)
-        _replace_terms(session, agreement, domain.follow_ruling(terms, before, after))
+        replace_terms(session, agreement, domain.follow_ruling(terms, before, after))
     else:
         give_up_agreement(session, actor=actor, application_id=application.id)
 

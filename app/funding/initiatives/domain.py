@@ -208,6 +208,12 @@ SENTENCES = {
         "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en ändring har påbörjats."
     ),
     "initiative.name_taken": "Insatsen {name} har eller har haft det namnet. Välj ett annat.",
+    "initiative.standing": "Insatsen är stående. Dess belopp och tid ändras med en ny eller reviderad budget.",
+    "initiative.cannot_stand": (
+        "En insats som är avslutad, eller har en ansökan eller ändring i Klubba, kan inte bli stående. "
+        "Ge fortsättningen en ny rad utan ansökan i budgeten."
+    ),
+    "initiative.reported_in": "Projektet har redan en rapport för {year}. Gör insatsen stående från ett senare år.",
     "initiative.period": "Slutdatum kan inte vara före startdatum.",
     "initiative.reported": "Uppgiften går inte att ändra, eftersom en rapport är påbörjad.",
     "initiative.reported_to": "Projektet är rapporterat till och med {day}. Välj den dagen eller en senare.",

@@ -88,6 +88,7 @@ class Initiative(Base):
     state: Mapped[InitiativeState] = mapped_column(default=InitiativeState.AGREED)
     # Imported: granted before Klubba was in use.
     moved_in: Mapped[bool] = mapped_column(default=False)
+    budgeted_from: Mapped[int | None]  # of a standing initiative: the first year whose budget is its decision
     account_version: Mapped[int] = mapped_column(default=0)  # grows with each entry on its money
     version_id: Mapped[int] = mapped_column()
 

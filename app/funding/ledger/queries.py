@@ -33,9 +33,10 @@ from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
+from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain import UNKNOWN_YEAR, Ending, Entry, Ledger, Measure, Stage
-from app.funding.ledger.domain.activities import Activity, build_funded_activity, build_project_activity
+from app.funding.ledger.domain.activities import Activity, EarlyEnd, build_funded_activity, build_project_activity
 from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
     ClaimYear,
@@ -69,6 +70,17 @@ class _Scope(Enum):
     APPLICATIONS = auto()
 
 
+_GRANT_FACTS = (
+    Initiative.payments_missing,
+    Initiative.payments_known_on,
+    Initiative.budgeted_from,
+    Initiative.agreed_ends_on,
+    Initiative.state.label("grant_state"),
+    Initiative.starts_on.label("grant_starts_on"),
+    Initiative.ends_on.label("grant_ends_on"),
+)
+
+
 def add_activity_columns(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
     """Add the columns that :func:`to_activity` reads to a statement that joins Application.
 
@@ -86,8 +98,7 @@ def add_activity_columns(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[A
     return statement.outerjoin(Initiative, Initiative.id == initiative_id).add_columns(
         _select_case_number(func.coalesce(Initiative.case_id, Application.case_id)),
         Initiative.id.label("initiative_id"),
-        Initiative.payments_missing,
-        Initiative.payments_known_on,
+        *_GRANT_FACTS,
         first_id.label("first_application_id"),
         func.coalesce(Initiative.name, Application.name).label("activity_name"),
         func.coalesce(Initiative.direction, Application.direction).label("activity_direction"),
@@ -108,6 +119,9 @@ def to_activity(row: Any) -> Activity:
         case_number=row.case_number or "",
         payments_missing=bool(row.payments_missing),
         payments_known_on=row.payments_known_on,
+        budgeted_from=row.budgeted_from,
+        ends_on=row.grant_ends_on if row.budgeted_from and row.grant_state in FINISHED_STATES else None,
+        early_end=EarlyEnd(row.grant_starts_on, row.grant_ends_on, row.agreed_ends_on) if row.agreed_ends_on else None,
     )
 
 
@@ -145,6 +159,7 @@ _OPTIONAL_COLUMNS: dict[str, Any] = {
     "voided_on": Date(),  # it was a mistake
     "undone_id": Integer(),
     "payment_kind": Text(),
+    "budget_cited": Text(),
     "request_number": Integer(),
     "claim_id": Integer(),
     "disallowed": BigInteger(),
@@ -189,6 +204,7 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             known_at=case(
                 (recorded.recorded_at > decision.written_at, recorded.recorded_at), else_=decision.written_at
             ),
+            budget_cited=case((decision.moved_in, decision.reasons)),
             ended_on=later.meeting_on,
             end_known_at=later.written_at,
             withdrawn_on=func.coalesce(decision.declined_on, Application.declined_on),
@@ -415,7 +431,7 @@ def _iter_endings(row: Any) -> Iterator[Ending]:
 def _to_entry(row: Any, activity: Activity) -> Entry:
     stage, href = Stage(row.stage), f"/insatser/{row.initiative_id}/pengar"
     if stage is Stage.GRANTED:
-        text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
+        text, href = row.budget_cited or f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
     elif stage is Stage.RETURNED:
         text = "Återföring till ramen"
     elif stage is Stage.CLAIMED:
@@ -459,8 +475,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             initiative.application_id.label("first_application_id"),
             initiative.name.label("activity_name"),
             initiative.direction.label("activity_direction"),
-            initiative.payments_missing,
-            initiative.payments_known_on,
+            *_GRANT_FACTS,
             _select_case_number(initiative.case_id),
             (report.final & (report.ends_on >= initiative.ends_on)).label("is_last"),
             report.number,

@@ -19,7 +19,7 @@ from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentPart, PaymentRequest
-from app.funding.payments.queries.citations import Citation, cite_latest, map_citations
+from app.funding.payments.queries.citations import Citation, cite_budgets, cite_latest, map_citations
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -40,6 +40,8 @@ def list_paying_decisions(session: Session, request: PaymentRequest) -> list[Cit
     if request.payment:
         return map_citations(session, [request.payment])[request.payment.id]
     initiative = request.initiative
+    if initiative.budgeted_from:
+        return cite_budgets(session, initiative.first_application, (key.year for key in request.amounts), clock.today())
     paying_ids = {
         part.application_id for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
     }
@@ -198,7 +200,7 @@ def _build_payment_list_row(session: Session, payment: Payment, request: Payment
         _cite_decisions(list_paying_decisions(session, request)),
         *_list_approver_names(request),
         request.approved_on,
-        remark or _describe_new_account(request),
+        remark or request.account_warning or _describe_new_account(request),
         request.invoice_number,
         Ore(request.vat_ore) if request.vat_ore and not remark else None,
         request.project_code,

@@ -94,7 +94,7 @@ class ApplicationDecision(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]
     written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
-    # Imported: in effect by minutes from before Klubba.
+    # Imported: in effect by minutes from before Klubba. Also one that a budget makes, which ``reasons`` cites.
     moved_in: Mapped[bool] = mapped_column(default=False)
     # Only a revision has these: why it replaced a decision, and the att-satser of its § by then.
     cause: Mapped[str] = mapped_column(

@@ -48,6 +48,7 @@ class InForce:
     begun: bool
     # The initiative is in a finished state.
     over: bool
+    is_standing: bool = False
 
     def moved_since(self, change: Change) -> dict[Line, int]:
         """Return the öre per line that the office has moved since the change was begun."""
@@ -133,6 +134,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
         people=initiatives.list_owner_side(session, initiative),
         begun=initiative.state is not InitiativeState.AGREED or bool(used),
         over=initiative.state in FINISHED_STATES,
+        is_standing=initiative.budgeted_from is not None,
     )
 
 
@@ -154,6 +156,8 @@ def check_change_allowed(session: Session, earlier: Application, current: InForc
     """
     if current.over if current else earlier.declined_on:
         return DomainError("change.over")
+    if current and current.is_standing:
+        return DomainError("initiative.standing")
     ends_on = current.grant.ends_on if current else earlier.ends_on
     if ends_on and ends_on < clock.today() - CHANGE_GRACE_PERIOD:
         return DomainError("change.too_late", day=ends_on.isoformat())

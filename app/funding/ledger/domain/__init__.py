@@ -156,6 +156,11 @@ class Ledger:
     def _by_key(self) -> dict[str, Activity]:
         return {activity.key: activity for stage in self._index.values() for activity in stage}
 
+    def within_frame(self) -> "Ledger":
+        """Return the ledger without the standing initiatives, which nobody applies for (rule FRAME)."""
+        entries = [entry for entry in self.entries if not (entry.activity and entry.activity.is_standing(entry.year))]
+        return Ledger(entries, self.as_of)
+
     def find_initiative(self, initiative_id: int) -> Activity | None:
         """Return an initiative's activity, if it has any entry."""
         return self._by_key.get(initiative_key(initiative_id))

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
-from typing import Any
+from typing import Any, NamedTuple
 
 from app.funding.applications.domain import InitiativeDirection
 from app.kernel.text.cleaning import normalize_name
@@ -18,6 +18,22 @@ class ActivityKind(StrEnum):
     PROJECT = "project"
     UNALLOCATED = "unallocated"
     ADMINISTRATION = "administration"
+
+
+class EarlyEnd(NamedTuple):
+    """The period of a grant that the office has ended before its agreed last day."""
+
+    starts_on: date
+    last_day: date
+    agreed_ends_on: date
+
+    def prorate(self, ore: int) -> int:
+        """Return the share of the last year's öre that belongs to the days that it ran."""
+        year = self.last_day.year
+        first_day = max(self.starts_on, date(year, 1, 1))
+        days_run = (self.last_day - first_day).days + 1
+        days_agreed = (min(self.agreed_ends_on, date(year, 12, 31)) - first_day).days + 1
+        return ore if days_run == days_agreed else ore * days_run // days_agreed // 100 * 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +51,9 @@ class Activity:
     payments_known_on: date | None = field(compare=False, default=None)  # when the office entered those
     case_number: str = field(compare=False, default="")
     former_names: tuple[str, ...] = field(compare=False, default=())  # of an own project, oldest first
-    ends_on: date | None = field(compare=False, default=None)  # of an own project that is described
+    ends_on: date | None = field(compare=False, default=None)  # of a described project or an ended standing initiative
+    early_end: EarlyEnd | None = field(compare=False, default=None)
+    budgeted_from: int | None = field(compare=False, default=None)
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -52,8 +70,12 @@ class Activity:
         return normalize_name(name) in map(normalize_name, self.names)
 
     def ends_before(self, year: int) -> bool:
-        """Say whether it is an own project whose last day is in an earlier year."""
+        """Say whether it lives on the budget, and has its last day in an earlier year."""
         return self.ends_on is not None and self.ends_on.year < year
+
+    def is_standing(self, year: int) -> bool:
+        """Say whether the year's budget is its decision, which puts it outside the frame (rule FRAME)."""
+        return self.budgeted_from is not None and self.budgeted_from <= year
 
     def lacks_payments(self, known_on: date | None) -> bool:
         """Say whether its earlier payments were still to be entered when a day ended; None means now."""

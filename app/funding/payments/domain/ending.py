@@ -2,6 +2,7 @@
 
 from datetime import date
 
+from app.funding.ledger.domain.activities import EarlyEnd
 from app.funding.payments.domain.account import LineAccount
 
 
@@ -15,7 +16,5 @@ def compute_ceiling(line: LineAccount, *, starts_on: date, last_day: date, agree
         return 0
     if year < last_day.year or line.used is not None:
         return None
-    first_day = max(starts_on, date(year, 1, 1))
-    days_run = (last_day - first_day).days + 1
-    days_agreed = (min(agreed_ends_on, date(year, 12, 31)) - first_day).days + 1
-    return None if days_run == days_agreed else line.granted * days_run // days_agreed // 100 * 100
+    ceiling = EarlyEnd(starts_on, last_day, agreed_ends_on).prorate(line.granted)
+    return None if last_day in {agreed_ends_on, date(year, 12, 31)} else ceiling

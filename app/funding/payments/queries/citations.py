@@ -13,6 +13,7 @@ from app.funding.applications.models import Application
 from app.funding.payments.models import Payment
 from app.funding.rulings.domain import OUTCOMES
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.funding.rulings.queries import list_budget_decisions
 from app.kernel.core import clock
 from app.kernel.database import db
 
@@ -34,13 +35,28 @@ def cite_latest(application: Application) -> Citation:
     return Citation(application.id, application.decision_words, application.decision_cited)
 
 
+def cite_budgets(session: Session, application: Application, years: Iterable[int], day: date) -> list[Citation]:
+    """Cite the decision behind each year's money of a standing initiative: the latest by a day, or else the first."""
+    by_year: dict[int, Citation] = {}
+    for decision in list_budget_decisions(session, application.id):
+        year = decision.lines[0].year
+        if year not in by_year or clock.local_date(decision.written_at) <= day:
+            by_year[year] = Citation(application.id, decision.reasons, DecisionCited(0, decision.reasons))
+    return list(dict.fromkeys(by_year.get(year, cite_latest(application)) for year in sorted(years)))
+
+
 def map_citations(session: Session, payments: Iterable[Payment]) -> dict[int, list[Citation]]:
     """Map each payment's id to the decisions in effect at its approval, or else on the day it was paid."""
     replaced = db.memoize(session, "replaced decisions", lambda: _list_replaced(session))
-    return {
-        payment.id: [citation for grant in payment.grants for citation in _list_in_effect(payment, grant, replaced)]
-        for payment in payments
-    }
+    citations: dict[int, list[Citation]] = {}
+    for payment in payments:
+        cited = citations[payment.id] = []
+        for grant in payment.grants:
+            if grant.moved_in and payment.initiative.budgeted_from:
+                cited += cite_budgets(session, grant, (part.year for part in payment.parts), payment.made_on)
+            else:
+                cited += _list_in_effect(payment, grant, replaced)
+    return citations
 
 
 def _list_in_effect(payment: Payment, grant: Application, replaced: Sequence[_Replaced]) -> list[Citation]:

@@ -17,6 +17,7 @@ from app.funding.payments.models import LineChange, Payment, PaymentList, Paymen
 from app.kernel.database import db
 
 _IS_TO_BE_VOIDED = Payment.doubted_by_id.is_not(None) & Payment.struck_on.is_(None)
+HAS_DOUBTFUL_ACCOUNT = PaymentRequest.is_account_in_doubt & PaymentRequest.sent_on.is_not(None)
 
 
 class RareWork(NamedTuple):
@@ -26,6 +27,7 @@ class RareWork(NamedTuple):
     payments_to_void: bool
     missing_payments: bool
     claims: bool
+    doubtful_accounts: bool
 
 
 def check_rare_work(session: Session) -> RareWork:
@@ -39,6 +41,7 @@ def _select_rare_work() -> db.Statement:
         exists().where(_IS_TO_BE_VOIDED),
         exists().where(Initiative.payments_missing.is_(True)),
         exists().select_from(models.RepaymentClaim),
+        exists().where(HAS_DOUBTFUL_ACCOUNT),
     )
 
 
@@ -121,7 +124,7 @@ def _select_paid_in_or_for(*, year: int, first: date, last: date) -> db.Statemen
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
     citation = Application.decision_record_id, Application.paragraph_label, Application.decided_on, Application.moved_in
     return _select_payments(during | of_grants).options(
-        defaultload(Payment.initiative).load_only(Initiative.name, Initiative.owner),
+        defaultload(Payment.initiative).load_only(Initiative.name, Initiative.owner, Initiative.budgeted_from),
         defaultload(Payment.parts).defaultload(PaymentPart.application).load_only(*citation),
     )
 

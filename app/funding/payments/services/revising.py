@@ -42,10 +42,10 @@ def cut_agreement(
     allocated = rules.allocate_cuts(queries.get_account(session, initiative), cuts)
     new_cuts = Counter[tuple[str, int]](dict(allocated.items()))
     agreement_services.set_cuts(session, agreement, new_cuts)
-    _offset_cuts_against_releases(session, actor, initiative, new_cuts - earlier_cuts, agreement.application.decided_on)
+    offset_cuts_against_releases(session, actor, initiative, new_cuts - earlier_cuts, agreement.application.decided_on)
 
 
-def _offset_cuts_against_releases(
+def offset_cuts_against_releases(
     session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line], decided_on: date | None
 ) -> None:
     """Subtract earlier releases from ``cuts`` in place, and strike those releases.

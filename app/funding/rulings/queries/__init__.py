@@ -67,6 +67,11 @@ def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationD
     return db.memoize(session, key, lambda: session.scalars(_select_rulings([application_id])).all())
 
 
+def list_budget_decisions(session: Session, application_id: int) -> list[ApplicationDecision]:
+    """List the changes that budgets have made to a standing initiative's grant, oldest first. Each has one line."""
+    return [row for row in reversed(list_rulings(session, application_id)) if row.moved_in and row.round > 1]
+
+
 def _select_rulings(application_ids: Sequence[int]) -> Select[ApplicationDecision]:
     return (
         select(ApplicationDecision)

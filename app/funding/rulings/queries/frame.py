@@ -76,7 +76,7 @@ class DecidedRow:
 
 def list_decided_rows(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     """List the decisions behind some years' decided sums, oldest first."""
-    entries = read_grants(session, years).list_entries(Measure.GRANTED)
+    entries = read_grants(session, years).within_frame().list_entries(Measure.GRANTED)
     ids = {entry.application_id for entry in entries}
     application_rows = session.scalars(select(Application).where(Application.id.in_(ids)))
     applications = {application.id: application for application in application_rows}
@@ -102,7 +102,8 @@ def list_frame_uses(session: Session, application: Application, ruling: Ruling) 
     frames = {frame.year: frame.ore for frame in list_frames(session) if frame.year in ruling.by_year}
     if not frames or Feature.MONEY in get_hidden_features(session):
         return []
-    ledger, takes = read_grants(session, frames), Counter(compute_frame_usage(session, application, ruling))
+    ledger = read_grants(session, frames).within_frame()
+    takes = Counter(compute_frame_usage(session, application, ruling))
     for entry in ledger.list_entries(Measure.GRANTED):
         takes[entry.year] -= entry.ore if entry.application_id == application.id else 0
     return [FrameUse(year, takes[year], ore - ledger.committed(year)) for year, ore in sorted(frames.items())]
@@ -139,7 +140,7 @@ def load_frame_facts(
 
     A fifth loads what is reserved for the application on the page.
     """
-    reserved, ledger = _sum_reserved(session), read_grants(session, years)
+    reserved, ledger = _sum_reserved(session), read_grants(session, years).within_frame()
     here: dict[int, int] = {}
     here_reserved: dict[int, int] = {}
     if application and ruling and application.state in domain.PENDING:
