@@ -19,13 +19,13 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import LedgerRow
-from app.finance.ledger.domain.year_cost import YearCost
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
+from app.funding.ledger.domain.year_cost import YearCost
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 

@@ -6,11 +6,11 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
-from app.finance.ledger.domain.year_cost import compute_year_cost
 from app.finance.ledger.queries import read_cost_entries, read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
+from app.funding.ledger.domain.year_cost import compute_year_cost
 from app.reporting.annual_report.domain import PaperKind, initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind
 from app.reporting.annual_report.models import YearDocument

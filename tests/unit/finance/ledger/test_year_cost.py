@@ -4,11 +4,11 @@ import random
 from dataclasses import replace
 from datetime import date
 
-from app.finance.ledger.domain.year_cost import compute_year_cost
 from app.finance.ledger.domain.year_end import Comparison, list_accruals, reconcile
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
+from app.funding.ledger.domain.year_cost import compute_year_cost
 from tests.factories.statements import build_initiative_post, build_outcome, replace_nbsp
 
 ACTIVITY = build_funded_activity("Bron", initiative_id=1, application_id=1, direction=InitiativeDirection.INDIVIDUAL)
