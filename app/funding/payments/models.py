@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -48,13 +48,15 @@ class PaymentRequest(Base):
     __table_args__ = (
         enum_check("state", RequestState),
         UniqueConstraint("initiative_id", "number"),
-        # Rule PAY: the database itself asks for two persons, and for one request at a time.
+        # Rule PAY: the database itself asks for two persons, and for one open request per payee.
         CheckConstraint(
             "approved_by_id IS NULL OR (checked_by_id IS NOT NULL "
             "AND approved_by_id <> checked_by_id AND approved_by_id <> written_by_id)",
             name="two_persons",
         ),
-        Index("uq_payment_request_open", "initiative_id", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN),
+        Index(
+            "uq_payment_request_open", "initiative_id", "payee", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN
+        ),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -64,9 +66,14 @@ class PaymentRequest(Base):
     payee: Mapped[str] = mapped_column(
         info=holds.typed("Mottagare i en rekvisition", stays=Stays.BOOKKEEPING, once="payment_request.approved_by_id")
     )
+    is_other_party: Mapped[bool] = mapped_column(default=False, server_default=false())  # than the owner, when saved
     organisation_number: Mapped[str] = mapped_column(info=holds.corrected("Organisationsnummer i en rekvisition"))
     # "Bankgiro 670-6600"
     giro: Mapped[str] = mapped_column(info=holds.kept("Konto i en rekvisition", Stays.BOOKKEEPING))
+    # Set by the upgrade, since earlier releases named the owner as the payee of every party's invoice.
+    is_account_in_doubt: Mapped[bool] = mapped_column(default=False, server_default=false())
+    # The office's correction, if the account is not the payee's. An approved request's payee cannot change.
+    account_holder: Mapped[str | None] = mapped_column(info=holds.typed("Kontoinnehavare i en rekvisition"))
     reference: Mapped[str] = mapped_column(
         info=holds.typed("Referens i en rekvisition", stays=Stays.BOOKKEEPING, once="payment_request.approved_by_id")
     )
@@ -80,13 +87,14 @@ class PaymentRequest(Base):
     sent_on: Mapped[date | None]
     checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     checked_on: Mapped[date | None]
-    # Who compared an account that was new with the owner; None when it was known.
+    # Who compared an account that was new with the payee; None when it was known.
     account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     approved_on: Mapped[date | None]
     # The ids of the decisions whose conditions the checker and the approver confirmed.
     checked_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
     approved_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)
+    reconfirmed_conditions: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)  # after the approval
     # why a later year's money is paid
     early_reason: Mapped[str] = mapped_column(
         default="", server_default=EMPTY_TEXT, info=holds.typed("Skäl till förskott i en rekvisition")
@@ -129,6 +137,15 @@ class PaymentRequest(Base):
     def amount_words(self) -> str:
         """Return "12 500 kr (varav moms 2 500 kr)"."""
         return format_with_vat(self.ore, self.vat_ore)
+
+    @property
+    def account_warning(self) -> str:
+        """A sentence if the account is not the payee's, or may not be."""
+        if self.is_account_in_doubt:
+            return f"{self.giro} kan tillhöra en annan part än {self.payee}."
+        if self.account_holder:
+            return f"{self.giro} tillhör {self.account_holder}, inte {self.payee}."
+        return ""
 
     @property
     def frozen(self) -> dict[str, Any]:
@@ -335,6 +352,20 @@ class LineChange(_LineAmountMixin, Base):
     def name(self) -> str:
         """The Swedish label in lists, for a move or for a release to the frame."""
         return "Omfördelning" if self.target else "Återföring till ramen"
+
+
+class CarryOver(_LineAmountMixin, Base):
+    """Unused money that an extension took from a line to the same cost in the next year.
+
+    A row is never changed. A corrected report adds one with the difference, which may be negative.
+    """
+
+    __tablename__ = "carry_over"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)  # the extension
+    applies_on: Mapped[date]  # 31 December, or the day of a later decision
+    made_on: Mapped[date]
 
 
 class RepaymentClaim(Base):

@@ -70,6 +70,7 @@ class ReportVersion(Base):
     batch: Mapped[FigureBatch] = relationship(lazy="joined")
     file_version: Mapped[FileVersion] = relationship()
     disallowed_costs: Mapped[list[DisallowedCost]] = relationship(order_by="DisallowedCost.id")
+    corrected_years: Mapped[list[CorrectedYear]] = relationship(order_by="CorrectedYear.year")
 
     @property
     def refusals(self) -> dict[Line, Refusal]:
@@ -80,6 +81,17 @@ class ReportVersion(Base):
                 ore, reason = refusals.get((row.text, row.year), Refusal(0))
                 refusals[row.text, row.year] = Refusal(ore + row.ore, f"{reason} {row.reason}".strip())
         return refusals
+
+
+class CorrectedYear(Base):
+    """A finished year whose costs a version corrects, after later reports have repeated them."""
+
+    __tablename__ = "corrected_year"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    report_version_id: Mapped[int] = mapped_column(ForeignKey("report_version.id"), index=True)
+    year: Mapped[int]
+    replaces_number: Mapped[int]  # the last report that had been sent by then
 
 
 class DisallowedCost(Base):

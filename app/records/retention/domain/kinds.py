@@ -169,6 +169,7 @@ KINDS = (
         "Kansli, styrelse, revisorer och insatsägaren. Sammanställningar kan publiceras",
         (
             "disallowed_cost",
+            "corrected_year",
             *("initiative", "progress_report", "report_version", "figure_batch", "breakdown", "good_example", "survey"),
             *("goal_year", "equivalents_file", "indicator_comment", "export_value"),
         ),
@@ -188,6 +189,7 @@ KINDS = (
             "line_change",
             "repayment_claim",
             "waiver",
+            "carry_over",
             "contribution_year",
         ),
         disposal=Disposal(
