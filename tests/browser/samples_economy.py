@@ -36,6 +36,8 @@ _MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim"
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **{f"money.{name}": _sample_initiatives for name in _MONEY},
     "money.strike": _sample_manual_payments,
+    "payees.choose": _sample_initiatives,
+    "payees.account_holder": _sample_payment_requests,
     "requisitions.write": _sample_initiatives,
     "requisitions.show": _sample_payment_requests,
     "requisitions.word": _sample_payment_requests,

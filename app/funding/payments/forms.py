@@ -6,8 +6,9 @@ from typing import Any, TypeVar
 from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 
+from app.funding.applications.domain.answers import parse_organisation_number
 from app.funding.payments.documents import ASSURANCE
-from app.funding.payments.domain import GIROS, RequestContent, format_giro_account
+from app.funding.payments.domain import GIROS, RequestContent, format_giro_account, require_no_personal_numbers
 from app.funding.payments.domain.account import Key, LineAccount
 from app.funding.payments.domain.review import Review
 from app.kernel.core.errors import DomainError, format_error
@@ -28,6 +29,7 @@ from app.kernel.http.forms import (
 )
 from app.kernel.text.swedish import join_words
 
+MAX_NAME_LENGTH = 200
 _NOTE = 1000  # characters
 _MAILED = "Insatsägaren får läsa det du skriver."
 
@@ -53,7 +55,7 @@ class SendForm(StepForm):
     """The owner's assurance."""
 
     assured = BooleanField(
-        f"Insatsägarens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
+        f"Mottagarens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
         [InputRequired("Kryssa i att den behöriga företrädaren intygar uppgifterna.")],
     )
 
@@ -117,6 +119,25 @@ class PaidForm(StepForm):
     """The date when money was paid or received."""
 
     day = DateField("Betalningsdatum", "Ange dagen då beloppet betalades.")
+
+
+class PartyForm(StepForm):
+    """A known party, or the name of another."""
+
+    party = RadioField("Part", validate_choice=False)
+    other = TextField("Annan part", limit=MAX_NAME_LENGTH, description="Organisationens namn. Gäller före valet ovan.")
+
+    @property
+    def chosen_name(self) -> str:
+        return self.other.data or self.party.data or ""
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        super().validate(extra_validators)
+        with self.catch_domain_errors():
+            if not self.chosen_name:
+                raise DomainError("payment.no_party", field="party")
+            require_no_personal_numbers(other=self.chosen_name)
+        return not self.summary_errors
 
 
 class _GiroForm(StepForm):
@@ -206,13 +227,20 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         "Behörig företrädare",
         "Ange vem som intygar rekvisitionen.",
         limit=200,
-        description="Den som får rekvirera medel för insatsägaren.",
+        description="Den som får rekvirera medel för mottagaren.",
     )
+    organisation_number = TextField("Mottagarens organisationsnummer", limit=40)
+
+    def validate_organisation_number(self, field: TextField) -> None:
+        try:
+            field.data = field.data and parse_organisation_number(field.data)
+        except DomainError as error:
+            raise ValidationError(format_error(error)) from None
 
     @property
     def asked(self) -> RequestContent:
         """The input as the request's content."""
-        names = ("purpose", "giro_kind", "giro", "signatory", "reference", "invoice_number")
+        names = ("purpose", "giro_kind", "giro", "signatory", "reference", "invoice_number", "organisation_number")
         texts = {name: self[name].data or "" for name in names}
         return RequestContent(self.amounts, vat_ore=self.vat.data or 0, **texts)
 

@@ -117,6 +117,7 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
         _build_awaited_request(session, request, today)
         for request in queries.list_requests_in_states(session, {RequestState.RETURNED, RequestState.CHECKED})
         if not queries.check_overdue_reports(session, request.initiative)
+        and (request.state is RequestState.CHECKED or queries.is_owners_to_send(session, request))
     ]
     return requests + [
         Awaited(

@@ -10,7 +10,7 @@ from app.funding.payments import domain, notifications, queries, routes
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.queries import debts
-from app.funding.payments.routes import accounts, paying, requesting
+from app.funding.payments.routes import accounts, payees, paying, requesting
 from app.funding.payments.services import accepting, adjusting, waivers
 from app.funding.reports.queries.acceptance import claimed_costs, settled_versions
 from app.funding.reports.services import costs_accepted, costs_changing, taken
@@ -23,7 +23,7 @@ from app.kernel.http import menu
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(sum_column=sum_column, sum_paid=sum_paid)
-    for part in (requesting, accounts, paying):
+    for part in (requesting, payees, accounts, paying):
         app.register_blueprint(part.pages)
     agreement_signed.subscribe(adjusting.on_agreement_signed)
     claimed_costs.subscribe(queries.list_claimed_costs)
@@ -47,5 +47,5 @@ def init_app(app: Flask) -> None:
         "payments.index",
         order=40,
         permission=domain.FOLLOW_PAYMENTS,
-        covers=("payments.", "requisitions.", "money.", "approvers."),
+        covers=("payments.", "requisitions.", "payees.", "money.", "approvers."),
     )

@@ -171,6 +171,8 @@ class RequestContent:
     reference: str = ""
     invoice_number: str = ""
     vat_ore: int = 0  # on top of ``amounts``
+    payee: str = ""  # empty for the owner
+    organisation_number: str = ""  # empty for the one that is known
 
 
 def validate_vat(vat_ore: int, net_ore: int, *, extra_ore: int = 0) -> None:
@@ -210,6 +212,7 @@ SENTENCES = {
     "payment.same_person": ("Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."),
     "payment.report_due": ("Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."),
     "payment.other_owner": ("Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."),
+    "payment.no_party": "Välj en part eller skriv dess namn.",
     "payment.nothing": "Skriv ett belopp på minst en rad.",
     "payment.negative": "{line}: skriv beloppet utan minustecken.",
     "payment.over_line": "{line}: {asked} är mer än de {left} som finns kvar.",
@@ -225,8 +228,10 @@ SENTENCES = {
     "payment.over_year": ("Efter styrelsens beslut finns {left} kvar för {year}. Det räcker inte till {asked}."),
     "payment.over_paid": "{line}: {asked} är mer än de {left} som har betalats ut.",
     "payment.one_at_a_time": (
-        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad eller återtagen."
+        "Rekvisition {number} är redan inskickad. Nästa till samma mottagare kan skrivas när den är attesterad "
+        "eller återtagen."
     ),
+    "payment.reserved": "{reason} Då är {amount} i andra inskickade rekvisitioner avräknat.",
     "payment.changed": (
         "Uppgifterna har ändrats sedan du öppnade sidan, så åtgärden utfördes inte. Läs de "
         "aktuella uppgifterna innan du försöker igen."
@@ -236,12 +241,12 @@ SENTENCES = {
         "{number} ser ut som ett personnummer. Ta bort det, eller skriv numret på ett annat sätt."
     ),
     "payment.no_original": (
-        "Bifoga insatsägarens egen rekvisition eller faktura. Det behövs när kansliet registrerar."
+        "Bifoga mottagarens egen rekvisition eller faktura. Det behövs när någon annan registrerar den."
     ),
     "payment.conditions": "Läs beslutets villkor och kryssa i att de tillåter utbetalningen.",
     "payment.conditions_changed": "Villkoren har ändrats sedan du öppnade sidan. Läs dem och bekräfta på nytt.",
     "payment.early": "Rekvisitionen gäller {early}. Skriv skälet till förskottet, eller skicka tillbaka den.",
-    "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
+    "payment.new_account": "Stäm av kontot med mottagaren och kryssa i att det är gjort.",
     "payment.listed": (
         "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa i att det är gjort."
     ),

@@ -9,7 +9,6 @@ from app.funding.payments.queries.balances import (
     lock_initiative,
     map_reported_usage,
     may_have_unrecorded_payments,
-    sum_beyond_lines,
 )
 from app.funding.payments.queries.changed_grants import (
     find_last_ruling_day,
@@ -42,20 +41,23 @@ from app.funding.payments.queries.participants import (
     list_void_confirmers,
     load_participants,
 )
+from app.funding.payments.queries.payees import Payee, load_payee
 from app.funding.payments.queries.requests import (
-    Payee,
     build_confidential_filter,
+    check_amounts,
     check_costs_decided,
     check_overdue_reports,
     check_request,
     find_open_request,
     get_request,
+    get_unreserved_account,
+    is_owners_to_send,
     is_request_confidential,
     list_former_payees,
     list_holds,
     list_requests,
     list_requests_in_states,
-    load_payee,
+    map_reserved,
 )
 from app.funding.payments.queries.settlements import (
     is_settled_against,

@@ -1,7 +1,6 @@
-"""Payment requests: finding them, their payee, and what stops them."""
+"""Payment requests: finding them, the money that they reserve, and what stops them."""
 
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
 
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, aliased, joinedload
@@ -9,21 +8,20 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.association.accounts.models import Person
 from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
-from app.funding.applications import queries as applications
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import domain
 from app.funding.payments.domain import RequestState
 from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.account import Account
+from app.funding.payments.domain.account import Account, Key
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.balances import get_account
 from app.funding.reports import queries as reports
 from app.funding.reports.queries import acceptance
 from app.kernel.core import clock
-from app.kernel.core.errors import DomainError
-from app.kernel.core.money import format_kronor
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_day
 
@@ -54,16 +52,52 @@ def get_request(session: Session, initiative: Initiative, number: int) -> Paymen
     return db.or_404(payment_request)
 
 
-def find_open_request(session: Session, initiative: Initiative) -> PaymentRequest | None:
-    """Return the request that is being written or dealt with; there is one at most."""
-    return next(
-        (
-            payment_request
-            for payment_request in list_requests(session, initiative)
-            if payment_request.state in domain.OPEN
-        ),
-        None,
-    )
+def find_open_request(session: Session, initiative: Initiative, payee: str = "") -> PaymentRequest | None:
+    """Return a payee's request that is being written or dealt with; by default the owner's."""
+    payee = payee or initiative.owner
+    by_payee = {
+        request.payee: request for request in list_requests(session, initiative) if request.state in domain.OPEN
+    }
+    if payee in by_payee or payee != initiative.owner:
+        return by_payee.get(payee)
+    # A new owner takes over the former owner's request.
+    return next((request for request in by_payee.values() if not request.is_other_party), None)
+
+
+def map_reserved(session: Session, initiative: Initiative, before: PaymentRequest | None = None) -> dict[Key, int]:
+    """Sum the requests that await approval, by line.
+
+    Only those that came ``before`` a sent request count against it. After a cut, the first can thus still be paid.
+    """
+    waiting = [request for request in list_requests(session, initiative) if request.state in domain.WITH_ASSOCIATION]
+    waiting.sort(key=lambda request: (request.sent_on, request.number))
+    if before in waiting:
+        waiting = waiting[: waiting.index(before)]
+    return sum_by_key((line.key, line.ore) for request in waiting for line in request.lines)
+
+
+def get_unreserved_account(session: Session, initiative: Initiative) -> Account:
+    """Return the balances as if all sent requests were approved."""
+    return _reserve(get_account(session, initiative), map_reserved(session, initiative))
+
+
+def _reserve(balances: Account, reserved: Mapping[Key, int]) -> Account:
+    return balances.without_approved({key: -ore for key, ore in reserved.items()})
+
+
+def check_amounts(
+    session: Session, initiative: Initiative, amounts: Mapping[Key, int], request: PaymentRequest | None = None
+) -> list[DomainError]:
+    """Return errors for amounts that do not fit beside the other sent requests (rule PAY)."""
+    balances = get_account(session, initiative)
+    reserved = map_reserved(session, initiative, before=request)
+    errors = rules.check_payable(_reserve(balances, reserved), amounts)
+    if not reserved or not amounts:
+        return errors
+    total = format_kronor(sum(reserved.values()))
+    return [
+        DomainError("payment.reserved", field=error.field, reason=format_error(error), amount=total) for error in errors
+    ]
 
 
 def list_requests_in_states(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
@@ -118,50 +152,22 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
     initiative, balances = (payment_request.initiative, get_account(session, payment_request.initiative))
     if payment_request.state is RequestState.APPROVED:
         return rules.check_payable(balances.without_approved(payment_request.amounts), payment_request.amounts)
-    if payment_request.state in domain.WITH_OWNER and payment_request.payee != initiative.owner:
+    is_former_owners = not payment_request.is_other_party and payment_request.payee != initiative.owner
+    if payment_request.state in domain.WITH_OWNER and is_former_owners:
         return [DomainError("payment.other_owner", owner=initiative.owner)]
-    return rules.check_payable(balances, payment_request.amounts)
+    return check_amounts(session, initiative, payment_request.amounts, payment_request)
+
+
+def is_owners_to_send(session: Session, request: PaymentRequest) -> bool:
+    """Return False for another party's invoice that the office has entered, which the owner is not asked to change."""
+    if not request.is_other_party:
+        return True
+    return request.written_by_id in initiatives.load_access(session, request.initiative).owner_side
 
 
 def list_former_payees(session: Session, payment_request: PaymentRequest) -> list[Person]:
     """List the people of a request's payee, if it has since handed the initiative over."""
+    if payment_request.is_other_party:
+        return []
     former = initiatives.list_former_owners(session, payment_request.initiative) if payment_request.sent_on else ()
     return [person for owner, person in former if owner == payment_request.payee != payment_request.initiative.owner]
-
-
-@dataclass(frozen=True, slots=True)
-class Payee:
-    """An owner's known payment details; the account to suggest comes first."""
-
-    organisation_number: str
-    giros: tuple[str, ...]
-    signatory: str
-
-
-def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Payee:
-    """Collect an owner's payment details from its applications and approved requests.
-
-    ``owner`` defaults to the current one.
-    """
-    owner = owner or initiative.owner
-    approved = [
-        payment_request
-        for payment_request in list_requests(session, initiative)
-        if payment_request.payee == owner and payment_request.state in {RequestState.APPROVED, RequestState.PAID}
-    ]
-    giros, signatories = (
-        [payment_request.giro for payment_request in approved],
-        [payment_request.signatory for payment_request in approved],
-    )
-    organisation_number = ""
-    for grant in reversed(initiatives.list_grants(session, initiative)):
-        organisation_answers = applications.get_answers(session, grant.application.id).get("organisation", {})
-        if grant.application.organisation == owner:
-            giros += [
-                f"{kind} {organisation_answers[kind.lower()]}"
-                for kind in domain.GIROS
-                if organisation_answers.get(kind.lower())
-            ]
-            signatories.append(grant.agreement.owner_signatory)
-            organisation_number = organisation_number or organisation_answers.get("organisation_number") or ""
-    return Payee(organisation_number, tuple(giros), next(filter(None, signatories), ""))

@@ -24,6 +24,7 @@ from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
 from app.funding.payments.queries.entries import check_rare_work
+from app.funding.payments.queries.payees import list_doubtful_accounts
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
@@ -79,6 +80,9 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
             text = f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} för {payment.initiative.name}"
             href = url_for("money.strike", kind="betalning", **url_args)
             yield payment.initiative_id, Task(text, href, mine=True)
+    for row in list_doubtful_accounts(session) if handles and work.doubtful_accounts else ():
+        href = url_for("payees.account_holder", initiative_id=row.initiative_id, number=row.number)
+        yield row.initiative_id, Task(f"Ange vem {row.giro.lower()} tillhör i {row.initiative.name}", href)
     yield from _iter_office_tasks(session) if handles else ()
 
 
@@ -125,7 +129,7 @@ def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
 def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
     """Return whether nothing remains to be requested, paid or repaid."""
     states = {payment_request.state for payment_request in queries.list_requests(session, initiative)}
-    unpaid = RequestState.APPROVED in states or queries.find_open_request(session, initiative)
+    unpaid = RequestState.APPROVED in states or states & domain.OPEN
     return not (
         unpaid or queries.list_outstanding_claims(session, initiative) or queries.get_account(session, initiative).left
     )
@@ -193,17 +197,19 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
     for claim in queries.list_outstanding_claims(session, initiative):
         text = f"Återbetala {claim.amount_words} för {initiative.name}"
         yield Task(text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True)
-    open_request = queries.find_open_request(session, initiative)
-    if open_request is None:
-        account = queries.get_account(session, initiative)
+    open_requests = [row for row in queries.list_requests(session, initiative) if row.state in domain.OPEN]
+    if all(row.is_other_party for row in open_requests):
+        get_account = queries.get_unreserved_account if open_requests else queries.get_account
+        account = get_account(session, initiative)
         due = queries.compute_due_now(session, initiative, account)
         is_uncertain = account.owed or queries.may_have_unrecorded_payments(session, initiative, account)
         if due.ore and not is_uncertain and not _may_be_lowered(session, initiative):
             href = url_for("requisitions.write", initiative_id=initiative.id)
             yield Task(f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}", href, mine=True)
-    elif open_request.state in domain.WITH_OWNER:
-        verb = "Ändra och skicka in" if open_request.sent_on else "Skicka in"
-        yield Task(f"{verb} rekvisition {open_request.number} för {initiative.name}", open_request.place, mine=True)
+    for row in open_requests:
+        if row.state in domain.WITH_OWNER and queries.is_owners_to_send(session, row):
+            verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
+            yield Task(f"{verb} rekvisition {row.number} för {initiative.name}", row.place, mine=True)
 
 
 def _may_be_lowered(session: Session, initiative: Initiative) -> bool:
@@ -216,7 +222,7 @@ def _explain_no_request(
 ) -> str:
     """Say why the form would have nothing to offer, or return "" if it has."""
     if open_request:
-        return f"En ny rekvisition kan göras när rekvisition {open_request.number} är avslutad."
+        return f"En ny rekvisition för insatsägaren kan göras när rekvisition {open_request.number} är avslutad."
     account = debt.account
     if not account.left:
         return "Det finns inga medel kvar att rekvirera."
@@ -233,7 +239,9 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     account, payment_requests = (queries.get_account(session, initiative), queries.list_requests(session, initiative))
     can_write = can_write_request(session, actor, initiative)
     conditions = list_conditions_in_effect(session, initiative.application_ids)
-    open_request = next((each for each in payment_requests if each.state in domain.OPEN), None)
+    open_request = next(
+        (each for each in payment_requests if each.state in domain.OPEN and not each.is_other_party), None
+    )
     debt = debts.get_debt(session, initiative)
     why_no_request = _explain_no_request(session, initiative, open_request, debt) if can_write else ""
     return {
@@ -248,6 +256,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
         ),
         "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
         "may_request": can_write and not why_no_request,
+        "may_request_for_others": can_write and bool(open_request and account.left),
         "why_no_request": why_no_request,
         "requests": [
             _build_request_link(payment_request)
@@ -259,6 +268,8 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
 
 def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     note = payment_request.amount_words + (f", inskickad {payment_request.sent_on}" if payment_request.sent_on else "")
+    if payment_request.is_other_party:
+        note = f"{payment_request.payee}, {note}"
     kind, state = payment_request.tag
     return PanelLink(f"Rekvisition {payment_request.number}", payment_request.place, note, state, kind)
 

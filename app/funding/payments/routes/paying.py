@@ -69,7 +69,7 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     doubts = list_doubts(session, payment_request.initiative.application_ids) if is_unpaid else []
     if any(doubt.holds for doubt in doubts):
         kind, label = "warning", "Väntar på grund av beslutet"
-    explanation = " ".join([*(doubt.sentence for doubt in doubts), *reasons])
+    explanation = " ".join([*(doubt.sentence for doubt in doubts), *reasons, payment_request.account_warning]).strip()
     text = f"{payment_request.initiative.name}, rekvisition {payment_request.number}"
     return PanelLink(text, payment_request.place, ". ".join(filter(None, (note, explanation))), label, kind)
 

@@ -1,7 +1,7 @@
 """Pages of one request: writing it, reading it, and each step up to its payment."""
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any
@@ -16,19 +16,13 @@ from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
-from app.funding.payments.domain.account import (
-    Account,
-    Due,
-    Key,
-    check_payable,
-    compute_ahead_of_plan,
-    spread_over_lines,
-)
+from app.funding.payments.domain.account import Account, Due, Key, compute_ahead_of_plan, spread_over_lines
 from app.funding.payments.domain.debt import Debt
 from app.funding.payments.domain.review import describe_early_money, is_same_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.queries import debts, plans
+from app.funding.payments.queries.payees import resolve_payee_name
 from app.funding.payments.services import requesting, reviewing
 from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
 from app.kernel.core import clock
@@ -39,6 +33,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
+from app.kernel.text.cleaning import clean_line
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -119,36 +114,36 @@ def _is_text_withheld(payment_request: PaymentRequest) -> bool:
 @pages.route("/rekvirera", methods=GET_POST)
 @requires(domain.WRITE_REQUEST)
 def write(initiative_id: int) -> ViewResponse:
-    """Write a new payment request, prefilled from the agreement, or edit the open one."""
+    """Write a new payment request, prefilled from the agreement, or edit the payee's open one."""
     session, actor = db.session(), require_actor()
     initiative = initiatives.get_permitted_grant(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.can_write_request(session, actor, initiative):
         abort(403)
-    open_request = queries.find_open_request(session, initiative)
+    typed_name = clean_line(request.args.get("mottagare", ""))[: forms.MAX_NAME_LENGTH]
+    payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, typed_name))
+    is_other_party = payee.name != initiative.owner
+    open_request = queries.find_open_request(session, initiative, payee.name)
     if open_request and open_request.state not in domain.WITH_OWNER and request.method != "POST":
         flash(format_error(DomainError("payment.one_at_a_time", number=open_request.number)), "info")
         return redirect_to(".show", initiative_id=initiative.id, number=open_request.number)
     account = queries.get_account(session, initiative)
-    expected_account = account.with_usage(queries.map_reported_usage(session, initiative))
+    unreserved = queries.get_unreserved_account(session, initiative)
+    expected_account = unreserved.with_usage(queries.map_reported_usage(session, initiative))
     due = queries.compute_due_now(session, initiative, expected_account)
     debt = debts.get_debt_before_set_off(session, initiative) if account.owed else Debt(account, [])
-    due = Due() if account.unknown else due._replace(ore=min(due.ore, debt.net_left))
-    form = _build_request_form(
-        open_request,
-        account,
-        spread_over_lines(expected_account, due.ore),
-        queries.load_payee(session, initiative),
-        initiative.owner,
-    )
-    form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
+    due = Due() if account.unknown or is_other_party else due._replace(ore=min(due.ore, debt.net_left))
+    form = _build_request_form(open_request, unreserved, spread_over_lines(expected_account, due.ore), payee)
+    form.file.flags.optional = not (is_other_party or actor.may(domain.HANDLE_MONEY))
     entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))
     may_check = actor.may(domain.HANDLE_MONEY) and actor.may(domain.APPROVE_REQUEST)
-    if form.validate_on_submit() and form.add_errors_and_check(check_payable(account, form.amounts)):
+    if form.validate_on_submit() and form.add_errors_and_check(
+        queries.check_amounts(session, initiative, form.amounts, open_request)
+    ):
         saved = form.run_for_result(
             requesting.save_request,
             actor=actor,
             initiative=initiative,
-            content_entered=form.asked,
+            content_entered=replace(form.asked, payee=typed_name),
             uploads=_list_new_uploads(form, open_request),
             removed=form.removed.data or (),
             **form.service_kwargs,
@@ -165,6 +160,9 @@ def write(initiative_id: int) -> ViewResponse:
         entry_form=entry_form if may_check else None,
         initiative=initiative,
         row=open_request,
+        payee=payee,
+        is_other_party=is_other_party,
+        reserved=sum(queries.map_reserved(session, initiative).values()),
         due=due,
         has_plan=plans.has_agreed_plan(session, initiative),
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
@@ -220,7 +218,7 @@ def _list_new_uploads(form: forms.RequestForm, payment_request: PaymentRequest |
 
 
 def _build_request_form(
-    payment_request: PaymentRequest | None, account: Account, due: dict[Key, int], payee: queries.Payee, owner: str
+    payment_request: PaymentRequest | None, account: Account, due: dict[Key, int], payee: queries.Payee
 ) -> forms.RequestForm:
     amounts = payment_request.amounts if payment_request else due
     # A coming year's money is offered once the plan has reached it.
@@ -232,7 +230,7 @@ def _build_request_form(
         and (account.compute_requestable(line.key.year) or line.key in amounts or request.form.get(line.key.field))
     ]
     initial: dict[str, Any] = {"signatory": payee.signatory}
-    initial |= forms.split_giro_account(next(iter(payee.giros), ""))
+    initial |= forms.split_giro_account(payee.proposed_giro)
     if payment_request:
         initial |= {
             "owner_id": payment_request.id,
@@ -241,7 +239,9 @@ def _build_request_form(
             "reference": payment_request.reference,
         }
         initial |= {"invoice_number": payment_request.invoice_number, "vat": payment_request.vat_ore or None}
-    if payment_request and payment_request.payee == owner:
+    if payment_request and payment_request.is_other_party:
+        initial["organisation_number"] = payment_request.organisation_number
+    if payment_request and payment_request.payee == payee.name and not payment_request.account_warning:
         initial |= {"signatory": payment_request.signatory, **forms.split_giro_account(payment_request.giro)}
     form = forms.build_lines_form(forms.RequestForm, lines, amounts, **initial)
     form.removed.choices = {
@@ -315,7 +315,7 @@ def _render_request_page(
     if (
         payment_request.state in domain.WITH_OWNER
         and not payment_request.files
-        and actor.person_id not in participants.owner_side
+        and (payment_request.is_other_party or actor.person_id not in participants.owner_side)
     ):
         errors += [DomainError("payment.no_original")] if _E.SEND in reasons else []
     hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
@@ -340,6 +340,7 @@ def _render_request_page(
         "funding/payments/request.html",
         initiative=initiative,
         row=payment_request,
+        money=account,
         d=payment_request.frozen
         if payment_request.payment
         else documents.build_request_table(account, payment_request.amounts),
@@ -452,19 +453,33 @@ def list_approver_warnings(
 
 
 def _describe_new_account(payment_request: PaymentRequest) -> str:
-    confirmation = "Det stäms av med insatsägaren av någon annan än den som registrerade det."
+    confirmation = "Det stäms av med mottagaren av någon annan än den som registrerade det."
     if confirmer := payment_request.account_confirmed_by:
         confirmation = f"{confirmer.name} har stämt av det."
-    return f"{payment_request.giro} är inte registrerat för insatsen och har inte använts förut. {confirmation}"
+    return f"{payment_request.giro} är inte registrerat för mottagaren i den här insatsen. {confirmation}"
+
+
+def _iter_account_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:
+    """Yield warnings on an account that is new to the payee, not its latest, or known as another party's."""
+    initiative, giro = payment_request.initiative, payment_request.giro
+    known = queries.load_payee(session, initiative, payment_request.payee).giros
+    if giro in known:
+        if giro != known[0]:
+            yield f"{payment_request.payee} har flera konton. Senast angavs {known[0].lower()}."
+        return
+    yield _describe_new_account(payment_request)
+    names = {other.account_holder or other.payee for other in queries.list_requests(session, initiative)}
+    for name in sorted(names | {initiative.owner}):
+        if giro in queries.load_payee(session, initiative, name).giros:
+            yield f"{giro} är registrerat för {name}, men mottagare är {payment_request.payee}."
 
 
 def _iter_payee_warnings(session: Session, actor: Actor, payment_request: PaymentRequest) -> Iterator[str]:
     """Yield warnings on a former owner, a new account, possible recusal and open claims."""
     initiative = payment_request.initiative
-    if payment_request.payee != initiative.owner:
+    if payment_request.payee != initiative.owner and not payment_request.is_other_party:
         yield f"Medlen går till {payment_request.payee}, men insatsägare är nu {initiative.owner}."
-    elif payment_request.giro not in queries.load_payee(session, initiative).giros:
-        yield _describe_new_account(payment_request)
+    yield from _iter_account_warnings(session, payment_request)
     for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
         if seat.person_id == actor.person_id and member and member in payment_request.payee.casefold():
@@ -526,17 +541,20 @@ def _iter_disallowed_warnings(payment_request: PaymentRequest, account: Account)
 
 
 def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:
-    """Yield warnings on missing attachments, and on duplicates of approved requests."""
+    """Yield warnings on missing attachments, and on duplicates of sent or approved requests."""
     file_hashes = {attachment.file_version.sha256 for attachment in payment_request.files}
     if not file_hashes:
         yield "Inget underlag är bifogat."
     for other in queries.list_requests(session, payment_request.initiative):
         shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
         is_identical = (other.amounts, other.purpose) == (payment_request.amounts, payment_request.purpose)
-        if not other.payment or other.payment.struck_on:
+        is_approved = other.payment and not other.payment.struck_on
+        if other is payment_request or not (is_approved or other.state in domain.WITH_ASSOCIATION):
             continue
-        if is_same_invoice(other.invoice_number, payment_request.invoice_number):
+        # Each party numbers its own invoices.
+        is_same_party = other.payee == payment_request.payee or other.giro == payment_request.giro
+        if is_same_party and is_same_invoice(other.invoice_number, payment_request.invoice_number):
             yield f"Rekvisition {other.number} på {other.amount_words} hade samma fakturanummer."
-        if shared_files or is_identical:
+        if shared_files or (is_same_party and is_identical):
             duplicate_kind = "underlag" if shared_files else "belopp och text"
             yield f"Rekvisition {other.number} hade samma {duplicate_kind}."

@@ -32,6 +32,7 @@ from app.funding.payments.models import (
     RequestWriter,
     UndonePayment,
 )
+from app.funding.payments.queries.payees import resolve_payee_name
 from app.funding.payments.services import (
     add_payment,
     advance_request,
@@ -63,18 +64,20 @@ def save_request(
     uploads: Sequence[tuple[str, bytes]] = (),
     removed: Collection[int] = (),
 ) -> PaymentRequest:
-    """Save the owner's open request, or with ``version`` 0 create the next one.
+    """Save a payee's open request, or with ``version`` 0 create the next one.
 
     Raises:
         DomainError: on an amount, the account, a text or a file; while another is dealt with.
     """
     queries.lock_initiative(session, initiative)
-    payment_request = queries.find_open_request(session, initiative)
+    domain.require_no_personal_numbers(payee=content_entered.payee)
+    payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, content_entered.payee))
+    payment_request = queries.find_open_request(session, initiative, payee.name)
     if payment_request and payment_request.state not in domain.WITH_OWNER:
         raise DomainError("payment.one_at_a_time", number=payment_request.number)
     if version != (payment_request.version_id if payment_request else 0):
         raise DomainError("payment.changed")
-    raise_first(account.check_payable(queries.get_account(session, initiative), content_entered.amounts))
+    raise_first(queries.check_amounts(session, initiative, content_entered.amounts))
     domain.validate_vat(content_entered.vat_ore, sum(content_entered.amounts.values()))
     texts = {
         "purpose": content_entered.purpose,
@@ -86,8 +89,11 @@ def save_request(
     values = texts | {
         "vat_ore": content_entered.vat_ore,
         "giro": domain.format_giro_account(content_entered.giro_kind, content_entered.giro),
-        "payee": initiative.owner,
-        "organisation_number": queries.load_payee(session, initiative).organisation_number,
+        "payee": payee.name,
+        "is_other_party": payee.name != initiative.owner,
+        "organisation_number": content_entered.organisation_number or payee.organisation_number,
+        "is_account_in_doubt": False,
+        "account_holder": None,
     }
     payment_request = payment_request or PaymentRequest(
         initiative_id=initiative.id,
@@ -147,7 +153,7 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     """Freeze and register a request, and notify; an overdue report does not block it.
 
     Raises:
-        DomainError: when it no longer fits, or the office enters it without the owner's paper.
+        DomainError: when it no longer fits, or is entered for a payee without its invoice.
     """
     lock_request(session, row, version)
     initiative = row.initiative
@@ -155,7 +161,7 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     raise_first(queries.check_request(session, row))
     verb = "skickade in" if is_on_owner_side else "registrerade"
     advance_request(session, actor, row, RequestEvent.SEND, f"{verb} rekvisitionen på {row.amount_words}")
-    if not is_on_owner_side and not row.files:
+    if (row.is_other_party or not is_on_owner_side) and not row.files:
         raise DomainError("payment.no_original")
     _add_writer(session, actor, row)
     row.sent_on = clock.today()
@@ -237,7 +243,7 @@ def _require_no_blockers(session: Session, payment_request: PaymentRequest) -> N
 
 
 def must_confirm_account(session: Session, actor: Actor, payment_request: PaymentRequest) -> bool:
-    """Return whether the actor's step includes verifying a new account with the owner.
+    """Return whether the actor's step includes verifying a new account with the payee.
 
     The checker does so, unless she may have entered it. Then it falls to the approver.
     """
@@ -255,7 +261,8 @@ def _confirm_account(session: Session, actor: Actor, payment_request: PaymentReq
     if not confirmed:
         raise DomainError("payment.new_account", field="confirmed")
     payment_request.account_confirmed_by_id = actor.person_id
-    return f" och stämde av {payment_request.giro.lower()} med insatsägaren"
+    payee = payment_request.payee if payment_request.is_other_party else "insatsägaren"
+    return f" och stämde av {payment_request.giro.lower()} med {payee}"
 
 
 def mark_request_checked(

@@ -222,6 +222,7 @@ PAGE_SECTIONS = {
     "overview": "kom-igang#hitta-i-klubba",
     "overview.installation": "kom-igang#när-e-post-inte-kommer-fram",
     "packets": "sammantrade#skicka-kallelsen",
+    "payees": "utbetalningar#flera-parter-fakturerar",
     "payments": "utbetalningar#granska-och-attestera",
     "payments.show_list": "utbetalningar#betala-ut",
     "per_capsulam": "delegation#fatta-beslut-per-capsulam",

@@ -136,7 +136,9 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
         for rule in rules:
             arguments = {name: values.get(name, 1) for name in rule.arguments} | {"initiative_id": initiative_id}
             _, path = rule.build(arguments)
-            of_grants = rule.endpoint.startswith(("money.", "requisitions.", "initiatives.", "followup.step"))
+            of_grants = rule.endpoint.startswith(
+                ("money.", "payees.", "requisitions.", "initiatives.", "followup.step")
+            )
             if "GET" in rule.methods:
                 status = office.client.get(path).status_code
                 assert status == 404 if of_grants else status < 500, path

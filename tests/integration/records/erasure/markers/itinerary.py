@@ -63,9 +63,9 @@ def opinion(state: str, path: str) -> str:
     )
 
 
-def request(state: str) -> str:
+def request(state: str, page: str = "") -> str:
     address = "'/insatser/' || initiative_id || '/rekvisitioner/' || number"
-    return f"SELECT {address} FROM payment_request WHERE state = '{state}'"
+    return f"SELECT {address} || '{page}' FROM payment_request WHERE state = '{state}'"
 
 
 def rule_on(address: str, rejection: dict[str, str], *others: dict[str, str], **more: Any) -> list[Visit]:
@@ -172,6 +172,7 @@ FIRST = [
     Visit(APPLICANT, request("returned"), press="Skicka in"),
     Visit(OFFICE, request("sent"), press="till attest"),
     states.approve_payment,
+    Visit(OFFICE, request("approved", "/konto")),
     Visit(OFFICE, request("approved"), press="Stoppa"),
     Visit(OFFICE, initiative("/pengar/aterfor")),
     Visit(OFFICE, initiative("/pengar/tidigare")),

@@ -1,0 +1,91 @@
+"""The parties that an initiative's money is paid to, and the accounts that each is known to have."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.funding.applications import queries as applications
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.domain import GIROS, RequestState
+from app.funding.payments.models import PaymentRequest
+from app.funding.payments.queries.entries import HAS_DOUBTFUL_ACCOUNT
+from app.funding.payments.queries.requests import list_requests
+from app.kernel.core import clock
+
+
+@dataclass(frozen=True, slots=True)
+class Payee:
+    """A party's known accounts, the most recently used first, and the details to propose for its next request."""
+
+    name: str
+    organisation_number: str
+    giros: tuple[str, ...]
+    proposed_giro: str
+    signatory: str
+
+
+def list_payee_names(session: Session, initiative: Initiative) -> list[str]:
+    """List the owner, the parties of earlier requests and the members."""
+    requests = [row for row in list_requests(session, initiative) if row.state is not RequestState.WITHDRAWN]
+    earlier = [request.account_holder or request.payee for request in requests]
+    members = [member.name for member in organisation.list_members(session, clock.today())]
+    return list(dict.fromkeys([initiative.owner, *earlier, *members]))
+
+
+def resolve_payee_name(session: Session, initiative: Initiative, typed: str) -> str:
+    """Return a known party's own spelling of a typed name. No name means the owner."""
+    if not typed:
+        return initiative.owner
+    known = list_payee_names(session, initiative)
+    return next((name for name in known if name.casefold() == typed.casefold()), typed)
+
+
+def load_payee(session: Session, initiative: Initiative, name: str = "") -> Payee:
+    """Collect a party's payment details from its approved requests and applications; by default the owner's.
+
+    The owner is the form's default, so the office may enter another party's invoice in its name by mistake.
+    An account that was entered that way is therefore proposed only if no other is known.
+    """
+    name = name or initiative.owner
+    owner_side = initiatives.load_access(session, initiative).owner_side
+    approved = _list_approved_to(session, initiative, name)
+    giros = [request.giro for request in approved]
+    certain = [request.giro for request in approved if request.is_other_party or request.written_by_id in owner_side]
+    numbers = [request.organisation_number for request in approved if request.is_other_party and request.payee == name]
+    agreed_signatories = []
+    for grant in reversed(initiatives.list_grants(session, initiative)):
+        if grant.application.organisation == name:
+            answers = applications.get_answers(session, grant.application.id).get("organisation", {})
+            stated = [f"{kind} {answers[kind.lower()]}" for kind in GIROS if answers.get(kind.lower())]
+            giros += stated
+            certain += stated
+            agreed_signatories.append(grant.agreement.owner_signatory)
+            numbers.append(answers.get("organisation_number") or "")
+    proposed = _get_first(giros if len(set(giros)) == 1 else certain)
+    signatories = [request.signatory for request in approved if request.giro == proposed]
+    return Payee(name, _get_first(numbers), tuple(giros), proposed, _get_first(signatories + agreed_signatories))
+
+
+def _get_first(texts: list[str]) -> str:
+    return next(filter(None, texts), "")
+
+
+def _list_approved_to(session: Session, initiative: Initiative, name: str) -> list[PaymentRequest]:
+    approved = []
+    for request in list_requests(session, initiative):
+        is_own_account = (request.account_holder or request.payee) == name and not request.is_account_in_doubt
+        if is_own_account and request.state in {RequestState.APPROVED, RequestState.PAID}:
+            approved.append(request)
+    return approved
+
+
+def list_doubtful_accounts(session: Session) -> Sequence[PaymentRequest]:
+    """List the first request to each account that may be another party's."""
+    first: dict[tuple[int, str], PaymentRequest] = {}
+    for request in session.scalars(select(PaymentRequest).where(HAS_DOUBTFUL_ACCOUNT).order_by(PaymentRequest.id)):
+        first.setdefault((request.initiative_id, request.giro), request)
+    return list(first.values())

@@ -1,0 +1,23 @@
+"""The office's statement on which party an account belongs to."""
+
+from sqlalchemy.orm import Session
+
+from app.funding.payments import queries
+from app.funding.payments.models import PaymentRequest
+from app.funding.payments.queries.payees import resolve_payee_name
+from app.funding.payments.services import lock_request
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+
+_record_audit = audit_log.Recorder("payment_request")
+
+
+def record_account_holder(session: Session, *, actor: Actor, row: PaymentRequest, version: int, name: str) -> None:
+    """Record the holder on the payee's requests with this account. Their frozen documents stay as they are."""
+    lock_request(session, row, version)
+    holder = resolve_payee_name(session, row.initiative, name)
+    for request in queries.list_requests(session, row.initiative):
+        if (request.payee, request.giro) == (row.payee, row.giro):
+            request.is_account_in_doubt = False
+            request.account_holder = None if holder == request.payee else holder
+            _record_audit(session, actor, request, "holder", f"registrerade att {row.giro.lower()} tillhör {holder}")
