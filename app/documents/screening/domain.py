@@ -9,6 +9,11 @@ from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
 PICTURE_ROW = (SensitiveKind.UNREAD, "", "bild")  # the result for every picture
+COVERED_TEXT = "övertäckt text"  # stored in scans, and part of the keys of approvals
+_HOW_TO_REDACT = (
+    "Texten finns kvar i filen och kan kopieras. Radera orden i en kopia av originalet, "
+    "eller skriv ut de maskade sidorna och skanna dem."
+)
 
 ScanRows = Sequence[Sequence[str]]  # [what, place in the file, text]
 
@@ -66,6 +71,18 @@ class FileFinding(SensitiveFinding):
     """Something that a scan found in a file."""
 
     sha256: str = field(kw_only=True)
+
+    @property
+    def is_covered_text(self) -> bool:
+        return self.what is SensitiveKind.HIDDEN and self.text == COVERED_TEXT
+
+    @property
+    def advice(self) -> str:
+        return _HOW_TO_REDACT if self.is_covered_text else super(FileFinding, self).advice
+
+    @property
+    def remedy(self) -> str:
+        return _HOW_TO_REDACT if self.is_covered_text else super(FileFinding, self).remedy
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,6 +41,7 @@ class FileScan(Base):
     # [place in the file, keyed hash] of each personnummer, and which key. Both are None if 1.0.0 or earlier scanned.
     numbers: Mapped[list[Any] | None] = mapped_column(JSON(none_as_null=True), info=holds.NO_TEXT)
     key_id: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    is_stale: Mapped[bool | None]  # set by a migration when the scan has learnt to find more
 
 
 append_only(FindingApproval, erasable={"found_in": ERASED_TEXT, "reason": ERASED_TEXT})

@@ -1,7 +1,7 @@
 """The one reader of Word files: what a person sees, in the order of reading.
 
 Tracked changes count as accepted. Hidden text, comments and the prompts of empty content controls
-are left out. A text box follows the paragraph that it is anchored in.
+are left out, and a mark replaces text that is blacked out. A text box follows the paragraph that it is anchored in.
 """
 
 from __future__ import annotations
@@ -15,8 +15,10 @@ from itertools import groupby, islice
 from lxml import etree
 
 from app.kernel.text import unread
-from app.kernel.text.office_archive import count_large_pictures, parse_part
+from app.kernel.text.contrast import COVERED_MARK, has_words, join_marks
+from app.kernel.text.office_archive import count_large_pictures, parse_part, read_links
 from app.kernel.text.swedish import pluralize
+from app.kernel.text.word_shading import is_covered
 from app.kernel.text.word_styles import Numbering, Styles, W, get_value
 
 PAGE_MARK = "\ue0ff"  # a private character
@@ -30,6 +32,8 @@ _SKIPPED_TAGS = {
 _SPECIAL_CHARS = {f"{W}tab": "\t", f"{W}br": "\n", f"{W}cr": "\n", f"{W}noBreakHyphen": "-"}
 _CHECK_MARKS = {"F078", "F0FB", "F0FC", "F0FD", "F0FE"}  # in Wingdings
 _MAX_COLUMNS = 63  # Word's own limit
+_ON = {"1", "true", "on"}
+_LINK_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,17 +103,32 @@ def read_document(
     if prepare:
         prepare(root)
     _join_paragraphs(root)
+    unprinted = _list_unprinted_margins(archive, main, root)
     for page_break in list(root.iter(f"{W}lastRenderedPageBreak")) if mark_pages else ():
         page_break.tag, page_break.text = f"{W}t", PAGE_MARK
 
     def read_parts(pattern: str) -> tuple[Block, ...]:
-        parts = (parse_part(archive, name) for name in names if re.fullmatch(pattern, name))
+        parts = (parse_part(archive, name) for name in names if re.fullmatch(pattern, name) and name not in unprinted)
         return tuple(block for part in parts for block in reader.iter_blocks(part))
 
     body = tuple(reader.iter_blocks(root))
     margins = read_parts(r"word/(header|footer)\d*\.xml")
     notes = read_parts(r"word/(foot|end)notes\.xml")
     return Document(body, margins, notes, tuple(_list_unread(root, notes)))
+
+
+def _list_unprinted_margins(archive: zipfile.ZipFile, main: str, root: etree._Element) -> set[str]:
+    """Return the headers and footers for first or even pages that are switched off. Word keeps their text."""
+    has_even = get_value(parse_part(archive, "word/settings.xml"), "evenAndOddHeaders") in _ON
+    link_ids = {}  # a section inherits those that it does not name
+    printed = set()
+    for section in root.iter(f"{W}sectPr"):
+        for reference in section.iterchildren(f"{W}headerReference", f"{W}footerReference"):
+            link_ids[reference.tag, reference.get(f"{W}type", "")] = reference.get(_LINK_ID)
+        is_on = {"first": get_value(section, "titlePg") in _ON, "even": has_even}
+        printed |= {link_id for (_, pages), link_id in link_ids.items() if is_on.get(pages, True)}
+    links = read_links(archive, main).items()
+    return {path for link_id, (kind, path) in links if kind in {"header", "footer"} and link_id not in printed}
 
 
 def _join_paragraphs(root: etree._Element) -> None:
@@ -167,6 +186,19 @@ def has_hidden_text(part: etree._Element, styles: Styles) -> bool:
     )
 
 
+def has_covered_text(part: etree._Element, styles: Styles) -> bool:
+    """Say whether a part has text that is blacked out with a highlight or shading."""
+    return any(
+        _has_covered_words(run, paragraph, styles)
+        for paragraph in part.iter(f"{W}p")
+        for run in _iter_nearest(paragraph, f"{W}r")
+    )
+
+
+def _has_covered_words(run: etree._Element, paragraph: etree._Element, styles: Styles) -> bool:
+    return has_words(_read_run(run)) and is_covered(run, paragraph, styles)
+
+
 def _iter_nearest(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
     """Yield the nearest descendants with these tags, through links, controls and insertions."""
     for child in parent:
@@ -202,7 +234,7 @@ def set_apart(text: str, *, lowered: bool) -> str:
 
 def _is_placeholder(run: etree._Element) -> bool:
     control = next(run.iterancestors(f"{W}sdt"), None)
-    return get_value(control, "sdtPr/showingPlcHdr") in {"1", "true", "on"}
+    return get_value(control, "sdtPr/showingPlcHdr") in _ON
 
 
 class _Reader:
@@ -254,11 +286,17 @@ class _Reader:
         def is_on(switch: str, run: etree._Element | None) -> bool:
             return self._styles.is_on(switch, run, paragraph)
 
+        def read(run: etree._Element) -> str:
+            text = self._read_marked(run) if self._mark_raised else _read_run(run)
+            if _has_covered_words(run, paragraph, self._styles):
+                return re.sub(rf"[^\s{PAGE_MARK}]+", COVERED_MARK, text)
+            return text
+
         runs = [run for run in _iter_nearest(paragraph, f"{W}r") if not (is_on("vanish", run) or _is_placeholder(run))]
         if not runs and is_on("vanish", paragraph.find(f"{W}pPr")):
             return  # with its mark hidden it takes neither a line nor a number
         pieces = [
-            (struck, "".join(self._read_marked(run) if self._mark_raised else _read_run(run) for run in group))
+            (struck, join_marks("".join(map(read, group))))
             for struck, group in groupby(runs, lambda r: is_on("strike", r) or is_on("dstrike", r))
         ]
         holders = [paragraph, *self._styles.list_chain(get_value(paragraph, "pPr/pStyle"))]

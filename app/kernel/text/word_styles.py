@@ -24,7 +24,7 @@ def get_value(element: etree._Element | None, path: str) -> str | None:
     return None if element is None else element.get(f"{W}val", "1")
 
 
-def _get_first_value(holders: Iterable[etree._Element | None], path: str) -> str | None:
+def get_first_value(holders: Iterable[etree._Element | None], path: str) -> str | None:
     return next((value for h in holders if (value := get_value(h, path)) is not None), None)
 
 
@@ -53,7 +53,7 @@ class Styles:
             *self.list_chain(get_value(run, "rPr/rStyle")),
             *self.list_chain(get_value(paragraph, "pPr/pStyle")),
         )
-        return _get_first_value(holders, f"rPr/{switch}") not in _OFF
+        return get_first_value(holders, f"rPr/{switch}") not in _OFF
 
 
 class Numbering:
@@ -70,10 +70,10 @@ class Numbering:
 
         ``holders`` are the paragraph and its styles.
         """
-        list_id = _get_first_value(holders, "pPr/numPr/numId")
+        list_id = get_first_value(holders, "pPr/numPr/numId")
         if list_id not in self._lists:
             return ""
-        list_element, depth = (self._lists[list_id], int(_get_first_value(holders, "pPr/numPr/ilvl") or 0))
+        list_element, depth = (self._lists[list_id], int(get_first_value(holders, "pPr/numPr/ilvl") or 0))
         abstract_id = get_value(list_element, "abstractNumId")
         levels = _index(self._abstract.get(abstract_id, list_element), "lvl", "ilvl")
         overrides = _index(list_element, "lvlOverride", "ilvl")

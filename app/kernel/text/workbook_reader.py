@@ -8,16 +8,18 @@ import re
 import zipfile
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, time, timedelta
 from typing import Any, NamedTuple
 
 from lxml import etree
 
 from app.kernel.text.cleaning import clean_text
+from app.kernel.text.contrast import COVERED_MARK, has_words
 from app.kernel.text.number_formats import display_value
 from app.kernel.text.office_archive import LimitError, parse_part, read_links
 from app.kernel.text.sheet_objects import SheetObjects, read_objects
+from app.kernel.text.sheet_visibility import Area, is_within, list_covered_styles, list_printed_areas, parse_areas
 from app.kernel.text.swedish import join_words, list_ranges
 from app.kernel.text.unread import HEADING as UNREAD_HEADING
 
@@ -46,6 +48,13 @@ class SheetCell:
     hidden: bool = False  # its row is
     implied_unit: str = ""  # see number_formats.Displayed
     number_format: str = field(default="General", compare=False)
+    covered: bool = False  # it cannot be read against its fill
+    unprinted: bool = False  # outside the print area
+
+    def as_printed(self) -> "SheetCell":
+        if self.unprinted:
+            return SheetCell()
+        return SheetCell(COVERED_MARK, hidden=self.hidden) if self.covered else self
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +96,8 @@ class _Style(NamedTuple):
 class _Grid:
     """What has been collected of one sheet. Rows and columns count from 1."""
 
+    printed_areas: list[Area]
+    table_headers: list[Area]  # their text has the colour of the table's style
     rows: dict[int, dict[int, SheetCell]] = field(default_factory=dict)
     merged: list[str] = field(default_factory=list)
     hidden_columns: list[tuple[int, int]] = field(default_factory=list)
@@ -117,7 +128,9 @@ class _Workbook:
         # A program that cannot calculate saves 0 for each formula, and leaves the work to Excel.
         self._is_uncalculated = any(p.get("fullCalcOnLoad") in _TRUE for p in self._index.iterfind("{*}calcPr"))
         paths = dict(self._parts.values())
-        self._styles = _read_styles(self._parse(paths.get("styles", "xl/styles.xml")))
+        styles = self._parse(paths.get("styles", "xl/styles.xml"))
+        self._styles = _read_styles(styles)
+        self._covered_styles = list_covered_styles(styles, self._parse(paths.get("theme", "")))
         strings = self._stream(paths.get("sharedStrings", "xl/sharedStrings.xml"), "{*}si")
         self._strings = [_read_runs(string) for string in strings]
         is_mac = any(p.get("date1904") in _TRUE for p in self._index.iterfind("{*}workbookPr"))
@@ -147,12 +160,12 @@ class _Workbook:
 
     def iter_sheets(self) -> Iterator[FileSheet]:
         paths: set[str] = set()
-        for sheet in self._index.iterfind("{*}sheets/{*}sheet"):
+        for position, sheet in enumerate(self._index.iterfind("{*}sheets/{*}sheet")):
             link = next((value for key, value in sheet.items() if str(key).endswith("}id")), "")
             kind, path = self._parts.get(str(link), ("", ""))
             if kind == "worksheet" and path not in paths:
                 paths.add(path)
-                name, grid = sheet.get("name", ""), self._collect(path)
+                name, grid = sheet.get("name", ""), self._collect(path, position)
                 self._merge(grid)
                 hidden = sheet.get("state", "visible") != "visible"
                 cautions = self._list_cautions(name, grid)
@@ -166,9 +179,14 @@ class _Workbook:
                 cells = self._lay_out(grid, columns)
                 yield FileSheet(name, cells, hidden, cautions, unread, boxes, unseen, not grid.uncalculated)
 
-    def _collect(self, path: str) -> _Grid:
+    def _list_table_headers(self, path: str) -> list[Area]:
+        tables = [self._parse(part) for kind, part in read_links(self._archive, path).values() if kind == "table"]
+        return [(left, top, right, top) for table in tables for left, top, right, _ in parse_areas(table.get("ref"))]
+
+    def _collect(self, path: str, position: int) -> _Grid:
         """Stream a sheet's filled cells, merges and hidden columns, enforcing the limits."""
-        grid, number, filled = _Grid(), 0, 0
+        grid = _Grid(list_printed_areas(self._index, position), self._list_table_headers(path))
+        number, filled = 0, 0
         for element in self._stream(path, "{*}row", "{*}col", "{*}mergeCell"):
             tag = element.tag.rpartition("}")[2]
             if tag == "row":
@@ -198,14 +216,20 @@ class _Workbook:
                 continue
             if element.get("t") == "e":
                 grid.errors.append(f"{self._references.get_column_letter(column)}{number}")
-            style = self._styles.get(int(element.get("s") or 0), _Style())
+            style_id = int(element.get("s") or 0)
+            style = self._styles.get(style_id, _Style())
             value, struck = self._read_value(element, style), style.struck
             if isinstance(value, tuple):
                 value, struck, is_cut = _join_runs(value, struck=struck)
                 grid.partly_struck_rows.update([number] if is_cut else [])
             text, unit = display_value(value, style.number_format)
             if text.strip():
-                cells[column] = SheetCell(text, value, style.bold, struck, hidden, unit, style.number_format)
+                cell = SheetCell(text, value, style.bold, struck, hidden, unit, style.number_format)
+                if style_id in self._covered_styles and not is_within(grid.table_headers, number, column):
+                    cell = replace(cell, covered=has_words(text))
+                if grid.printed_areas and not is_within(grid.printed_areas, number, column):
+                    cell = replace(cell, unprinted=True)
+                cells[column] = cell
                 grid.struck_rows.update([number] if struck else [])
         if cells:
             grid.rows[number] = cells

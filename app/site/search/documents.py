@@ -5,6 +5,7 @@ import re
 import zipfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, suppress
+from dataclasses import replace
 from io import BytesIO
 from typing import Any, NamedTuple
 
@@ -12,6 +13,7 @@ import pypdfium2
 from lxml import etree
 
 from app.documents.files import domain as files
+from app.documents.pdf.covered import read_uncovered_text
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_picture, is_scan
@@ -96,7 +98,7 @@ def _read_pdf(content: bytes) -> Iterator[Page]:
 
 def _read_pdf_page(pdf: Any, index: int) -> Page:
     with closing(pdf[index]) as page:
-        text = _HYPHEN_AT_LINE_END.sub("-\n", page.get_textpage().get_text_range())
+        text = _HYPHEN_AT_LINE_END.sub("-\n", read_uncovered_text(page, page.get_textpage()))
         return Page(f"sidan {index + 1}", text, is_scan(page, text.strip()) or is_picture(page))
 
 
@@ -170,7 +172,8 @@ def _join_paragraphs(xml: bytes) -> str:
 
 def _read_workbook(content: bytes) -> Iterator[Page]:
     for sheet in read_sheets(content):
-        lines = (" | ".join(filter(None, row)) for row in sheet.rows)
+        printed = replace(sheet, cells=[[cell.as_printed() for cell in row] for row in sheet.cells])
+        lines = (" | ".join(filter(None, row)) for row in printed.rows)
         yield Page(f"bladet {sheet.name}", "\n".join(filter(None, (*lines, *sheet.text_boxes))))
 
 

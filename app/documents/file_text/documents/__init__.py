@@ -3,10 +3,12 @@
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from app.documents.file_text.documents.pdf import read_pdf
 from app.documents.file_text.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
 from app.documents.files import domain as files
+from app.documents.pdf.overlays import may_cover_text
 from app.kernel.text import emails, word_reader
 from app.kernel.text.number_formats import display_rounded
 from app.kernel.text.office_archive import open_archive
@@ -42,7 +44,8 @@ def _read(content: bytes, media_type: str) -> FileText | None:
     if media_type == files.PDF:
         return read_pdf(content)
     if media_type in {files.DOCX, files.XLSX}:
-        return None if _is_large(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
+        text = None if _is_large(content) else (_read_word if media_type == files.DOCX else _read_workbook)(content)
+        return text and replace(text, may_be_covered=may_cover_text(content))
     if media_type == files.CSV and len(content) <= MAX_CHARACTERS:
         return _read_workbook(content)
     if media_type in {files.TXT, files.CSV}:
@@ -114,7 +117,7 @@ def _iter_sheet_rows(sheet: FileSheet) -> Iterator[list[str]]:
     seen: set[int] = set()  # the reader repeats a merged cell in each of its rows, which would double an amount
     for row in sheet.cells:
         yield [
-            "" if id(cell) in seen or index in sheet.hidden_columns else _display(cell)
+            "" if id(cell) in seen or index in sheet.hidden_columns else _display(cell.as_printed())
             for index, cell in enumerate(row)
         ]
         seen.update(map(id, row))

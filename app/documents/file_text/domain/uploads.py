@@ -5,6 +5,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from app.kernel.text.contrast import join_marks
+
 MAX_PAGES, MAX_CHARACTERS = 60, 200_000
 MAX_PASSAGES = 400
 """Of one file's scanned pages; about sixty pages."""
@@ -70,6 +72,8 @@ class FileText:
     is_cut: bool = False
     has_scans: bool = False
     problem: str = ""
+    may_be_covered: bool = False  # by shapes, which only its PDF copy can tell
+    has_covered_words: bool = False  # of a PDF; they are left out
 
     def fill_in(self, scanned: ScannedText) -> list[Block]:
         """Return the blocks with the scanned pages' text in its places; none if nothing has been read."""
@@ -158,4 +162,4 @@ _DIVIDED_WORD = re.compile(r"(?<=[a-zåäö]{2})-\n(?!(?:och|eller|samt)\b)(?=[a
 
 
 def join_lines(lines: Iterable[str]) -> str:
-    return _DIVIDED_WORD.sub("", "\n".join(lines)).replace("\n", " ")
+    return join_marks(_DIVIDED_WORD.sub("", "\n".join(lines)).replace("\n", " "))

@@ -30,6 +30,8 @@ Finding = TypeVar("Finding", bound=SensitiveFinding)
 outgoing_files: Hook[[], Select[Any]] = Hook()
 """Selects the ids of file versions that may be read without a login, for the worker to scan."""
 
+_IS_CURRENT_SCAN = (FileScan.sha256 == FileVersion.sha256) & FileScan.is_stale.is_not(True)
+
 
 class StoredFile(NamedTuple):
     """A stored file, and the saved result of its scan: None if there is none."""
@@ -72,7 +74,7 @@ def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: 
     for sha256, name in files.items():
         if sha256 not in stored:  # erased, so there is nothing to read
             continue
-        rows = _try_scan(stored[sha256]) if sha256 in to_scan else stored[sha256].finds
+        rows = _try_scan(stored[sha256], may_convert=scan_all) if sha256 in to_scan else stored[sha256].finds
         if rows is None:
             findings.append(domain.to_unscreened(sha256, name))
         else:
@@ -91,7 +93,7 @@ def list_upload_findings(content: bytes, media_type: str, name: str) -> list[Fil
 def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
     statement = (
         select(FileVersion.sha256, FileVersion.media_type, FileVersion.size, FileScan.finds)
-        .outerjoin(FileScan, FileScan.sha256 == FileVersion.sha256)
+        .outerjoin(FileScan, _IS_CURRENT_SCAN)
         .where(FileVersion.sha256.in_(sha256s))
         .order_by(FileVersion.id)
     )
@@ -103,8 +105,17 @@ def _drop_outdated_result(file: StoredFile) -> StoredFile:
     return file._replace(finds=None) if domain.is_picture(file.media_type) and not file.finds else file
 
 
-def _try_scan(file: StoredFile) -> ScanRows | None:
+@cache_per_app(maxsize=256)
+def _needs_conversion(sha256: str) -> bool:
+    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- as in scan_content
+
+    return may_cover_text(get_storage().get(sha256))
+
+
+def _try_scan(file: StoredFile, *, may_convert: bool) -> ScanRows | None:
     try:
+        if not may_convert and not domain.is_picture(file.media_type) and _needs_conversion(file.sha256):
+            return None
         return _read_and_scan_once(file.sha256, file.media_type).rows
     except StorageUnavailableError:
         return None
@@ -149,7 +160,7 @@ def scan_generated_documents(
 
 def find_unscanned_file(session: Session, *, since: datetime) -> FileVersion | None:
     """Return the newest unscanned file that is outgoing, or an annex stored from ``since``."""
-    is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
+    is_scanned = select(FileScan.sha256).where(_IS_CURRENT_SCAN).exists()
     is_new_annex = FileVersion.document.has(Document.kind == "bilaga") & (FileVersion.created_at >= since)
     return session.scalar(
         select(FileVersion)
@@ -163,7 +174,9 @@ def find_file_with_unsearchable_numbers(session: Session) -> FileVersion | None:
     """Return the newest file whose scan is outdated, or else the newest unscanned attachment of an e-mail."""
     is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
     is_unscanned_attachment = FileVersion.document.has(Document.kind == EMAIL_ATTACHMENT_KIND) & ~is_scanned
-    has_outdated_scan = FileVersion.sha256.in_(select(FileScan.sha256).where(is_outdated()))
+    has_outdated_scan = FileVersion.sha256.in_(
+        select(FileScan.sha256).where(is_outdated() | FileScan.is_stale.is_(True))
+    )
     statement = select(FileVersion).where(has_outdated_scan | is_unscanned_attachment)
     return session.scalar(statement.order_by(has_outdated_scan.desc(), FileVersion.id.desc()).limit(1))
 

@@ -43,8 +43,13 @@ def _scan_unless_slow(sha256: str) -> ScanRows | None:
 
 
 def _needs_conversion(content: bytes) -> bool:
+    from app.documents.pdf.overlays import may_cover_text  # noqa: PLC0415 -- as in scan_content
+
     try:
         attachments = emails.read_message(content).files
     except emails.UnreadableMessage:
         return False
-    return any(get_extension(clean_filename(file.filename)) in _OLD_OFFICE for file in attachments)
+    return any(
+        get_extension(clean_filename(file.filename)) in _OLD_OFFICE or may_cover_text(file.content)
+        for file in attachments
+    )

@@ -15,20 +15,25 @@ from lxml import etree
 
 from app.documents.files import domain
 from app.documents.files.domain import CSV, PDF
+from app.documents.pdf.covered import list_covered_pages
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
-from app.documents.pdf.libreoffice import to_current_format
+from app.documents.pdf.libreoffice import ConversionError, to_current_format, to_pdf
+from app.documents.pdf.overlays import may_cover_text
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_scan
-from app.documents.screening.domain import PICTURE_ROW, is_picture, name_attachment
+from app.documents.screening.domain import COVERED_TEXT, PICTURE_ROW, is_picture, name_attachment
 from app.kernel.text import emails
+from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveKind, scan_text
 from app.kernel.text.swedish import join_words, list_ranges
-from app.kernel.text.word_reader import has_hidden_text
+from app.kernel.text.table_reader import read_sheets
+from app.kernel.text.word_reader import has_covered_text, has_hidden_text
 from app.kernel.text.word_styles import Styles
 
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
+_OFFICE_TYPES = (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP)
 _NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
 _TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
 _COMMENT_TAGS = {"comment", "threadedComment", "cm", "annotation"}
@@ -74,7 +79,7 @@ def _scan_text(text: str, place: str = "") -> Iterator[Found]:
 
 
 def _scan_pdf(content: bytes) -> Iterator[Found]:
-    """Yield a PDF's hidden layers, comments and personnummer, and any unread pages."""
+    """Yield a PDF's hidden layers, covered text, comments and personnummer, and any unread pages."""
     with pikepdf.open(BytesIO(content)) as pdf:
         for name in list_hidden_layers(pdf):
             yield Found(SensitiveKind.HIDDEN, "", f"lagret {name}")
@@ -86,11 +91,21 @@ def _scan_pdf(content: bytes) -> Iterator[Found]:
     texts = {number: page.extract_text() for number, page in enumerate(pages[:_MAX_PAGES], start=1)}
     for number, text in texts.items():
         yield from _scan_text(text, f"sidan {number}")
+    yield from _scan_covered_pages(flattened)
     if scanned := _list_scanned_pages(flattened, texts):
-        noun = "sidan" if len(scanned) == 1 else "sidorna"
-        yield Found(SensitiveKind.UNREAD, f"{noun} {join_words(list_ranges(scanned))}", "bild eller skannad text")
+        yield Found(SensitiveKind.UNREAD, _name_pages(scanned), "bild eller skannad text")
     if len(pages) > _MAX_PAGES:
         yield Found(SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", "")
+
+
+def _scan_covered_pages(pdf: bytes) -> Iterator[Found]:
+    if covered := list_covered_pages(pdf, _MAX_PAGES):
+        yield Found(SensitiveKind.HIDDEN, _name_pages(covered), COVERED_TEXT)
+
+
+def _name_pages(numbers: list[int]) -> str:
+    noun = "sidan" if len(numbers) == 1 else "sidorna"
+    return f"{noun} {join_words(list_ranges(numbers))}"
 
 
 def _list_scanned_pages(content: bytes, texts: Mapping[int, str]) -> list[int]:
@@ -108,7 +123,26 @@ def _is_note(annotation: Any) -> bool:
     return str(annotation.get("/Subtype")) in _NOTE_SUBTYPES and str(annotation.get("/Contents", "")) != ""
 
 
-def _scan_office(content: bytes) -> Iterator[Found]:
+def _scan_office(media_type: str, content: bytes) -> Iterator[Found]:
+    yield from _scan_parts(content)
+    try:
+        if media_type == domain.XLSX:
+            yield from _scan_cells(content)
+        if may_cover_text(content):
+            yield from _scan_covered_pages(to_pdf(content, suffix=domain.get_suffix(media_type)))
+    except (ParseError, ConversionError):
+        yield Found(SensitiveKind.UNREAD, "", "text kan vara övertäckt")
+
+
+def _scan_cells(content: bytes) -> Iterator[Found]:
+    for sheet in read_sheets(content):
+        if any(cell.covered for row in sheet.cells for cell in row):
+            yield Found(SensitiveKind.HIDDEN, "", COVERED_TEXT)
+        if any(cell.unprinted for row in sheet.cells for cell in row):
+            yield Found(SensitiveKind.HIDDEN, "", "celler utanför utskriftsområdet")
+
+
+def _scan_parts(content: bytes) -> Iterator[Found]:
     with zipfile.ZipFile(BytesIO(content)) as archive:
         styles = _read_styles(archive)
         for part in archive.infolist():
@@ -121,6 +155,8 @@ def _scan_office(content: bytes) -> Iterator[Found]:
             yield from _scan_xml_part(part.filename, root)
             if has_hidden_text(root, styles):
                 yield Found(SensitiveKind.HIDDEN, "", "text")
+            if has_covered_text(root, styles):
+                yield Found(SensitiveKind.HIDDEN, "", COVERED_TEXT)
 
 
 def _read_styles(archive: zipfile.ZipFile) -> Styles:
@@ -167,7 +203,8 @@ def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]
 
 def _scan_old_office(media_type: str, content: bytes) -> Iterator[Found]:
     """Scan a copy in today's format. A PDF would lack what is hidden in the original, which can be fetched."""
-    return _scan_office(to_current_format(content, suffix=domain.get_suffix(media_type)))
+    current = to_current_format(content, suffix=domain.get_suffix(media_type))
+    return _scan_office(domain.CURRENT_FORMATS[media_type], current)
 
 
 def _scan_plain_text(content: bytes) -> Iterator[Found]:
@@ -195,6 +232,6 @@ _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Found]]] = {
     PDF: _scan_pdf,
     **{media_type: partial(_scan_old_office, media_type) for media_type in domain.CURRENT_FORMATS},
     **dict.fromkeys(emails.MEDIA_TYPES, _scan_email),
-    **dict.fromkeys((domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office),
+    **{media_type: partial(_scan_office, media_type) for media_type in _OFFICE_TYPES},
     **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
 }

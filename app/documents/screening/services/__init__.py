@@ -71,6 +71,7 @@ def save_scan(session: Session, sha256: str, rows: ScanRows, numbers: Sequence[S
     scan.finds = [list(row) for row in dict.fromkeys(map(tuple, [*scan.finds, *rows]))]
     scan.numbers = [list(number) for number in numbers]
     scan.key_id = compute_key_id()
+    scan.is_stale = False
     session.add(scan)
 
 

@@ -11,6 +11,7 @@ from typing import Any
 import pypdfium2
 import pypdfium2.raw as pdfium
 
+from app.documents.pdf.covered import find_covered_characters
 from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
 from app.imports.existing_data.documents import pdf_tables
 from app.imports.existing_data.documents.pdf_lines import Glyph, Glyphs, build_paragraphs, group_into_lines
@@ -157,8 +158,9 @@ def _split_tables_and_text(pages: list[_Page]) -> Iterator[tuple[_Page, _RuledTa
 
 def _extract_characters(page: Any) -> Iterator[Glyph]:
     font, space = ctypes.create_string_buffer(128), ""
+    covered = find_covered_characters(page.page, page)
     for index in range(page.count_chars()):
-        char = chr(pdfium.FPDFText_GetUnicode(page, index))
+        char = "█" if index in covered else chr(pdfium.FPDFText_GetUnicode(page, index))
         if char.isspace() or not (char.isprintable() or char in _HYPHENS or char >= "\ue000"):
             space = " "
             continue

@@ -35,9 +35,13 @@ def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileT
     """Return the text of an annex, or else of its PDF copy; None while neither can be read."""
     with suppress(OSError, ValueError):  # out of time; or the file is gone or broken, which its own link tells
         text = _read(_Source(annex.sha256, annex.media_type, deadline))
-        if text is None and pdf_sha256:
-            text = _read(_Source(pdf_sha256, files.PDF, deadline))
-        return text
+        if text and not text.may_be_covered:
+            return text
+        copy = _read(_Source(pdf_sha256, files.PDF, deadline)) if pdf_sha256 else None
+        # The file's own text has better tables, but needs a copy that was read whole and has nothing covered.
+        if text and copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem):
+            return text
+        return copy
     return None
 
 

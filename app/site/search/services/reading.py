@@ -12,8 +12,11 @@ from pypdfium2 import PdfiumError
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
+from app.documents.files.domain import COPIED_TYPES, PDF
 from app.documents.files.services import copies
 from app.documents.pdf import ConversionError, ocr
+from app.documents.pdf.covered import list_covered_pages
+from app.documents.pdf.overlays import may_cover_text
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.database import db
@@ -57,7 +60,7 @@ def read_next_file() -> bool:
         if (content := _load_content(claim)) is None:
             return True
         try:
-            text = documents.extract_text(*copies.to_readable(content, claim.media_type))
+            text = documents.extract_text(*_to_indexed_form(content, claim.media_type))
         except copies.SERVER_FAULTS:
             return True  # tried again when the lease ends
         except ConversionError as error:
@@ -89,7 +92,7 @@ def read_next_scan() -> bool:
     number, *later = claim.scans_left
     text = problem = ""
     try:
-        content, _ = copies.to_readable(content, claim.media_type)
+        content, _ = _to_indexed_form(content, claim.media_type)
         text = ocr.read_image(documents.render_scan(documents.try_flatten_pdf(content), number))
     except (ocr.OcrError, PdfiumError, ConversionError):
         problem = f"Sidan {number} gick inte att läsa."
@@ -100,6 +103,16 @@ def read_next_scan() -> bool:
         row.scans_left, row.due_at = later, clock.now()
         row.state = FileState.SCANNING if later else FileState.DONE
     return True
+
+
+def _to_indexed_form(content: bytes, media_type: str) -> tuple[bytes, str]:
+    """Return the bytes to read, and their type: the PDF copy if only that tells which words are covered."""
+    readable, readable_type = copies.to_readable(content, media_type)
+    if media_type in COPIED_TYPES and may_cover_text(readable):
+        copy = copies.copy_stored_file(content, media_type)
+        if list_covered_pages(copy, documents.MAX_PAGES):
+            return copy, PDF
+    return readable, readable_type
 
 
 def _load_content(claim: _Claim) -> bytes | None:
@@ -139,6 +152,8 @@ def _claim_file(session: Session, file_id: int, state: FileState) -> _Claim | No
     if row.state is not state or row.due_at > clock.now():
         return None
     if row.attempts >= _MAX_ATTEMPTS:
+        if state is FileState.WAITING:
+            clear_text(session, file_id)  # an earlier release may have indexed covered words
         row.state, row.scans_left, row.problem = FileState.DONE, [], _GIVEN_UP
         return None
     row.attempts, row.due_at = row.attempts + 1, clock.now() + _LEASE

@@ -1,0 +1,178 @@
+"""Finds the words of a PDF that can be copied but not seen.
+
+A page is rendered three times: as it is, without its text, and with only its text. The last gives the
+letters' pixels. Where the first two look alike at such a pixel, the letter makes no difference to the
+page, whether it lies under a box, a stroke or a picture, or has its background's colour.
+
+A scan's text layer never makes a difference, so it is judged by the picture: a word is covered where the
+page is evenly dark, or blank although the scan beneath is not.
+"""
+
+import ctypes
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from typing import Any, NamedTuple
+
+import pypdfium2
+from PIL import Image, ImageChops
+from pypdfium2 import raw
+
+from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.scans import is_picture
+from app.kernel.text.contrast import COVERED_MARK, MAX_DARK, MAX_SAME, WHITE, has_words, join_marks
+
+Box = tuple[int, int, int, int]  # left, top, right and bottom, in pixels
+
+_SCALE, _MAX_PIXELS = 1.5, 2000  # pixels to a point, and on the longer side
+_MAX_RULE_WIDTH = 3  # points; a word that is struck through can still be read
+_MIN_SHARE_OF_WORD = 0.35  # of its pixels; low, since a label on the box adds visible ones
+_MAX_COMPARED = 200  # graphics; with more, rendering is quicker
+_NEARLY_ALL = 0.9
+_MIN_LETTERS = 3  # in the covered part of a word; a scanner also reads specks and edges as a letter or two
+
+
+class _Word(NamedTuple):
+    indexes: range  # among the page's characters
+    letters: list[Box]
+
+
+def list_covered_pages(content: bytes, max_pages: int) -> list[int]:
+    """Return the numbers of the pages that have covered words."""
+    numbers = []
+    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+        for index in range(min(len(pdf), max_pages)):
+            with closing(pdf[index]) as page, closing(page.get_textpage()) as text_page:
+                if find_covered_characters(page, text_page):
+                    numbers.append(index + 1)
+    return numbers
+
+
+def read_characters(text_page: Any) -> str:
+    """Read one by one, since the page's text as a whole does not keep the characters' indexes."""
+    return "".join(chr(raw.FPDFText_GetUnicode(text_page.raw, index)) for index in range(text_page.count_chars()))
+
+
+def read_uncovered_text(page: Any, text_page: Any) -> str:
+    """Return a PDFium page's text, with a mark in place of covered words."""
+    covered = find_covered_characters(page, text_page)
+    if not covered:
+        return str(text_page.get_text_range())
+    text = "".join(COVERED_MARK if index in covered else sign for index, sign in enumerate(read_characters(text_page)))
+    return join_marks(text).replace("\x00", "").encode("utf-16", "surrogatepass").decode("utf-16", "replace")
+
+
+def find_covered_characters(page: Any, text_page: Any) -> set[int]:
+    """Return the indexes of the characters in a PDFium page's covered words. The caller holds ``PDFIUM_LOCK``."""
+    if not text_page.count_chars() or _is_plain(page):
+        return set()
+    objects = [part for part in page.get_objects() if part.type != raw.FPDF_PAGEOBJ_FORM]
+    texts = [part for part in objects if part.type == raw.FPDF_PAGEOBJ_TEXT]
+    graphics = [part for part in objects if part.type != raw.FPDF_PAGEOBJ_TEXT]
+    rules = list(filter(_is_rule, graphics))
+    shown = _render(page, rules, grayscale=True)
+    background = _render(page, rules + texts, grayscale=True)
+    letters = _render(page, graphics, draw_annots=False, fill_color=(0, 0, 0, 0)).getchannel("A")
+    ink = _mask_above(letters, WHITE // 2)
+    differs = _mask_above(ImageChops.difference(shown, background), MAX_SAME)
+    is_light = _mask_above(ImageChops.lighter(shown, background), MAX_DARK)
+    unseen = ImageChops.subtract(ink, ImageChops.darker(differs, is_light))
+
+    # A scanner makes its text invisible, or puts it beneath the picture.
+    is_beneath = is_picture(page) and 2 * _count(unseen) >= _count(ink)
+    modes = {raw.FPDFTextObj_GetTextRenderMode(text.raw) for text in texts}
+    covered: list[_Word] = []
+    if is_beneath or raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes:
+        scan = _render(page, [part for part in objects if not _is_large_image(part, page)], draw_annots=False)
+        covered += [word for word in _iter_words(page, text_page, shown) if _is_blotted(word, shown, scan)]
+    if not is_beneath and unseen.getbbox():
+        covered += [word for word in _iter_words(page, text_page, shown) if _is_unseen(word, ink, unseen)]
+    return {index for word in covered for index in word.indexes}
+
+
+def _is_plain(page: Any) -> bool:
+    """Whether no text is pale or touches any graphics. Most pages are plain, and rendering is expensive."""
+    if raw.FPDFPage_GetAnnotCount(page.raw):
+        return False
+    texts, graphics = [], []
+    red, green, blue, alpha = (ctypes.c_uint() for _ in range(4))
+    for part in page.get_objects():
+        if part.type == raw.FPDF_PAGEOBJ_TEXT:
+            raw.FPDFPageObj_GetFillColor(part.raw, red, green, blue, alpha)
+            if part.level or min(red.value, green.value, blue.value) > WHITE * _NEARLY_ALL:
+                return False
+            texts.append(part.get_bounds())
+        elif not (part.level or _is_rule(part)):
+            graphics.append(part.get_bounds())
+    return len(graphics) <= _MAX_COMPARED and not any(
+        left < other[2] and other[0] < right and bottom < other[3] and other[1] < top
+        for left, bottom, right, top in graphics
+        for other in texts
+    )
+
+
+def _is_rule(part: Any) -> bool:
+    left, bottom, right, top = part.get_bounds()
+    # Within a form the bounds have another scale.
+    is_thin = top - bottom < _MAX_RULE_WIDTH < right - left
+    return bool(part.type == raw.FPDF_PAGEOBJ_PATH and part.level == 0 and is_thin)
+
+
+def _is_large_image(part: Any, page: Any) -> bool:
+    left, _, right, _ = part.get_bounds()
+    return bool(part.type == raw.FPDF_PAGEOBJ_IMAGE and right - left > page.get_width() / 2)
+
+
+def _render(page: Any, without: Sequence[Any], **options: Any) -> Image.Image:
+    """Render letters unsmoothed, so that each of their pixels has the text's own colour."""
+    scale = min(_SCALE, _MAX_PIXELS / max(page.get_size()))
+    for part in without:
+        raw.FPDFPageObj_SetIsActive(part.raw, False)  # noqa: FBT003 -- a C function
+    with closing(page.render(scale=scale, no_smoothtext=True, **options)) as bitmap:
+        image: Image.Image = bitmap.to_pil().copy()
+    for part in without:
+        raw.FPDFPageObj_SetIsActive(part.raw, True)  # noqa: FBT003
+    return image
+
+
+def _mask_above(image: Image.Image, limit: int) -> Image.Image:
+    return image.point(lambda value: WHITE if value > limit else 0)
+
+
+def _count(mask: Image.Image) -> int:
+    return mask.histogram()[WHITE]
+
+
+def _iter_words(page: Any, text_page: Any, image: Image.Image) -> Iterator[_Word]:
+    """Yield each word with the boxes of those letters and digits that lie within the page's image."""
+    converter = pypdfium2.PdfPosConv(page, (0, 0, *image.size, 0))
+    for match in re.finditer(r"\S+", read_characters(text_page)):
+        letters = []
+        for index, sign in enumerate(match[0], match.start()):
+            bounds = text_page.get_charbox(index)
+            corners = converter.to_bitmap(*bounds[:2]), converter.to_bitmap(*bounds[2:])
+            (left, right), (top, bottom) = map(sorted, zip(*corners, strict=True))
+            if has_words(sign) and 0 <= left < right <= image.width and 0 <= top < bottom <= image.height:
+                letters.append((left, top, right, bottom))
+        yield _Word(range(*match.span()), letters)
+
+
+def _is_unseen(word: _Word, ink: Image.Image, unseen: Image.Image) -> bool:
+    """Whether much of the word is lost, or some whole letters, such as the end of a personnummer."""
+    lost = [_count(unseen.crop(box)) for box in word.letters]
+    if not any(lost):
+        return False
+    drawn = [_count(ink.crop(box)) for box in word.letters]
+    lost_letters = sum(part > whole * _NEARLY_ALL for part, whole in zip(lost, drawn, strict=True))
+    min_share = _MIN_SHARE_OF_WORD if len(drawn) >= _MIN_LETTERS else _NEARLY_ALL  # a signature may cross a short one
+    return lost_letters >= _MIN_LETTERS or sum(lost) > sum(drawn) * min_share
+
+
+def _is_blotted(word: _Word, shown: Image.Image, scan: Image.Image) -> bool:
+    blotted = 0
+    for box in word.letters:
+        pixels = shown.crop(box).tobytes()
+        scanned = scan.crop(box).convert("L").tobytes()
+        is_blanked = max(pixels) - min(pixels) <= MAX_SAME and max(scanned) - min(scanned) > MAX_DARK
+        blotted += is_blanked or max(pixels) <= MAX_DARK
+    return blotted >= max(_MIN_LETTERS, len(word.letters) * _MIN_SHARE_OF_WORD)

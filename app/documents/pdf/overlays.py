@@ -1,0 +1,62 @@
+"""Tells which Office files must be converted to PDF to see whether any text is covered.
+
+A file does not say which words lie under a shape. That depends on how its pages are laid out.
+"""
+
+import re
+
+from lxml import etree
+
+from app.kernel.text.contrast import BLACK, is_illegible, parse_brightness
+from app.kernel.text.office_archive import open_archive, parse_part
+from app.kernel.text.word_styles import W
+
+
+def may_cover_text(content: bytes) -> bool:
+    """Whether the file has a shape or picture in front of its text, or colours that its reader cannot judge."""
+    try:
+        with open_archive(content) as archive:
+            for name in archive.namelist():
+                for pattern, has_overlay in _CHECKS.items():
+                    if re.fullmatch(pattern, name) and has_overlay(parse_part(archive, name)):
+                        return True
+    except Exception:  # noqa: BLE001 -- no Office file, or a corrupt one, which its reader reports
+        return False
+    return False
+
+
+def _in_document(body: etree._Element) -> bool:
+    for anchor in body.iter("{*}anchor"):
+        if anchor.find("{*}wrapNone") is not None and anchor.get("behindDoc") not in {"1", "true"}:
+            return True
+    for paragraph in body.iterfind(f"{W}body/{W}p"):  # white text may stand on a picture, or on nothing
+        is_white = paragraph.find(f"{W}r[{W}t]/{W}rPr/{W}color[@{W}val='FFFFFF']") is not None
+        if is_white and paragraph.find(f".//{W}shd") is None:
+            return True
+    older_shapes = [shape.get("style", "") for shape in body.iterfind(".//{*}pict/*")]
+    return any("position:absolute" in style and "z-index:-" not in style for style in older_shapes)
+
+
+def _in_sheet(drawing: etree._Element) -> bool:
+    return next(drawing.iter("{*}sp", "{*}pic", "{*}cxnSp"), None) is not None
+
+
+def _in_slide(slide: etree._Element) -> bool:
+    paths = (".//{*}pic", ".//{*}highlight", ".//{*}solidFill", ".//{*}fillRef")
+    return any(slide.find(path) is not None for path in paths)
+
+
+def _in_open_document(root: etree._Element) -> bool:
+    for properties in root.iter("{*}text-properties", "{*}paragraph-properties", "{*}table-cell-properties"):
+        fill = properties.get("{urn:oasis:names:tc:opendocument:xmlns:xsl-fo-compatible:1.0}background-color", "")
+        if is_illegible(BLACK, parse_brightness(fill.removeprefix("#"))):
+            return True
+    return next(root.iter("{*}custom-shape", "{*}rect", "{*}line", "{*}path", "{*}image"), None) is not None
+
+
+_CHECKS = {
+    r"word/document\d*\.xml": _in_document,
+    r"xl/drawings/[^/]+\.xml": _in_sheet,
+    r"ppt/slides/[^/]+\.xml": _in_slide,
+    r"content\.xml": _in_open_document,
+}
