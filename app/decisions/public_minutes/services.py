@@ -21,6 +21,7 @@ from app.decisions.public_minutes.documents import (
     strip_metadata,
 )
 from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes.domain.attendees import find_secret_attendees
 from app.decisions.public_minutes.domain.masking import apply_masks
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, ShownParagraph
 from app.documents.files import services as files
@@ -122,6 +123,7 @@ def build_masking_review(
     secret_annexes = masking.find_secret_annexes(frozen, provisions)
     grounds = queries.list_paragraph_grounds(session, meeting.id) if has_secret_paragraphs else []
     findings = masking.list_findings(snapshot, marks, names, secret_annexes, grounds)
+    findings += find_secret_attendees(frozen, grounds)
     record_marks = {number: marks[number] for number in queries.list_open_case_numbers(session, list(marks))}
     return MaskingReview(version, snapshot, masking.reword_record_marks(findings, record_marks), decisions)
 

@@ -19,6 +19,7 @@ from app.decisions.public_minutes.domain import (
     Passage,
     SecrecyFinding,
     Verdict,
+    attendees,
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import compile_names, personal_number_spans
@@ -335,6 +336,9 @@ def apply_masks(snapshot: Mapping[str, Any], decisions_by_key: Mapping[str, Deci
     for decision in masks:
         if decision.passage.whole and decision.passage.place is not None:
             _mask_paragraph(public["paragrafer"][decision.passage.place], decision)
+        elif decision.key.startswith(attendees.KEY_PREFIX):
+            group, index, _ = decision.passage.path.split(".")
+            public[group][int(index)].update(dict.fromkeys(attendees.DETAILS, ""))
     return public
 
 
