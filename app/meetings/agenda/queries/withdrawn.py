@@ -2,16 +2,21 @@
 
 from collections.abc import Iterable
 
-from sqlalchemy import ColumnElement, exists
+from sqlalchemy import ColumnElement, Select, exists, select
 from sqlalchemy.orm import QueryableAttribute
 
-from app.meetings.agenda.models import WithdrawnAnnex
+from app.meetings.agenda.models import Meeting, WithdrawnAnnex
 from app.meetings.agenda.queries.meetings import AnnexRow
 
 
 def is_withdrawn(meeting_id: int | QueryableAttribute[int], file_id: QueryableAttribute[int]) -> ColumnElement[bool]:
     """Build the SQL condition that the office has withdrawn a file from a meeting."""
     return exists().where(WithdrawnAnnex.meeting_id == meeting_id, WithdrawnAnnex.file_version_id == file_id)
+
+
+def select_withdrawn_file_ids(case_id: int) -> Select[int]:
+    """Select the files that are withdrawn from the meetings of a case. The record of a summons still has them."""
+    return select(WithdrawnAnnex.file_version_id).join(Meeting).where(Meeting.case_id == case_id)
 
 
 def filter_readable(annexes: Iterable[AnnexRow], *, for_office: bool = False) -> tuple[AnnexRow, ...]:

@@ -16,6 +16,7 @@ from app.kernel.database import secrecy
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.templating import SecretCase
+from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
 from app.site.messages.domain import Audience
 from app.site.messages.models import OfficeMessage
 
@@ -61,6 +62,7 @@ def list_case_files(session: Session, case_id: int) -> list[CaseFile]:
         .join(Record.files)
         .join(RecordFile.file_version)
         .where(Record.case_id == case_id, Record.struck_at.is_(None), Record.erased_at.is_(None))
+        .where(FileVersion.id.not_in(select_withdrawn_file_ids(case_id)))
         .order_by(Record.serial, RecordFile.id)
     )
     by_checksum: dict[str, CaseFile] = {}
