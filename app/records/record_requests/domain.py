@@ -93,6 +93,7 @@ SENTENCES = {
         f"Filerna är tillsammans större än {MAX_ATTACHED_MB} MB och kan inte skickas med e-post. "
         "Lämna ut dem med brev eller på plats."
     ),
+    "record_request.covered": "En bifogad fil har dolt innehåll: övertäckt text som mottagaren kan ta fram.",
     "record_request.unapproved": (
         "Det här behöver prövas innan det skickas med vanlig e-post: {findings}. Ange skäl för "
         "att ändå skicka, eller lämna ut det på annat sätt."

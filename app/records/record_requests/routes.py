@@ -19,6 +19,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
+from app.kernel.text.sensitive import mask_personal_numbers
 from app.records.record_requests import domain, forms, queries, services
 from app.records.record_requests.domain import HANDLE_REQUESTS, Answer, Delivery, Step
 from app.records.record_requests.services import answering, deciding
@@ -138,6 +139,7 @@ def answer(record_request_id: int) -> ViewResponse:
         answer=form.to_dataclass(Answer, record_ids=frozenset(form.record_ids.data or ())),
         uploads=uploads,
         release_reason=form.release_reason.data or "",
+        warned_of=http_request.form.getlist("warned_of"),
     ):
         return _redirect_to_request(request.id, _format_delivery_message("Svaret", form.delivery.data))
     return form.render(
@@ -145,6 +147,7 @@ def answer(record_request_id: int) -> ViewResponse:
         record_request=request,
         findings=[finding for record in records for finding in answering.list_findings(db.session(), record)],
         notes={str(record.id): _describe_record(record) for record in records},
+        covered=answering.list_covered_text(uploads),
         files_lost=bool(uploads),
     )
 
@@ -226,10 +229,11 @@ def _format_record_label(record: Record) -> str:
 
 def _describe_record(record: Record) -> str:
     provision = secrecy.find_provision(db.session(), record)
+    files = [f"Fil {number}: {file.filename}" for number, file in enumerate(answering.list_files(record), start=1)]
     parts = (
         f"{DIRECTION_WORDS[record.direction]} {record.dated}",
         record.case.heading,
-        "" if answering.list_files(record) else "Ingen fil",
+        mask_personal_numbers(". ".join(files)) or "Ingen fil",
         f"Sekretessmarkering: {provision}" if provision else "",
     )
     return ". ".join(filter(None, parts))

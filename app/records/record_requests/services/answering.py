@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -14,13 +15,15 @@ from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.screening.domain import FileFinding
 from app.documents.secrecy import queries as secret_files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import secrecy
 from app.kernel.text import sensitive
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
 from app.records.record_requests import documents, domain, queries, services
 from app.records.record_requests.domain import Answer, Delivery, Upload
 from app.records.record_requests.models import RequestedRecord
@@ -31,6 +34,12 @@ if TYPE_CHECKING:
     from app.records.record_requests.models import RecordRequest
 
 _HEADING = "Svar på begäran om allmän handling"
+
+
+class _WithdrawnAnnex(SensitiveFinding):
+    @property
+    def description(self) -> str:
+        return f"{self.where}: bilagan är återkallad, men följer med om handlingen lämnas ut"
 
 
 def list_files(record: Record) -> list[FileVersion]:
@@ -48,7 +57,21 @@ def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
         *secret_files.list_findings(session, names, place=place, where=where),
         *screening_queries.list_file_findings(session, names, scan_all=True),
     ]
+    withdrawn_ids = set(session.scalars(select_withdrawn_file_ids(record.case_id)))
+    for number, file in enumerate(list_files(record), start=1):
+        if file.id in withdrawn_ids:
+            findings.append(_WithdrawnAnnex(SensitiveKind.HIDDEN, f"withdrawn:{file.id}", f"{where}, fil {number}"))
     return list(dict.fromkeys(findings))
+
+
+def list_covered_text(uploads: Sequence[Upload]) -> list[FileFinding]:
+    """Find the masked copies that still have the words under their black bars."""
+    findings = []
+    for number, upload in enumerate(uploads, start=1):
+        with suppress(DomainError):  # a file that cannot be stored is refused elsewhere
+            media_type = files.detect_incoming_type(*upload)
+            findings += screening_queries.list_upload_findings(upload.content, media_type, f"Bifogad fil {number}")
+    return [finding for finding in findings if finding.is_covered_text]
 
 
 def answer_request(
@@ -59,10 +82,12 @@ def answer_request(
     answer: Answer,
     uploads: Sequence[Upload] = (),
     release_reason: str = "",
+    warned_of: Collection[str] = (),
 ) -> None:
     """Register the answer and, for e-mail, screen and send it; it may be repeated.
 
-    ``uploads`` are masked copies, or records that are not in the register.
+    ``uploads`` are masked copies, or records that are not in the register. ``warned_of`` has the SHA-256 of
+    those whose covered text the page has shown, since a reason that was typed earlier is about something else.
     """
     request = queries.get_request(session, request_id, lock=True)
     listed = queries.list_records(session, request.id)
@@ -70,6 +95,8 @@ def answer_request(
     if not answer.record_ids <= listed_ids:
         raise NotFound
     domain.require_consistent_answer(answer, listed_ids=listed_ids, has_uploads=bool(uploads))
+    if any(finding.sha256 not in warned_of for finding in list_covered_text(uploads)):
+        raise DomainError("record_request.covered", field="file")
     released_records = [record for record in listed if record.id in answer.record_ids]
     findings: list[SensitiveFinding] = []
     if answer.delivery is Delivery.EMAIL:
