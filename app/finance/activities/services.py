@@ -63,6 +63,11 @@ def join_project(session: Session, project_id: int, year: int, other_activity: A
     _set_join_target(session, project_id, year, store_activity(session, other_activity) if is_granted else None)
 
 
+def redirect_project(session: Session, project_id: int, year: int, grant: Activity) -> None:
+    """Count an own project as a grant from a year on, along with any project that is joined to it."""
+    _set_join_target(session, project_id, year, store_activity(session, grant))
+
+
 def _set_join_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:
     """Create or update a project's join from a year on; no target ends the join."""
     row = session.scalar(select(ActivityJoin).filter_by(activity_id=project_id, year=year))

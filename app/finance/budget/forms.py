@@ -206,6 +206,13 @@ class TieForm(InlineConflictForm):
     """Selects the granted or booked initiative that a budget row is the same as."""
 
     same_as = SelectField("Är samma insats som", default="")
+    is_standing = BooleanField("Gör den importerade insatsen stående")
+
+
+class StandingForm(Form):
+    """Makes a row a standing initiative. Only an own project needs an owner."""
+
+    owner = SelectField("Insatsägare", [InputRequired("Välj den medlem som driver insatsen.")], default="")
 
 
 class ForecastForm(InlineConflictForm):

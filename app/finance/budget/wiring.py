@@ -7,7 +7,8 @@ from app.association.personal_links.services import link_kinds
 from app.association.register.services import case_panels, matter_of_case, matters_waiting
 from app.finance.budget import domain, queries, routes
 from app.finance.budget.routes import consulting, contributions, versions
-from app.finance.budget.services import matter, offers, returned_links
+from app.finance.budget.services import matter, offers, returned_links, standing
+from app.funding.initiatives.services import reopened
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
@@ -29,6 +30,7 @@ def init_app(app: Flask) -> None:
     for module in (routes, versions, contributions, consulting):
         app.register_blueprint(module.pages)
     budgeted.subscribe(queries.describe_adoption)
+    reopened.subscribe(standing.follow_all_budgets)
     matter_of_case.subscribe(matter.find_budget_matter)
     matters_waiting.subscribe(matter.list_waiting_matters)
     budget_cases.subscribe(queries.select_budget_cases)

@@ -72,8 +72,8 @@ def create_imported_grant(
         "starts_on": grant.starts_on.isoformat(),
         "ends_on": grant.ends_on.isoformat(),
     }
-    _merge_answers(session, author_name, application, "organisation", {"name": grant.owner})
-    _merge_answers(session, author_name, application, "initiative", initiative_answers)
+    merge_answers(session, author_name, application, "organisation", {"name": grant.owner})
+    merge_answers(session, author_name, application, "initiative", initiative_answers)
     return agreement
 
 
@@ -87,11 +87,11 @@ def set_direction_and_goals(
 ) -> None:
     """Store an imported grant's direction and goals, for a later change to inherit."""
     application.direction = direction
-    _merge_answers(session, actor.name, application, "initiative", {"direction": str(direction)})
-    _merge_answers(session, actor.name, application, "goals", {"goals": goals})
+    merge_answers(session, actor.name, application, "initiative", {"direction": str(direction)})
+    merge_answers(session, actor.name, application, "goals", {"goals": goals})
 
 
-def _merge_answers(
+def merge_answers(
     session: Session, author_name: str, application: models.Application, key: str, answers: dict[str, Any]
 ) -> None:
     """Merge answers into a section of the application, creating it if needed."""

@@ -164,6 +164,8 @@ def _build_grant_values(session: Session, shown_initiative: Initiative, actor: A
     ]
     readable_ids = application_queries.filter_readable_ids(session, actor, [*ids, *(change.id for change in changes)])
     decisions = {"grants": grants, "places": decision_urls, "opens": readable_ids}
+    if shown_initiative.budgeted_from:
+        decisions["budgeted"] = read_initiative(session, shown_initiative).list_entries(Measure.GRANTED)
     may_extend = actor.may(domain.EXTEND_INITIATIVE, access)
     return [_GOALS_PANEL, InitiativePanel(80, "funding/initiatives/_grants.html", decisions)], {
         "steps": _build_step_rows(shown_initiative),

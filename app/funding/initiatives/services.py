@@ -47,6 +47,9 @@ own_project_renamed: Hook[[Session, Actor, Activity], None] = Hook()
 last_day_changed: Hook[[Session, Actor, Initiative], None] = Hook()
 """Tells that a grant has been ended early, or that this is taken back."""
 
+reopened: Hook[[Session, Actor], None] = Hook()
+"""Tells the budget, which gives a standing initiative nothing while it is ended."""
+
 settled: Hook[[Session, Initiative], bool] = Hook()
 """Answers whether a grant's money has been settled."""
 
@@ -180,8 +183,8 @@ def resume_after_revocation(session: Session, actor: Actor | None, initiative: I
         _apply_event(session, actor, initiative.id, InitiativeEvent.REOPEN, log_text)
 
 
-def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Initiative:
-    """Create an initiative for an imported grant; ended if its final report was due."""
+def create_registered_grant(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Initiative:
+    """Create an initiative for a grant without an application; ended if its final report was due."""
     agreement = agreement_exchange.create_imported_grant(session, actor=actor, grant=grant, case_id=case_id)
     today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
@@ -202,6 +205,11 @@ def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGr
     )
     session.add(initiative)
     session.flush()
+    return initiative
+
+
+def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Initiative:
+    initiative = create_registered_grant(session, actor=actor, grant=grant, case_id=case_id)
     # Logged on the case: if the import is undone, the initiative's id may be reused.
     log_text = f"importerade insatsen {grant.name}, {format_kronor(sum_granted(session, initiative))}"
     _record_audit(session, actor, db.require(initiative.case), "moved_in", log_text)
@@ -210,6 +218,8 @@ def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGr
 
 def delete_imported_initiative(session: Session, *, actor: Actor | None, initiative: Initiative) -> None:
     """Undo an initiative's import; the database refuses if anything references it."""
+    if initiative.budgeted_from:
+        raise DomainError("initiative.standing")
     application, log_text = (initiative.first_application, f"ångrade importen av insatsen {initiative.name}")
     _record_audit(session, actor, db.require(initiative.case), "moved_out", log_text)
     session.delete(initiative)
@@ -222,7 +232,12 @@ def can_be_described(session: Session, initiative: Initiative) -> bool:
 
     They may until a report, an extension or a change depends on them.
     """
-    if not initiative.moved_in or initiative.extensions or report_queries.has_begun_reporting(session, initiative):
+    return is_only_registered(session, initiative) and not report_queries.has_begun_reporting(session, initiative)
+
+
+def is_only_registered(session: Session, initiative: Initiative) -> bool:
+    """Return whether it is a grant that no application in Klubba is about, not even a draft."""
+    if not initiative.moved_in or initiative.extensions:
         return False
     application_ids = initiative.application_ids
     return not (
@@ -409,6 +424,7 @@ def reopen_initiative(session: Session, *, actor: Actor, initiative_id: int) -> 
         initiative.ends_on = initiative.agreed_ends_on
         initiative.agreed_ends_on = None
         last_day_changed(session, actor, initiative)
+    reopened(session, actor)
     return initiative
 
 

@@ -14,6 +14,12 @@ SENTENCES = {
     "budget.no_amounts": "Det finns inga belopp för {year}, så det finns ingen budgetuppföljning att bifoga.",
     "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och försök igen.",
     "budget.recipient_gone": "{address} tillhör någon som har slutat eller har ett stängt konto. Ange en annan adress.",
+    "standing.not_adopted": "Insatsen kan bli stående när den har medel i en fastställd budget för {year}.",
+    "standing.in_frame": (
+        "I budgeten för {year} ingår radens medel i ramen för ansökningar. Gör insatsen stående från ett senare år, "
+        "eller revidera budgeten så att raden är en insats utan ansökan."
+    ),
+    "standing.joined": "Raden är beslutet om den stående insatsen {name}, och kan inte skiljas från den.",
     "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med det.",
     "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
     "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",

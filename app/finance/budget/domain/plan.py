@@ -157,13 +157,16 @@ class BudgetItem(NamedTuple):
 
     @property
     def is_granted(self) -> bool:
-        """Say whether it is a grant's own row, which is in the frame whatever its name."""
+        """Say whether it is a grant's own row."""
         return self.activity is not None and self.activity.is_funded
 
     @property
     def is_planned(self) -> bool:
         """Say whether it is an initiative that has a name, but no grant in Klubba."""
         return self.is_initiative and not (self.counts_as and self.counts_as.is_funded)
+
+    def is_standing(self, year: int) -> bool:
+        return self.counts_as is not None and self.counts_as.is_standing(year)
 
     def is_same(self, other: BudgetItem) -> bool:
         """Return whether two rows are for the same activity."""
@@ -286,8 +289,17 @@ class BudgetPlan:
 
     def frame(self, year: int | None = None) -> int:
         """Return the initiative budget that can be granted to applications (rule FRAME)."""
-        rows = ((item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES)
-        return sum(ore for item, ore in rows if item.is_granted or item.name not in self.reserved)
+        return sum(ore for item, ore in self._iter_year_amounts(year) if self.is_in_frame(item))
+
+    def is_in_frame(self, item: BudgetItem) -> bool:
+        """Say whether a row's money is applied for. That of an ordinary grant is, whatever its name."""
+        if item.line not in FRAME_LINES or item.is_standing(self.year):
+            return False
+        return item.is_granted or item.name not in self.reserved
+
+    def sum_for(self, activity: Activity) -> int:
+        """Return what the budget year has for an activity."""
+        return sum(ore for item, ore in self._iter_year_amounts(None) if self.purpose_of(item) == activity)
 
     def outside_frame(self) -> int:
         """Return what the budget year has for initiatives that nobody applies for."""
@@ -372,7 +384,7 @@ def _build_row(key: str, label: str, yearly_amounts: Iterable[int], weight: RowW
 def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
     """Roll an earlier budget forward to a year, repeating its last planned year as needed.
 
-    An initiative ends with the plan, and its money goes to the unallocated part of its line.
+    An initiative that is not standing ends with the plan, and its money goes to the unallocated part of its line.
     That of an own project is not carried past the year of its last day.
     """
     last_offset = earlier_plan.planned_years[-1] - earlier_plan.year
@@ -380,7 +392,7 @@ def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[
     for item, years in earlier_plan.amounts.items():
         for year_offset in YEAR_OFFSETS:
             source_offset = year + year_offset - earlier_plan.year
-            has_ended = source_offset > last_offset and item.line in FRAME_LINES
+            has_ended = source_offset > last_offset and item.line in FRAME_LINES and not item.is_standing(year)
             row = rolled_amounts.setdefault(BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS])
             if not earlier_plan.find_ended_project(item, year + year_offset):
                 row[year_offset] += years[min(source_offset, last_offset)]

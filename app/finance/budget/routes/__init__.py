@@ -10,8 +10,8 @@ from flask import Blueprint, flash, render_template, request, url_for
 from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, ended_projects
-from app.finance.budget.forms import ForecastForm, FormData, TieForm
-from app.finance.budget.services import following_up
+from app.finance.budget.forms import ForecastForm, FormData, StandingForm, TieForm
+from app.finance.budget.services import following_up, standing
 from app.finance.ledger.queries import Sources, read_follow_up, read_outlook
 from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Stage
@@ -91,8 +91,14 @@ def tie(year: int, key: str) -> ViewResponse:
     row_page = _RowPage(year, key)
     form, item = row_page.tie_form(request.form), db.or_404(row_page.budgeted)
     other_activity = {activity.key: activity for activity in row_page.joinable_activities}.get(form.same_as.data)
+    is_standing = bool(form.is_standing.data) and other_activity in row_page.joinable_imports
     if form.validate_on_submit() and form.run_service(
-        following_up.join_budget_item, actor=require_actor(), year=year, item=item, other_activity=other_activity
+        following_up.join_budget_item,
+        actor=require_actor(),
+        year=year,
+        item=item,
+        other_activity=other_activity,
+        is_standing=is_standing,
     ):
         join_text = (
             f"ihop med {row_page.whole.labels.get(other_activity, other_activity.name)}"
@@ -100,8 +106,26 @@ def tie(year: int, key: str) -> ViewResponse:
             else "för sig"
         )
         message = f"Budgetens rad {item.name} räknas {join_text} från och med {year}."
+        if is_standing:
+            message += " Insatsen är stående, och budgeten är dess beslut."
         return flash_and_redirect(message, ".year", year=year)
     return row_page.render(tie=form)
+
+
+@pages.post(f"{_ROW}/staende")
+@requires(HANDLE_BUDGET)
+def make_standing(year: int, key: str) -> ViewResponse:
+    """Make a row's own project or imported grant a standing initiative."""
+    row_page = _RowPage(year, key)
+    activity, form = db.or_404(row_page.possibly_standing), row_page.standing_form(request.form)
+    owner = form.owner.data if activity.project_id else ""
+    if form.validate_on_submit() and (
+        made_id := form.run_for_result(
+            standing.make_standing, actor=require_actor(), year=year, activity=activity, owner=owner
+        )
+    ):
+        return flash_and_redirect(f"Insatsen är stående från {year}.", "followup.initiative", initiative_id=made_id)
+    return row_page.render(stands=form)
 
 
 @pages.post(f"{_ROW}/prognos")
@@ -140,8 +164,38 @@ class _RowPage:
     def joinable_activities(self) -> list[Activity]:
         return [*filter(None, [self.partner]), *self.whole.unbudgeted]
 
+    @property
+    def joinable_imports(self) -> list[Activity]:
+        """The imported grants that would become standing by a join with this row, if nobody applies for it."""
+        if self.partner or not (self.whole.plan and self.budgeted) or self.whole.plan.is_in_frame(self.budgeted):
+            return []
+        return [grant for grant in self.whole.unbudgeted if grant.is_registered and not grant.budgeted_from]
+
+    @property
+    def has_imported_namesake(self) -> bool:
+        return any(row is self.row.entry and other in self.joinable_imports for row, other in self.whole.doubles)
+
+    @property
+    def possibly_standing(self) -> Activity | None:
+        """The row's activity, if it is a budgeted own project or imported grant."""
+        activity = self.row.entry.item.activity if self.row.entry and self.row.entry.budget else None
+        if activity is None or activity.budgeted_from or activity.ends_before(self.whole.year):
+            return None
+        return activity if activity.project_id or activity.is_registered else None
+
+    def standing_form(self, formdata: FormData = None) -> StandingForm:
+        form = StandingForm(formdata)
+        if db.require(self.possibly_standing).project_id:
+            members = queries.list_members(db.session(), self.whole.year)
+            form.owner.choices = {"": "Välj medlem"} | {member.name: member.name for member in members}
+        else:
+            del form.owner
+        return form
+
     def tie_form(self, formdata: FormData = None) -> TieForm:
         form = TieForm(formdata, data={"same_as": self.partner.key if self.partner else ""})
+        if formdata is None:  # a proposal and no stored value, so an older post leaves it unticked
+            form.is_standing.data = self.has_imported_namesake
         own_activity = self.budgeted.activity if self.budgeted else None
         labels = label_activities([*self.joinable_activities, *filter(None, [own_activity])])
         form.same_as.choices = {"": "Ingen annan"} | {other.key: labels[other] for other in self.joinable_activities}
@@ -152,18 +206,23 @@ class _RowPage:
         ore, reason = (estimates[-1].ore, estimates[-1].text) if estimates else (None, "")
         return ForecastForm(formdata, data={"ore": ore, "why": reason})
 
-    def render(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> ViewResponse:
+    def render(
+        self, tie: TieForm | None = None, forecast: ForecastForm | None = None, stands: StandingForm | None = None
+    ) -> ViewResponse:
         """Render the row's page, showing the given forms with their errors."""
         entry, can_edit = self.row.entry, require_actor().may(HANDLE_BUDGET)
         join_form, estimate_form = tie or self.tie_form(), forecast or self.forecast_form()
         estimate_form.why.flags.optional = False  # required, except when the forecast is cleared
-        return (tie or estimate_form).render(
+        may_stand = can_edit and self.possibly_standing and self.whole.year >= clock.today().year
+        return (tie or stands or estimate_form).render(
             "finance/budget/row.html",
             year=self.whole.year,
             row=self.row,
             whole=self.whole,
             budgeted=self.budgeted,
             ties=can_edit and self.budgeted and self.joinable_activities and join_form,
+            has_imports=bool(self.joinable_imports),
+            stands=stands or (may_stand and not self.has_imported_namesake and self.standing_form()),
             expects=can_edit and entry and not self.whole.closed and estimate_form,
         )
 

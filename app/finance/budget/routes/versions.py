@@ -24,6 +24,9 @@ from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting, outside
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.services import render_word, render_workbook
+from app.funding.initiatives.queries import list_standing
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
@@ -158,6 +161,12 @@ def _iter_warnings(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[s
     """Yield (text, endpoint, year) where a version conflicts with decided or booked amounts."""
     for year, text in analysis.list_grant_warnings(plan, ledger_queries.map_committed_by_item(session, plan.year)):
         yield text, "outlook.year", year
+    for initiative in () if plan.adopted else list_standing(session, plan.year):
+        ore = plan.sum_for(build_initiative_activity(initiative))
+        paid = read_initiative(session, initiative).total(Measure.PAID_FOR_YEAR, plan.year)
+        if ore < paid or not ore:
+            text = f"Den stående insatsen {initiative.name} beviljas {format_kronor(ore)} med den här budgeten."
+            yield text + (f" {format_kronor(paid)} är redan utbetalt." if paid else ""), "outlook.year", plan.year
     if plan.number > 1 and not plan.adopted:
         for text in analysis.describe_overspent_rows(ledger_queries.read_outlook(session, plan.year, plan=plan).rows):
             yield text, "outlook.year", plan.year

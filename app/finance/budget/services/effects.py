@@ -13,6 +13,7 @@ from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.budget.services import lock_budget_year, record_change
 from app.finance.budget.services.consulting import close_consultation
+from app.finance.budget.services.standing import follow_budget
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
 from app.kernel.core import clock
@@ -59,6 +60,7 @@ def adopt_by_paragraph(
 
 def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit_message: str) -> None:
     """Turn an adopted version back into a draft, and update frames and calendar duty."""
+    decided_on = budget.decided_on or clock.today()
     _write_cells(session, budget, budget.amended_from or {})
     budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
     budget.adopted_by_id, budget.clause, budget.amended_from = None, "", None
@@ -67,6 +69,7 @@ def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit
         calendar.unmark_duty(session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET)
     for year in queries.load_plan(session, budget).years:
         _update_frame(session, actor, year, budget.year)
+    follow_budget(session, actor, budget.year, decided_on)
 
 
 def _mark_adopted(
@@ -85,6 +88,7 @@ def _mark_adopted(
     record_change(session, actor, budget_year, "adopted", message)
     for plan_year in queries.load_plan(session, budget).years:
         _update_frame(session, actor, plan_year, budget.year)
+    follow_budget(session, actor, budget.year, day)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and not consultation.closed_on:
         close_consultation(session, actor=actor, consultation=consultation)

@@ -7,7 +7,7 @@ from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.models import OwnForecast
-from app.finance.budget.services import lock_budget_year, record_change
+from app.finance.budget.services import lock_budget_year, record_change, standing
 from app.finance.ledger.domain import LedgerRow
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity
@@ -58,12 +58,24 @@ def set_own_forecast(
 
 
 def join_budget_item(
-    session: Session, *, actor: Actor | None, year: int, item: BudgetItem, other_activity: Activity | None
+    session: Session,
+    *,
+    actor: Actor,
+    year: int,
+    item: BudgetItem,
+    other_activity: Activity | None,
+    is_standing: bool = False,
 ) -> None:
     """Join a budgeted own project to another activity from a year on; None separates them."""
     budget_year = lock_budget_year(session, year)
     project_id = db.or_404(item.activity.project_id if item.activity else None)
-    if read_activities(session).find_partner(project_id, year) != other_activity:
+    partner = read_activities(session).find_partner(project_id, year)
+    if partner != other_activity:
+        if partner and partner.budgeted_from:
+            raise DomainError("standing.joined", name=partner.name)
         activities.join_project(session, project_id, year, other_activity)
         description = f"samma insats som {other_activity.name}" if other_activity else "en insats för sig"
         record_change(session, actor, budget_year, "tied", f"angav att budgetens rad {item.name} är {description}")
+        standing.follow_all_budgets(session, actor)
+    if is_standing and other_activity:
+        standing.make_standing(session, actor=actor, year=year, activity=other_activity)

@@ -53,6 +53,7 @@ class Activity:
     former_names: tuple[str, ...] = field(compare=False, default=())  # of an own project, oldest first
     ends_on: date | None = field(compare=False, default=None)  # of a described project or an ended standing initiative
     early_end: EarlyEnd | None = field(compare=False, default=None)
+    is_registered: bool = field(compare=False, default=False)  # a grant that began without an application
     budgeted_from: int | None = field(compare=False, default=None)
 
     @property

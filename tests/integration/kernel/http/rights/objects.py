@@ -382,6 +382,7 @@ BY_ENDPOINT = {
     "moving_in.take_back": _SAVED_MOVES,
     "moving_in.take_back_file": _SAVED_MOVES,
     "outlook.expect": list_project_rows,
+    "outlook.make_standing": list_project_rows,
     "outlook.tie": list_project_rows,
     "packets.packet_file": _SUMMONED,
     "publication.put_up": _BOARDS,

@@ -1,0 +1,81 @@
+"""Make a budget row a standing initiative, and grant it what each adopted budget has on that row."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.finance.activities.services import redirect_project
+from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetState
+from app.finance.budget.services import lock_budget_year, record_change
+from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.domain import FINISHED_STATES
+from app.funding.initiatives.services import is_only_registered
+from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.queries import build_initiative_activity
+from app.funding.reports.services import mark_past_reports_imported
+from app.funding.rulings.services import standing as grants
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import db
+
+
+def make_standing(session: Session, *, actor: Actor, year: int, activity: Activity, owner: str = "") -> int:
+    """Let the budget decide for an imported grant, or for a project that ``owner`` takes over. Return its id."""
+    budget_year = lock_budget_year(session, year)
+    _require_outside_frames(session, year, activity)
+    plan = db.or_404(queries.find_plan(session, year))
+    if activity.project_id:
+        if not (plan.adopted and plan.sum_for(activity)):
+            raise DomainError("standing.not_adopted", year=year)
+        project = db.require(initiatives.find_own_project(session, activity.project_id))
+        initiative = grants.hand_over_project(session, actor=actor, project=project, owner=owner, year=year)
+        redirect_project(session, activity.project_id, year, build_initiative_activity(initiative))
+    else:
+        initiative = initiatives.get_initiative(session, db.or_404(activity.initiative_id))
+    if initiative.budgeted_from or initiative.state in FINISHED_STATES or not is_only_registered(session, initiative):
+        raise DomainError("initiative.cannot_stand")
+    initiative.budgeted_from = year
+    for item in plan.amounts:
+        if item.counts_as == activity and item.activity and (project_id := item.activity.project_id):
+            grants.end_project_before(session, db.require(initiatives.find_own_project(session, project_id)), year)
+    record_change(session, actor, budget_year, "tied", f"gjorde {initiative.name} till en stående insats från {year}")
+    follow_all_budgets(session, actor)
+    if activity.project_id:
+        mark_past_reports_imported(session, initiative)
+    return initiative.id
+
+
+def _require_outside_frames(session: Session, year: int, activity: Activity) -> None:
+    """Refuse if the board has a frame with the row's money in it, which would then seem free to grant again."""
+    for budget_year in range(year, max(queries.list_years(session)) + 1):
+        for budget in (
+            queries.find_adopted_version(session, budget_year),
+            queries.find_open_version(session, budget_year),
+        ):
+            if budget is None or budget.state is BudgetState.DRAFT:
+                continue
+            plan = queries.load_plan(session, budget)
+            if any(item.counts_as == activity and plan.is_in_frame(item) for item in plan.amounts):
+                raise DomainError("standing.in_frame", year=budget_year)
+
+
+def follow_all_budgets(session: Session, actor: Actor | None) -> None:
+    for year, plan in sorted(queries.map_plans_by_year(session).items()):
+        if plan.decided_on:
+            follow_budget(session, actor, year, plan.decided_on)
+
+
+def follow_budget(session: Session, actor: Actor | None, year: int, day: date) -> None:
+    """Grant the standing initiatives what a year's budget in force has for them, from a day on. Idempotent.
+
+    The plan years grant nothing: each year waits for its own budget.
+    """
+    budget = queries.find_adopted_version(session, year)
+    for initiative in initiatives.list_standing(session, year):
+        ore, cited = None, f"Budget {year}, inte längre fastställd"
+        if budget:
+            plan = queries.load_plan(session, budget)
+            ore = plan.sum_for(build_initiative_activity(initiative))
+            cited = f"{plan.kind} {year}, {plan.reference}, {plan.decided_on}"
+        grants.set_granted(session, actor, initiative, year=year, ore=ore, cited=cited, day=day)

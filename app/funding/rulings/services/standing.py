@@ -1,0 +1,118 @@
+"""Standing initiatives: registered grants whose decision is each year's adopted budget.
+
+They have the rows of an imported grant, so reports and payments need to know nothing of them. Each budget adds a
+decision with the difference that it makes, which keeps the ledger of earlier days as it was.
+"""
+
+from collections import Counter
+from dataclasses import replace
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.funding.agreements import exchange as imported_grants
+from app.funding.agreements import queries as agreements
+from app.funding.agreements.domain import build_default_reports
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.queries.report_plans import get_rules
+from app.funding.agreements.services import replace_terms
+from app.funding.applications.domain import DecisionKind
+from app.funding.initiatives import services as initiatives
+from app.funding.initiatives.domain import NO_DAY, OwnAnswers
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.queries import lock_initiative
+from app.funding.payments.services import record_account_change, revising, waivers
+from app.funding.reports.queries import get_schedule
+from app.funding.rulings import queries
+from app.funding.rulings.domain import WHOLE_AMOUNT, Stage
+from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
+from app.kernel.database import audit_log, db
+
+
+def hand_over_project(session: Session, *, actor: Actor, project: Initiative, owner: str, year: int) -> Initiative:
+    """Continue an own project as a member's grant, as yet without money. The project keeps its earlier years."""
+    if _has_report_since(session, project, year):
+        raise DomainError("initiative.reported_in", year=year)
+    starts_on = project.starts_on if project.starts_on.year == year else date(year, 1, 1)
+    # One case for both, so that a mark on it goes on covering the name and the description.
+    case = project.case or register.open_case(
+        session, actor=actor, heading=f"Stående insats: {project.name}", counterpart=owner
+    )
+    session.flush()
+    grant = EarlierGrant(project.name, owner, {}, starts_on, date(year, 12, 31), project.direction)
+    initiative = initiatives.create_registered_grant(session, actor=actor, grant=grant, case_id=case.id)
+    initiative.goals = project.goals
+    initiative.following_body_id = project.following_body_id
+    application = initiative.first_application
+    application.paragraph_label = "Fastställd budget"
+    for key, answers in OwnAnswers(**project.own_answers).sections.items():
+        imported_grants.merge_answers(session, actor.name, application, key, answers)
+    if project.starts_on.year >= year:  # no time is left for it
+        project.case, project.starts_on, project.ends_on = None, NO_DAY, NO_DAY
+    return initiative
+
+
+def end_project_before(session: Session, project: Initiative, year: int) -> None:
+    """End a project where its grant takes over, so that nothing is reported twice. Reported time stays."""
+    if project.starts_on.year < year and not _has_report_since(session, project, year):
+        project.ends_on = min(project.ends_on, date(year - 1, 12, 31))
+
+
+def _has_report_since(session: Session, project: Initiative, year: int) -> bool:
+    return any(report.ends_on.year >= year for report in get_schedule(session, project).rows.values())
+
+
+def set_granted(
+    session: Session, actor: Actor | None, initiative: Initiative, *, year: int, ore: int | None, cited: str, day: date
+) -> None:
+    """Let a budget decide a year's amount. None: the year has no adopted budget, so what was imported applies.
+
+    A cut sends no claim, since an adoption is also undone to correct a typo. The money page shows what is owed.
+    """
+    lock_initiative(session, initiative)
+    application = initiative.first_application
+    earlier = queries.list_budget_decisions(session, application.id)
+    if ore is None:
+        change = -sum(line.ore for decision in earlier for line in decision.lines if line.year == year)
+    else:
+        change = ore - queries.sum_granted_by_year(session, [application.id]).get(year, 0)
+    if not change:
+        return
+    session.add(
+        ApplicationDecision(
+            moved_in=True,
+            application_id=application.id,
+            round=len(earlier) + 2,
+            stage=Stage.DECISION,
+            kind=DecisionKind.GRANT,
+            reasons=cited,
+            meeting_on=day,
+            written_at=clock.now(),
+            written_by=actor.name if actor else audit_log.SYSTEM_NAME,
+            lines=[GrantLine(year=year, position=0, text=WHOLE_AMOUNT, ore=change)],
+        )
+    )
+    _update_terms(session, initiative)
+    revising.offset_cuts_against_releases(session, actor, initiative, -Counter({(WHOLE_AMOUNT, year): change}), day)
+    waivers.lower_groundless_waivers(session, initiative)
+    log_text = f"ändrade det beviljade för {year} med {format_kronor(change)} ({cited})"
+    record_account_change(session, actor, initiative, "revised", log_text)
+
+
+def _update_terms(session: Session, initiative: Initiative) -> None:
+    """Let the period, the amounts and the report dates run to the end of the last year that has money."""
+    application = initiative.first_application
+    granted = queries.sum_granted_by_year(session, [application.id])
+    starts_on = initiative.starts_on
+    ends_on = date(max([starts_on.year, *granted]), 12, 31)
+    application.applied_ore = application.granted_ore = sum(granted.values())
+    application.ends_on = initiative.ends_on = ends_on
+    terms = EarlierGrant(initiative.name, initiative.owner, granted, starts_on, ends_on).terms
+    reports = build_default_reports(starts_on, ends_on, rules=get_rules(session))
+    agreement = db.require(agreements.find_agreement(session, application.id))
+    replace_terms(session, agreement, replace(terms, reports=reports))
