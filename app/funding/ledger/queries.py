@@ -39,6 +39,7 @@ from app.funding.ledger.domain import UNKNOWN_YEAR, Ending, Entry, Ledger, Measu
 from app.funding.ledger.domain.activities import Activity, EarlyEnd, build_funded_activity, build_project_activity
 from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
+    CarryOver,
     ClaimYear,
     LineChange,
     Payment,
@@ -49,7 +50,7 @@ from app.funding.payments.models import (
     UndonePayment,
     Waiver,
 )
-from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
+from app.funding.reports.models import CorrectedYear, DisallowedCost, ProgressReport, ReportVersion
 from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
@@ -60,8 +61,8 @@ from app.kernel.database import db
 whole_ledger: Hook[[Session, int], Ledger] = Hook()
 """Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""
 
-project_ledgers: Hook[[Session, Activity], dict[int, Ledger]] = Hook()
-"""Answered by ``finance.ledger`` with an own project's budget, books and forecast, for each year that has any."""
+project_ledgers: Hook[[Session, Activity], dict[int, tuple[Ledger, int]]] = Hook()
+"""Answered by ``finance.ledger`` with an own project's ledger and booked income, for each year that has any."""
 
 
 class _Scope(Enum):
@@ -73,6 +74,7 @@ class _Scope(Enum):
 _GRANT_FACTS = (
     Initiative.payments_missing,
     Initiative.payments_known_on,
+    Initiative.moved_in,
     Initiative.budgeted_from,
     Initiative.agreed_ends_on,
     Initiative.state.label("grant_state"),
@@ -119,6 +121,7 @@ def to_activity(row: Any) -> Activity:
         case_number=row.case_number or "",
         payments_missing=bool(row.payments_missing),
         payments_known_on=row.payments_known_on,
+        is_registered=bool(row.moved_in),
         budgeted_from=row.budgeted_from,
         ends_on=row.grant_ends_on if row.budgeted_from and row.grant_state in FINISHED_STATES else None,
         early_end=EarlyEnd(row.grant_starts_on, row.grant_ends_on, row.agreed_ends_on) if row.agreed_ends_on else None,
@@ -164,6 +167,7 @@ _OPTIONAL_COLUMNS: dict[str, Any] = {
     "claim_id": Integer(),
     "disallowed": BigInteger(),
     "in_doubt": Integer(),
+    "carried_from": Integer(),
 }
 
 
@@ -216,6 +220,17 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
         .where(decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in)
         .where(_build_scope_filter(scope, keys, GrantLine.year, Application.id, Application.extends_id))
         .group_by(decision.id, Application.id, GrantLine.year, recorded.id, later.id)
+    )
+
+
+def _select_carried(scope: _Scope, keys: Any, year: Any, ore: Any) -> Select[*tuple[Any, ...]]:
+    """Select one side of the carry-overs, as amounts that the extension's § has granted or taken away."""
+    row = CarryOver
+    facts = {"known_on": row.made_on, "carried_from": row.year}
+    return (
+        _select_entries(Stage.GRANTED, func.min(row.id), row.application_id, year, ore, row.applies_on, **facts)
+        .where(_build_scope_filter(scope, keys, year, row.application_id))
+        .group_by(row.application_id, row.year, row.applies_on, row.made_on)
     )
 
 
@@ -389,6 +404,8 @@ def _select_money(
     """Select the non-zero grant, return and payment rows in a scope by date, and those of ``more``."""
     rows = union_all(
         _select_grants(scope, keys),
+        _select_carried(scope, keys, CarryOver.year, -CarryOver.ore),
+        _select_carried(scope, keys, CarryOver.year + literal_column("1", Integer), CarryOver.ore),
         _select_returns(scope, keys),
         _select_payments(scope, keys, (first, last)),
         _select_undone_payments(scope, keys, (first, last)),
@@ -414,7 +431,8 @@ def _to_entries(rows: Iterable[Any]) -> list[Entry]:
     """Build one entry of the rows that differ only in how it ended."""
     entries: dict[tuple[Any, ...], Entry] = {}
     for row, activity in _pair_with_activities(rows):
-        key, entry = (row.stage, row.source_id, row.undone_id, row.application_id, row.year), _to_entry(row, activity)
+        key = (row.stage, row.source_id, row.undone_id, row.carried_from, row.application_id, row.year)
+        entry = _to_entry(row, activity)
         entries[key] = entry._replace(endings=entries[key].endings + entry.endings) if key in entries else entry
     return list(entries.values())
 
@@ -432,6 +450,8 @@ def _to_entry(row: Any, activity: Activity) -> Entry:
     stage, href = Stage(row.stage), f"/insatser/{row.initiative_id}/pengar"
     if stage is Stage.GRANTED:
         text, href = row.budget_cited or f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
+        if row.carried_from:
+            text += f", oförbrukat som förs över från {row.carried_from} till {row.carried_from + 1}"
     elif stage is Stage.RETURNED:
         text = "Återföring till ramen"
     elif stage is Stage.CLAIMED:
@@ -469,6 +489,10 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
         DisallowedCost.year == extract("year", Figure.ends_on),
         DisallowedCost.replaced_on.is_(None),
     )
+    # The correction of a finished year comes after the later reports that had repeated its costs.
+    replaces_number = select(CorrectedYear.replaces_number).where(
+        CorrectedYear.report_version_id == version.id, CorrectedYear.year == extract("year", Figure.ends_on)
+    )
     return (
         select(
             initiative.id.label("initiative_id"),
@@ -498,7 +522,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
         .where(_build_scope_filter(scope, keys, Figure.ends_on, initiative.application_id))
         .group_by(initiative.id, report.id, version.id, FigureBatch.id)
         .group_by(Figure.measure, Figure.ends_on)
-        .order_by(report.number, version.number)
+        .order_by(func.coalesce(replaces_number.scalar_subquery(), report.number), version.id)
     )
 
 

@@ -190,6 +190,9 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     after = ruling_queries.get_grant_after_change(session, application, change)
     old_terms = current.terms
     is_cancellation = change.topic is Topic.CANCEL
+    early_reason = old_terms.early_reason
+    if change.carried and not early_reason:  # the plan keeps the days on which the carried money was due
+        early_reason = "Oförbrukade medel har förts över till nästa år enligt beslutet om förlängning."
     return Terms(
         budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
@@ -197,7 +200,7 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
         terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
         our_signatory=signatory_queries.propose_signatory(session, application, old_terms.our_signatory),
-        early_reason=old_terms.early_reason,
+        early_reason=early_reason,
     )
 
 

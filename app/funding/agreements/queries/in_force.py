@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import domain
-from app.funding.agreements.queries import list_changes_under_way
+from app.funding.agreements.queries import carrying, list_changes_under_way
 from app.funding.applications import queries
 from app.funding.applications.domain import WriterPart, changes
 from app.funding.applications.domain.budget import ApplicationBudget, read_budget
@@ -40,6 +40,8 @@ class InForce:
     moved: Mapping[Line, int]
     used: Mapping[Line, int]
     released: Mapping[Line, int]
+    # What each line has gained or lost at New Year, by extensions that carry unused money.
+    carried: Mapping[Line, int]
     applications: Sequence[Application]
     # Those whose agreements no later one has replaced.
     agreed_applications: Sequence[Application]
@@ -61,7 +63,7 @@ class InForce:
         late_moves = self.moved_since(change)
         advances = Counter(self.paid) - Counter(self.released)
         minimums = Counter(
-            changes.reallocate_advances(advances, change.before.plus(late_moves), after.plus(late_moves))
+            changes.reallocate_advances(advances, change.before.plus(late_moves), after.plus(late_moves), self.used)
         )
         # Released money cannot be moved. Ending the initiative replaces a release on an unpaid
         # line.
@@ -129,6 +131,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
         moved=moves,
         used=used,
         released=released,
+        carried=carrying.sum_carried_by_line(session, initiative),
         applications=applications,
         agreed_applications=[application for application in applications if application.id in agreed_ids],
         people=initiatives.list_owner_side(session, initiative),

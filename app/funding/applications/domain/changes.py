@@ -52,9 +52,9 @@ TOPIC_WORDS = {
     Topic.CANCEL: "Att ställa in insatsen",
 }
 TOPIC_HELP = {
-    Topic.TIME: "Insatsen får mer tid för samma belopp.",
+    Topic.TIME: "Insatsen får mer tid för samma belopp. Det som är oförbrukat vid årsskiftet förs över till nästa år.",
     Topic.MONEY: "Beloppet höjs. Insatsen kan samtidigt förlängas.",
-    Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp.",
+    Topic.YEARS: "Samma belopp används andra år, till exempel när starten skjuts upp eller ett förskott är oförbrukat.",
     Topic.LINES: "Medel flyttas från en kostnad till en annan inom samma år.",
     Topic.OWNER: "En annan organisation tar över insatsen och det som återstår av medlen.",
     Topic.END: "Insatsen slutar tidigare. Det som inte behövs återförs till förbundet.",
@@ -181,6 +181,9 @@ class Change:
     before: Grant
     begun: bool = False  # The initiative has started, so its start date is fixed.
     moved: tuple[tuple[Line, int], ...] = ()  # by the office, and counted into ``before``
+    carried: tuple[tuple[Line, int], ...] = ()  # over New Year by earlier extensions, and counted likewise
+    # The first year whose unused money it may carry. None in a change from 1.1.0 or earlier, which never said so.
+    carries_from: int | None = None
 
     @property
     def kind(self) -> ApplicationKind:
@@ -207,10 +210,22 @@ class Change:
         return list(enumerate([*self.before.texts, *blank_rows], start=1))
 
 
+def list_carrying_years(change: Change, after: Grant) -> list[int]:
+    """List the years whose unused money follows an extension into the next year.
+
+    An extension without new money carries at every New Year. Another carries only into a year that has no money.
+    """
+    if change.carries_from is None or after.ends_on <= change.before.ends_on:
+        return []
+    funded_years = sum_by_year(after.amounts)
+    years = range(max(change.carries_from, after.starts_on.year), after.ends_on.year)
+    return [year for year in years if change.topic is Topic.TIME or year + 1 not in funded_years]
+
+
 def serialize_change(change: Change) -> dict[str, Any]:
     """Serialize a change for storage with the application's form."""
     before = change.before
-    return {
+    stored: dict[str, Any] = {
         "topic": str(change.topic),
         "begun": change.begun,
         "owner": before.owner,
@@ -220,6 +235,9 @@ def serialize_change(change: Change) -> dict[str, Any]:
         "lines": _serialize_lines(before.lines),
         "moved": _serialize_lines(change.moved),
     }
+    if change.carries_from is not None:
+        stored |= {"carried": _serialize_lines(change.carried), "carries_from": change.carries_from}
+    return stored
 
 
 def _serialize_lines(lines: Iterable[tuple[Line, int]]) -> list[dict[str, Any]]:
@@ -238,7 +256,14 @@ def deserialize_change(stored: Mapping[str, Any]) -> Change:
         date.fromisoformat(stored["ends_on"]),
         _deserialize_lines(stored["lines"]),
     )
-    return Change(Topic(stored["topic"]), before, stored["begun"], _deserialize_lines(stored.get("moved", ())))
+    return Change(
+        Topic(stored["topic"]),
+        before,
+        stored["begun"],
+        moved=_deserialize_lines(stored.get("moved", ())),
+        carried=_deserialize_lines(stored.get("carried", ())),
+        carries_from=int(stored["carries_from"]) if "carries_from" in stored else None,
+    )
 
 
 def get_amount_field_name(year: int, row: int) -> str:
@@ -381,14 +406,20 @@ def check_full_form_change(
             yield build_error(page, field, "change.own_form", text)
 
 
-def reallocate_advances(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
-    """Return öre paid per line once advances follow moved money within the same year."""
+def reallocate_advances(
+    paid: Mapping[Line, int], before: Grant, after: Grant, used: Mapping[Line, int]
+) -> dict[Line, int]:
+    """Return öre paid per line once advances follow moved money: within a year first, then what is not ``used``."""
     paid_by_line, new_amounts = dict(paid), after.amounts
     moves = compute_difference(before, after)
     increases = {line: ore for line, ore in moves.items() if ore > 0}
-    for source, target in product([line for line in moves if line not in increases], increases):
-        ore = min(paid_by_line.get(source, 0) - new_amounts.get(source, 0), increases[target])
-        if ore > 0 and source[1] == target[1]:
+    pairs = product([line for line in moves if line not in increases], increases)
+    for source, target in sorted(pairs, key=lambda pair: pair[0][1] != pair[1][1]):
+        stays = new_amounts.get(source, 0)
+        if source[1] != target[1]:
+            stays = max(stays, used.get(source, 0))
+        ore = min(paid_by_line.get(source, 0) - stays, increases[target])
+        if ore > 0:
             increases[target] -= ore
             paid_by_line |= {source: paid_by_line[source] - ore, target: paid_by_line.get(target, 0) + ore}
     return paid_by_line
@@ -443,6 +474,7 @@ def _check_amounts(change: Change, after: Grant, answers: Answers, paid: Mapping
     if text := _describe_total_error(change, after) or _describe_move_error(change, after):
         yield build_error(AMOUNTS, AMOUNTS, "change.sum", text)
     empty_years = set(change.years) & set(after.years) - {*change.before.years, *sum_by_year(after.amounts)}
+    empty_years -= {year + 1 for year in list_carrying_years(change, after)}
     for year in sorted(empty_years):
         text = f"Inga medel är budgeterade för {year}. Flytta dit det som ni vill använda det året."
         yield build_warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
@@ -497,6 +529,8 @@ def build_comparison_table(change: Change, after: Grant) -> DisplayTable:
             (f"Summa {year}", *(format_kronor(ore_by_year.get(year, 0)) for ore_by_year in sums))
             for year in sum_by_year(compute_difference(before, after))
         ]
+    for year in list_carrying_years(change, after):
+        rows.append((f"Oförbrukat den 31 december {year}", f"Gäller för {year}", f"Förs över till {year + 1}"))
     increase = after.total - before.total
     note = f"{format_kronor(abs(increase))} {'mer' if increase > 0 else 'mindre'}" if increase else "oförändrat"
     return DisplayTable(

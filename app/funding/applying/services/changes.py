@@ -7,6 +7,7 @@ from app.funding.applications import queries, services
 from app.funding.applications.domain.changes import Change, Topic
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -27,7 +28,14 @@ def begin_change(
         raise DomainError("agreement.no_initiative")
     if topic is Topic.CANCEL and current.begun:
         raise DomainError("change.begun")
-    change = Change(topic, current.grant, current.begun, tuple(current.moved.items()))
+    change = Change(
+        topic,
+        current.grant,
+        current.begun,
+        moved=tuple(current.moved.items()),
+        carried=tuple(current.carried.items()),
+        carries_from=min(clock.today(), current.grant.ends_on).year,
+    )
     draft = drafts.create_draft(
         session,
         actor=actor,

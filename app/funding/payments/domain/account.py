@@ -147,6 +147,7 @@ class Account:
     parts: Sequence[GrantedPart] = ()
     raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
     claimed_costs: Sequence[ClaimedCost] = ()
+    lowered: Mapping[tuple[int, Key], int] = field(default_factory=dict)  # the opposite of ``raised``
 
     @property
     def is_final(self) -> bool:
@@ -174,6 +175,11 @@ class Account:
 
     def list_year_lines(self, year: int) -> list[LineAccount]:
         return [line for line in self.lines if line.key.year == year]
+
+    def needs_other_years(self, year: int) -> bool:
+        """Return whether the final report exceeds a year's whole budget, while another year has money unused."""
+        unused = sum_by_key((line.key.year, line.in_force - (line.used or 0)) for line in self.lines)
+        return unused[year] < 0 < max(unused.values())
 
     def compute_room(self, year: int) -> int:
         """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
@@ -538,7 +544,7 @@ def compute_waivers_lost(account: Account, source: Key, target: Key, ore: int) -
 
 
 def compute_advance_rebooking(account: Account, application_id: int) -> list[GrantedPart]:
-    """Return the paid parts to rebook from lines that a decision lowered to those it raised."""
+    """Return the paid parts to rebook from lines that a decision lowered to those it raised, within a year first."""
     targets = [key for raising_id, key in account.raised if raising_id == application_id]
     room = [min(account.raised[application_id, key], account.get_line(key).free) for key in targets]
     overdrawn = {line.key: min(-line.free - line.waived_overdraft, line.paid) for line in account.lines}
@@ -547,8 +553,22 @@ def compute_advance_rebooking(account: Account, application_id: int) -> list[Gra
         year_targets = [(index, room[index]) for index, key in enumerate(targets) if key.year == reversed_part.key.year]
         for index, ore in _allocate_in_order(-reversed_part.ore, year_targets):
             room[index] -= ore
+            overdrawn[reversed_part.key] -= ore
             parts += [reversed_part._replace(ore=-ore), reversed_part._replace(key=targets[index], ore=ore)]
+    for source, advance in overdrawn.items():
+        lowered = account.lowered.get((application_id, source), 0)  # a debt from another decision stays a debt
+        same_cost_first = sorted(enumerate(room), key=lambda item: targets[item[0]].text != source.text)
+        for index, ore in _allocate_in_order(min(advance, lowered), same_cost_first):
+            room[index] -= ore
+            parts += rebook_to_other_year(account.with_parts_paid(parts), source, targets[index], ore, application_id)
     return _merge_parts(parts)
+
+
+def rebook_to_other_year(
+    account: Account, source: Key, target: Key, ore: int, application_id: int
+) -> list[GrantedPart]:
+    """Return the parts that make an advance a payment for another year, under the decision that moved it."""
+    return [*allocate_repayment(account, {source: ore}), GrantedPart(target, application_id, ore)]
 
 
 def compute_committed(account: Account) -> dict[Key, int]:

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
-from app.funding.figures import queries as figures
+from app.funding.agreements.queries.carrying import list_carry_overs
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
@@ -21,12 +21,10 @@ from app.funding.payments.models import Payment, PaymentPart
 from app.funding.payments.queries import claimed_costs
 from app.funding.payments.queries.entries import list_line_changes, list_waivers
 from app.funding.reports import queries as reports
-from app.funding.reports.domain import sheet
 from app.funding.reports.domain.acceptance import ClaimedCost, ReportedCosts, compute_accepted
 from app.funding.reports.queries import acceptance
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
-from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
 
 
@@ -78,6 +76,8 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     if has_claimed_costs:
         paid = {key: amounts["paid"] for key, amounts in sums.items()}
         costs, claimed = claimed_costs.add_claimed_costs(session, initiative, costs, paid)
+    for line_key, ore in costs.reported.items():  # a cost may be reported on a line that has no money
+        sums[Key(*line_key)]["reported"] = ore
     last_unknown = clock.today().year if initiative.payments_missing else 0
     lines = [
         _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs)
@@ -85,10 +85,9 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         if any(ore for name, ore in sums[key].items() if name != "repaid")
     ]
     lines = [replace(line, ceiling=_find_ceiling(initiative, line)) for line in lines]
-    raised = +_sum_decided_lines(session, signed_ids[1:])
-    return Account(
-        lines, _load_remaining_grants(session, signed_ids, unsigned_ids), parts, raised, claimed_costs=claimed
-    )
+    decided = _sum_decided_lines(session, signed_ids[1:])
+    grants = _load_remaining_grants(session, initiative, unsigned_ids)
+    return Account(lines, grants, parts, raised=+decided, lowered=-decided, claimed_costs=claimed)
 
 
 def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
@@ -96,19 +95,10 @@ def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
     disallowed = costs.disallowed.get(line.key, 0)
     return replace(
         line,
-        reported=costs.reported.get(line.key, 0),
         disallowed=disallowed,
         used=accepted if costs.is_final else None,
         accepted_for_year=accepted if disallowed and costs.covers(line.key.year) else None,
     )
-
-
-def sum_beyond_lines(session: Session, initiative: Initiative, year: int) -> int:
-    """Sum a year's accepted costs beyond what each line has. They are not paid unless money is moved."""
-    account = get_account(session, initiative)
-    reported = acceptance.load_reported_costs(session, initiative, always=True).reported
-    lines = {account.get_line(Key(*key)): ore for key, ore in reported.items() if key[1] == year}
-    return sum(max(compute_accepted(ore, line.disallowed) - max(line.in_force, 0), 0) for line, ore in lines.items())
 
 
 def list_claimed_costs(session: Session, initiative: Initiative) -> Sequence[ClaimedCost]:
@@ -145,28 +135,32 @@ def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[t
 
 
 def _apply_unsigned_cuts(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
-    """Add unsigned changes' cuts to ``sums``; an advance that only changes line is not owed."""
-    raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
+    """Add unsigned changes' cuts to ``sums``; an advance that only changes line or year is not owed."""
+    raised = (+decided).total()
     for (_, key), ore in (-decided).items():
         if line := sums.get(key):  # a cut that names no line is felt in its year
             unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
-            follows = min(max(ore - max(unpaid, 0), 0), raised[key.year])
-            raised[key.year] -= follows
+            follows = min(max(ore - max(unpaid, 0), 0), raised)
+            raised -= follows
             line["cut"] += ore - follows
 
 
 def _load_remaining_grants(
-    session: Session, signed_ids: Sequence[int], unsigned_ids: Sequence[int]
+    session: Session, initiative: Initiative, unsigned_ids: Sequence[int]
 ) -> dict[tuple[int, int], int]:
     """Return each decision's funding: increases count once signed (rule AGR), cuts at once."""
-    decided = [
-        (application_id, ruling_queries.sum_granted_by_year(session, [application_id]))
-        for application_id in (*signed_ids, *unsigned_ids)
-    ]
-    return rules.compute_remaining_grants(
-        (application_id, {year: ore for year, ore in years.items() if ore < 0 or application_id in signed_ids})
-        for application_id, years in decided
-    )
+    decided = {
+        application_id: Counter(ruling_queries.sum_granted_by_year(session, [application_id]))
+        for application_id in (*initiative.application_ids, *unsigned_ids)
+    }
+    for application_id in unsigned_ids:
+        decided[application_id] = Counter({year: ore for year, ore in decided[application_id].items() if ore < 0})
+    carried_away = Counter[int]()
+    for row in list_carry_overs(session, initiative):
+        decided[row.application_id][row.year + 1] += row.ore
+        carried_away[row.year] -= row.ore
+    # Last, since it may include money that was granted after the extension.
+    return rules.compute_remaining_grants([*decided.items(), (0, carried_away)])
 
 
 def may_have_unrecorded_payments(session: Session, initiative: Initiative, balances: Account) -> bool:
@@ -184,13 +178,11 @@ def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, in
     schedule = reports.get_schedule(session, initiative)
     if not schedule.sent:
         return {}
-    report, batch_id = schedule.rows[max(schedule.sent)], schedule.sent[max(schedule.sent)].batch_id
+    report = schedule.rows[max(schedule.sent)]
     account = get_account(session, initiative)
     return {
         Key(text, year): compute_accepted(ore, account.get_line(Key(text, year)).disallowed)
-        for (text, year), ore in sheet.map_used_by_line(
-            figures.map_counts_by_batch(session, [batch_id])[batch_id]
-        ).items()
+        for (text, year), ore in reports.map_used_so_far(session, initiative).items()
         if report.final or date(year, 12, 31) <= report.ends_on
     }
 

@@ -12,7 +12,7 @@ from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
-from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
+from app.funding.reports.models import CorrectedYear, DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database import db
@@ -44,7 +44,7 @@ def sum_unclaimed(session: Session, initiative: Initiative) -> int:
 
 def list_unclaimed(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative, running or long ended, with the öre that are neither claimed nor waived."""
-    candidates = [*queries.list_lowered_initiatives(session), *_map_possibly_owing(session)]
+    candidates = [*queries.list_lowered_initiatives(session), *map_possibly_owing(session)]
     return [
         (initiative, ore) for initiative in dict.fromkeys(candidates) if (ore := sum_unclaimed(session, initiative))
     ]
@@ -54,7 +54,7 @@ def list_undecided(session: Session) -> list[tuple[Initiative, int]]:
     """List each initiative whose old claim waits for the office's answer, with the number of the report."""
     return [
         (initiative, db.require(acceptance.find_governing(get_schedule(session, initiative)))[0])
-        for initiative in _map_possibly_owing(session)
+        for initiative in map_possibly_owing(session)
         if queries.get_account(session, initiative).undecided
     ]
 
@@ -71,14 +71,14 @@ def has_outdated_claim(session: Session, initiative: Initiative) -> bool:
 
 def list_with_outdated_claim(session: Session) -> list[Initiative]:
     """List those of :func:`has_outdated_claim` that the settlement does not yet bring up."""
-    return [initiative for initiative in _map_possibly_owing(session) if has_outdated_claim(session, initiative)]
+    return [initiative for initiative in map_possibly_owing(session) if has_outdated_claim(session, initiative)]
 
 
 def list_unreported(session: Session) -> list[tuple[Initiative, int, int]]:
     """List each grant whose final report is waived although money is paid, with that report's number and the öre."""
     return [
         (initiative, number, ore)
-        for initiative, number in _map_possibly_owing(session).items()
+        for initiative, number in map_possibly_owing(session).items()
         if number and (ore := sum_taken(session, initiative))
     ]
 
@@ -94,7 +94,7 @@ def map_groundless_waivers(session: Session, initiative: Initiative) -> dict[Key
     return {line.key: line.waived - line.excess for line in lines if line.waived > line.excess}
 
 
-def _map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
+def map_possibly_owing(session: Session) -> dict[Initiative, int | None]:
     """Map each such grant to the number of its final report, if that is waived."""
     return db.memoize(
         session,
@@ -114,6 +114,7 @@ def _select_possibly_owing() -> db.Statement:
         select(RepaymentClaim.initiative_id).join(ClaimYear).where(ClaimYear.disallowed_ore > 0),
         _select_running_with_disallowed_costs(),
         _select_paid_beyond_final_report(),
+        select(ProgressReport.initiative_id).join(ReportVersion).join(CorrectedYear),
         select(Payment.initiative_id).where(
             Payment.initiative_id.in_(select(ProgressReport.initiative_id).where(is_waived_final))
         ),

@@ -36,6 +36,7 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.payments.queries import debts
+from app.funding.payments.services.carrying import carry_unused_money
 from app.funding.payments.services.waivers import lower_groundless_waivers, lower_waivers
 from app.funding.reports import services as report_services
 from app.kernel.core import clock
@@ -535,6 +536,7 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
             services.record_account_change(
                 session, actor, initiative, "rebooked", "lät förskottet följa styrelsens omfördelning"
             )
+        carry_unused_money(session, actor, initiative)
         lower_groundless_waivers(session, initiative)
 
 

@@ -1,12 +1,12 @@
 """One report's questions, the figures that its answers give, and their validation. Pure."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from enum import Enum, auto
 from functools import cached_property
 from hashlib import sha256
-from itertools import accumulate
+from itertools import accumulate, product
 from typing import Any
 
 from app.funding.agreements.domain import GrantedLine
@@ -81,6 +81,10 @@ def _hash_key(*texts: object) -> str:
     return sha256(repr(texts).encode()).hexdigest()[:8]
 
 
+def name_used_field(text: str, year: int) -> str:
+    return f"used-{_hash_key(text)}-{year}"
+
+
 def is_prose(name: str) -> bool:
     """Say whether a field holds what the owner has written in words."""
     return name in _PROGRESS or name in _FINAL or name.endswith(("-result", "-comment"))
@@ -101,6 +105,9 @@ class Sheet:
     sent: Sequence[FigureCount] = ()  # its own version before a correction
     answers: Mapping[str, Any] = field(default_factory=dict)
     last_year: int = date.max.year  # of an initiative that was ended early
+    years: Sequence[int] = ()  # that a cost can be stated for, with or without money of their own
+    carrying_years: Collection[int] = ()  # whose unused money follows into the next
+    corrected: Mapping[tuple[str, int], int] = field(default_factory=dict)  # costs, since the previous report
 
     @property
     def year(self) -> int:
@@ -143,7 +150,7 @@ class Sheet:
     @cached_property
     def used_before(self) -> dict[tuple[str, int], int]:
         """The öre used per (cost, year) according to the previous report."""
-        return map_used_by_line(self.earlier[-1]) if self.earlier else {}
+        return {**map_used_by_line(self.earlier[-1]), **self.corrected} if self.earlier else {}
 
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
@@ -160,8 +167,12 @@ class Sheet:
         """The budget lines that the report gives an amount, including emptied ones once used."""
         granted = {key: 0 for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items()) if ore}
         granted |= {(line.text, line.year): line.ore for line in self.granted}
+        funded_years = {line.year for line in self.granted}
+        for year, line in product(self.years, self.granted):
+            if year not in funded_years or (year - 1 in self.carrying_years and line.year < year):
+                granted.setdefault((line.text, year), 0)
         return {
-            f"used-{_hash_key(text)}-{year}": GrantedLine(text, year, ore)
+            name_used_field(text, year): GrantedLine(text, year, ore)
             for (text, year), ore in sorted(granted.items(), key=lambda item: item[0][1])
             if year <= self.year or self.period.final
         }
@@ -239,7 +250,8 @@ class Sheet:
         """Return the answers copied from the previous report: measures and finished years."""
         names = [f"{key}-measure" for key in self.goals]
         names += [name for name, line in self.lines.items() if date(line.year, 12, 31) <= until]
-        return {name: previous[name] for name in names if name in previous}
+        answers = {**previous, **{name_used_field(*line): ore for line, ore in self.corrected.items()}}
+        return {name: answers[name] for name in names if name in answers}
 
     def count(self, name: str) -> int:
         """Return a numeric answer; an empty field is zero."""
@@ -437,9 +449,13 @@ def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
 
 def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
     """Yield warnings for amounts above the grant, or below the previous report's."""
+    to_be_carried: dict[tuple[str, int], int] = {}
     for name, line in sheet.lines.items():
         previous_ore = sheet.used_before.get((line.text, line.year), 0)
-        if (excess := sheet.count(name) - line.ore) > 0:
+        excess = sheet.count(name) - line.ore - to_be_carried.get((line.text, line.year), 0)
+        if line.year in sheet.carrying_years:
+            to_be_carried[line.text, line.year + 1] = max(-excess, 0)
+        if excess > 0:
             yield f"{line.text} {line.year}: {format_kronor(excess)} mer än beviljat är använt."
         if sheet.answers.get(name, previous_ore) < previous_ore:
             yield (

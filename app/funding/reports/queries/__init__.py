@@ -79,6 +79,17 @@ class Schedule:
             version_by_number[number] = versions[-1]
         return version_by_number
 
+    def map_corrections(
+        self, number: int, version: ReportVersion, *, with_unaccepted: bool = False
+    ) -> dict[int, ReportVersion]:
+        """Map years to the corrections of earlier reports whose costs replace those in a version of this report."""
+        versions = [other for row in self.rows.values() if row.number < number for other in row.versions]
+        corrections = {}
+        for other in sorted(versions, key=lambda other: other.id):
+            if other.id > version.id and (other.accepted_at or with_unaccepted):
+                corrections |= {corrected.year: other for corrected in other.corrected_years}
+        return corrections
+
 
 def load_schedules(
     session: Session, initiatives: Sequence[Initiative], *, with_versions: bool = True
@@ -244,8 +255,29 @@ def has_begun_reporting(session: Session, initiative: Initiative) -> bool:
 
 def map_used_so_far(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return öre used by granted line and year, as the last report that was sent has it."""
-    batch_ids = [version.batch_id for version in get_schedule(session, initiative).sent.values()][-1:]
-    return map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[0]]) if batch_ids else {}
+    schedule = get_schedule(session, initiative)
+    number = max(schedule.sent, default=0)
+    return map_costs(session, schedule, number, schedule.sent[number]) if number else {}
+
+
+def map_costs(session: Session, schedule: Schedule, number: int, version: ReportVersion) -> dict[tuple[str, int], int]:
+    """Return the öre that a version states as used, with the accepted corrections of its finished years."""
+    corrections = schedule.map_corrections(number, version)
+    own = {line: ore for line, ore in map_stated_costs(session, version).items() if line[1] not in corrections}
+    return map_corrected_costs(session, corrections) | own
+
+
+def map_corrected_costs(session: Session, corrections: Mapping[int, ReportVersion]) -> dict[tuple[str, int], int]:
+    costs = {}
+    for year, version in corrections.items():
+        costs |= {line: ore for line, ore in map_stated_costs(session, version).items() if line[1] == year}
+    return costs
+
+
+def map_stated_costs(session: Session, version: ReportVersion) -> dict[tuple[str, int], int]:
+    batch_id = version.batch_id
+    counts = db.memoize(session, f"stated costs {batch_id}", lambda: figures.map_counts_by_batch(session, [batch_id]))
+    return map_used_by_line(counts[batch_id])
 
 
 def _list_writers(session: Session, initiative_rows: Sequence[Initiative]) -> dict[int, list[Collaborator]]:

@@ -1,7 +1,7 @@
 """The accepted report that applies, and what the office has not accepted of it."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from itertools import zip_longest
@@ -20,7 +20,7 @@ from app.funding.reports.domain.acceptance import (
 )
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ReportVersion
-from app.funding.reports.queries import Schedule, get_schedule
+from app.funding.reports.queries import Schedule, get_schedule, map_costs, map_stated_costs
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.text.swedish import format_day
@@ -44,14 +44,40 @@ def find_governing(schedule: Schedule) -> tuple[int, ReportVersion] | None:
     return next(reversed(list(_iter_accepted(schedule))), None)
 
 
+def _map_refused(schedule: Schedule) -> dict[Line, int]:
+    """Return the öre that are not accepted. A corrected year has the statement about its correction."""
+    if (governing := find_governing(schedule)) is None:
+        return {}
+    number, latest = governing
+    corrections = schedule.map_corrections(number, latest)
+    refused = {}
+    for version in (latest, *corrections.values()):
+        for line, refusal in version.refusals.items():
+            if corrections.get(line[1], latest) is version:
+                refused[line] = refusal.ore
+    return refused
+
+
+def find_overtaken_year(session: Session, schedule: Schedule, number: int) -> int | None:
+    """Return a year of which a correction changes a part, while an older version of a later report states more."""
+    row = schedule.rows[number]
+    *_, previous, version = row.versions
+    year = row.ends_on.year
+    if row.ends_on == date(year, 12, 31) or schedule.sent[max(schedule.sent)].id >= version.id:
+        return None
+    changed = map_stated_costs(session, version).items() - map_stated_costs(session, previous).items()
+    return year if any(line[1] == year for line, _ in changed) else None
+
+
 def is_refusal_lowered(schedule: Schedule, *, since: date) -> bool:
     """Return whether less is refused now, on some line, than at some time on a day."""
     versions = [version for _, version in _iter_accepted(schedule)]
+    refused = _map_refused(schedule)
     for version, successor in zip_longest(versions, versions[1:]):
         if successor and successor.accepted_at and clock.local_date(successor.accepted_at) < since:
             continue
         for row in version.disallowed_costs:
-            refused_now = versions[-1].refusals.get((row.text, row.year), Refusal(0)).ore
+            refused_now = refused.get((row.text, row.year), 0)
             if row.made_on <= since <= (row.replaced_on or date.max) and row.ore > refused_now:
                 return True
     return False
@@ -65,11 +91,10 @@ def load_reported_costs(session: Session, initiative: Initiative, *, always: boo
     number, version = governing
     report = schedule.rows[number]
     is_final = report.final and number == len(schedule.periods)
-    if not (always or is_final or version.refusals):
+    refused = _map_refused(schedule)
+    if not (always or is_final or refused):
         return ReportedCosts({}, {})
-    counts = figures.map_counts_by_batch(session, [version.batch_id])[version.batch_id]
-    disallowed = {line: refusal.ore for line, refusal in version.refusals.items()}
-    return ReportedCosts(map_used_by_line(counts), disallowed, report.ends_on, is_final)
+    return ReportedCosts(map_costs(session, schedule, number, version), refused, report.ends_on, is_final)
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,8 +116,12 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
     None for an own project, for a report that a later one has replaced, and after the settlement.
     """
     governing_number, governing = find_governing(schedule) or (0, None)
-    if schedule.initiative.is_own or number < governing_number or number not in schedule.sent:
+    if schedule.initiative.is_own or number not in schedule.sent:
         return None
+    if governing and number < governing_number:
+        corrections = schedule.map_corrections(governing_number, governing, with_unaccepted=to_accept)
+        is_closed = not to_accept and any(settled_versions(session, governing))
+        return None if is_closed else _load_correction_review(session, schedule, schedule.sent[number], corrections)
     version = schedule.sent[number]
     if not to_accept:
         if governing is None or number != governing_number:
@@ -108,17 +137,29 @@ def load_review(session: Session, schedule: Schedule, number: int, *, to_accept:
     is_in_doubt = any(cost.is_in_doubt for cost in claimed)
     if not to_accept and report.final and not is_in_doubt and any(settled_versions(session, version)):
         return None
-    return Review(version, _list_questions(session, schedule, version, governing, claimed), claimed)
+    corrections = schedule.map_corrections(number, version)
+    claimed = [cost for cost in claimed if cost.line[1] not in corrections]
+    questions = _list_questions(session, schedule, version, claimed)
+    return Review(version, [question for question in questions if question.line[1] not in corrections], claimed)
+
+
+def _load_correction_review(
+    session: Session, schedule: Schedule, version: ReportVersion, corrections: Mapping[int, ReportVersion]
+) -> Review | None:
+    """Load the questions about the years for which a version of an earlier report replaces the latest report."""
+    years = {year for year, correction in corrections.items() if correction is version}
+    if not years:
+        return None
+    claimed = [cost for costs in claimed_costs(session, schedule.initiative) for cost in costs if cost.line[1] in years]
+    questions = _list_questions(session, schedule, version, claimed)
+    return Review(version, [question for question in questions if question.line[1] in years], claimed)
 
 
 def _list_questions(
-    session: Session,
-    schedule: Schedule,
-    version: ReportVersion,
-    governing: ReportVersion | None,
-    claimed: Sequence[ClaimedCost],
+    session: Session, schedule: Schedule, version: ReportVersion, claimed: Sequence[ClaimedCost]
 ) -> list[CostQuestion]:
     judged = [other for _, other in _iter_accepted(schedule) if other is not version and other.refusals]
+    judged.sort(key=lambda other: other.id)  # a correction is newer than the later reports that it replaces
     batch_ids = {other.batch_id for other in (version, *judged)}
     reported = {
         batch_id: map_used_by_line(counts)
@@ -133,7 +174,7 @@ def _list_questions(
                 amount = reported[other.batch_id].get(line, 0)
                 earlier[line].append(EarlierStatement(other.batch.source, amount, refusal))
     stated = version.refusals
-    disallowed = Counter({line: refusal.ore for line, refusal in (governing.refusals if governing else {}).items()})
+    disallowed = Counter(_map_refused(schedule))
     for cost in claimed:
         disallowed[cost.line] += cost.ore
         earlier[cost.line].append(_recall_claim(Refusal(disallowed[cost.line], describe_claim(cost))))

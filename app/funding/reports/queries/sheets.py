@@ -9,13 +9,14 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.queries.carrying import map_carrying_years
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.reports.domain import ReportState
 from app.funding.reports.domain.sheet import Sheet
-from app.funding.reports.queries import Schedule
+from app.funding.reports.queries import Schedule, map_corrected_costs
 
 
 def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
@@ -37,7 +38,16 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
         since=schedule.period(min(sent)).starts_on if sent and has_earlier_time else None,
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=schedule.rows[number].answers if number in schedule.rows else {},
+        carrying_years=list(map_carrying_years(session, schedule.initiative)),
     )
+    if sheet.granted:
+        first_year = schedule.initiative.starts_on.year
+        if has_earlier_time:  # an imported grant may have been entered without its first years
+            first_year = min(line.year for line in sheet.granted)
+        sheet = replace(sheet, years=range(first_year, schedule.initiative.ends_on.year + 1))
+    if previous := max((other for other in sent if other < number), default=None):
+        corrections = schedule.map_corrections(previous, sent[previous], with_unaccepted=True)
+        sheet = replace(sheet, corrected=map_corrected_costs(session, corrections))
     if sheet.period.final and schedule.initiative.agreed_ends_on:
         sheet = replace(sheet, last_year=schedule.initiative.ends_on.year)
     if number in schedule.rows:

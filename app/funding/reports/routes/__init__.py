@@ -24,7 +24,7 @@ from app.funding.reports.forms import (
 )
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
-from app.funding.reports.queries.acceptance import Review, load_review
+from app.funding.reports.queries.acceptance import Review, find_overtaken_year, load_review
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
@@ -129,6 +129,8 @@ def _render_report_page(
         costs=costs,
         versions=versions,
         changes=changed,
+        corrections=schedule.map_corrections(number, versions[-1]) if versions else {},
+        unfinished_year=find_overtaken_year(session, schedule, number) if changed else None,
         outdated=versions
         and any(
             report_number < number and version.id > versions[-1].id for report_number, version in schedule.sent.items()

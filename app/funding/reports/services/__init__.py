@@ -19,6 +19,7 @@ from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
+from app.funding.payments.services.carrying import carry_unused_money
 from app.funding.reports import documents, domain, notifications, queries
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
 from app.funding.reports.domain.acceptance import Line, Refusal
@@ -26,7 +27,7 @@ from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries.acceptance import load_review
 from app.funding.reports.queries.sheets import build_sheet
-from app.funding.reports.services import statements
+from app.funding.reports.services import corrections, statements
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
@@ -172,6 +173,8 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
     row.answers = {name: value for name, value in row.answers.items() if name != "reason"}
     row.versions.append(ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document))
     _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
+    if previous_version:
+        corrections.pass_on_correction(session, schedule, row)
     if initiative.is_own:
         _mark_accepted(session, actor, row)
         return
@@ -205,6 +208,7 @@ def accept_report(
     elif statement:
         raise DomainError("report.costs_closed")
     _mark_accepted(session, actor, row)
+    carry_unused_money(session, actor, initiative)
     costs_accepted(session, initiative)
     has_begun = max(initiative.starts_on, initiative.grant.signed_on) <= clock.today()
     if has_begun and initiative.state is InitiativeState.AGREED:
@@ -258,11 +262,12 @@ def begin_correction(session: Session, *, actor: Actor, initiative: Initiative, 
 
 def drop_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Cancel an unsent correction, restoring the answers that were last sent."""
-    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    schedule = queries.get_schedule(session, initiative)
+    row = _get_unchanged_row(schedule, number, version)
     accepted = row.versions and row.versions[-1].accepted_at
     event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
     _transition(session, actor, row, event, "avbröt rättelsen")
-    row.answers = row.versions[-1].answers
+    corrections.restore_answers(session, schedule, row)
 
 
 def waive_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str) -> None:

@@ -445,6 +445,7 @@ def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[st
             f"{format_kronor(after.amounts.get((text, year), 0))}"
             for text, year in moved
         )
+    yield from _iter_unspent_money_clauses(change, after)
     if increase < 0:
         yield f"återföra {format_kronor(-increase)} till ramen för insatser"
     if increase:
@@ -452,6 +453,16 @@ def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[st
         yield f"det sammanlagda beviljade beloppet därmed ändras {sums}"
     else:
         yield f"det sammanlagda beviljade beloppet, {format_kronor(before.total)}, är oförändrat"
+
+
+def _iter_unspent_money_clauses(change: Change, after: Grant) -> Iterable[str]:
+    if change.carries_from is None:  # an older change keeps the wording that it was decided with
+        return
+    by_year = changes.sum_by_year(changes.compute_difference(change.before, after)).values()
+    if by_year and min(by_year) < 0 < max(by_year) and after.starts_on == change.before.starts_on:
+        yield "utbetalda men oförbrukade medel som flyttas till ett annat år räknas som förskott för det året"
+    for year in changes.list_carrying_years(change, after):
+        yield f"medel som är oförbrukade den 31 december {year} förs över till {year + 1}, även om de är utbetalda"
 
 
 def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iterable[str]:

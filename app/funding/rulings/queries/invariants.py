@@ -1,12 +1,15 @@
 """Checks that an application's grant, agreement and payments agree. Read-only."""
 
+from collections import Counter
 from collections.abc import Iterator
 
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.queries.carrying import sum_carried_by_line
 from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.changes import sum_by_year
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives.models import Initiative
@@ -45,7 +48,8 @@ def _check_application(session: Session, application: Application) -> Iterator[t
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
     """Yield years agreed above the grant, and unclaimed excess payments (I2)."""
-    granted = queries.sum_granted_by_year(session, initiative.application_ids)
+    granted = Counter(queries.sum_granted_by_year(session, initiative.application_ids))
+    granted.update(sum_by_year(sum_carried_by_line(session, initiative)))
     account = payment_queries.get_account(session, initiative)
     excess = 0
     for year in account.years:

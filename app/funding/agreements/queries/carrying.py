@@ -1,0 +1,53 @@
+"""The unused money that an initiative's signed extensions have carried over New Year."""
+
+from collections import Counter
+from collections.abc import Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain.changes import Change, Line, list_carrying_years
+from app.funding.applications.models import Application
+from app.funding.initiatives.models import Initiative
+from app.funding.payments.models import CarryOver
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.database import db
+
+
+def _map_signed_changes(initiative: Initiative) -> dict[Application, Change]:
+    applications = [extension.application for extension in initiative.extensions]
+    return {application: change for application in applications if (change := application.form.change)}
+
+
+def map_carrying_years(session: Session, initiative: Initiative) -> dict[int, Application]:
+    """Map each year whose unused money is to be carried to the first extension that decided so."""
+    extensions: dict[int, Application] = {}
+    for application, change in _map_signed_changes(initiative).items():
+        after = ruling_queries.get_grant_after_change(session, application, change)
+        for year in list_carrying_years(change, after):
+            extensions.setdefault(year, application)
+    return dict(sorted(extensions.items()))
+
+
+def list_carry_overs(session: Session, initiative: Initiative) -> Sequence[CarryOver]:
+    if not _map_signed_changes(initiative):
+        return ()
+    query = select(CarryOver).where(CarryOver.application_id.in_(initiative.application_ids)).order_by(CarryOver.id)
+    return db.memoize(session, f"carry-overs {initiative.id}", lambda: session.scalars(query).all())
+
+
+def sum_carried_by_line(session: Session, initiative: Initiative) -> dict[Line, int]:
+    """Sum the öre that each line has gained; negative for a line that they were taken from."""
+    gains = Counter[Line]()
+    for row in list_carry_overs(session, initiative):
+        gains[row.text, row.year] -= row.ore
+        gains[row.text, row.year + 1] += row.ore
+    return {line: ore for line, ore in gains.items() if ore}
+
+
+def sum_carried_since_agreement(session: Session, initiative: Initiative) -> Counter[Line]:
+    """Sum the gains that the signed budget lacks. A change's budget includes those from before it was begun."""
+    gains = Counter(sum_carried_by_line(session, initiative))
+    if changes := list(_map_signed_changes(initiative).values()):
+        gains.subtract(dict(changes[-1].carried))
+    return gains

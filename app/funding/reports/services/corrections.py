@@ -1,0 +1,39 @@
+"""Let a corrected cost for a finished year reach the later reports, which only repeat it."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.funding.reports import queries
+from app.funding.reports.domain.sheet import name_used_field
+from app.funding.reports.models import CorrectedYear, ProgressReport
+
+
+def pass_on_correction(session: Session, schedule: queries.Schedule, row: ProgressReport) -> None:
+    """Note the finished years that a report's new version corrects, and put their costs in the later reports' forms.
+
+    A year that it leaves unchanged is not noted, since a later report may have restated it on purpose.
+    """
+    session.flush()
+    *_, previous, version = row.versions
+    old = queries.map_stated_costs(session, previous)
+    new = queries.map_stated_costs(session, version)
+    changed_years = {line[1] for line, ore in new.items() if ore != old.get(line, 0)}
+    years = {year for year in changed_years if date(year, 12, 31) <= row.ends_on}
+    last_number = max(schedule.sent)
+    if last_number > row.number:
+        corrections = schedule.map_corrections(last_number, schedule.sent[last_number], with_unaccepted=True)
+        years |= {year for year, correction in corrections.items() if correction is previous}
+        version.corrected_years = [CorrectedYear(year=year, replaces_number=last_number) for year in sorted(years)]
+    answers = {name_used_field(*line): ore for line, ore in new.items() if line[1] in years}
+    for later in schedule.rows.values():
+        if later.number > row.number:
+            later.answers = later.answers | answers
+
+
+def restore_answers(session: Session, schedule: queries.Schedule, row: ProgressReport) -> None:
+    """Give a report the answers that were last sent, with the costs that have been corrected since."""
+    version = row.versions[-1]
+    corrections = schedule.map_corrections(row.number, version, with_unaccepted=True)
+    costs = queries.map_corrected_costs(session, corrections)
+    row.answers = version.answers | {name_used_field(*line): ore for line, ore in costs.items()}
