@@ -62,7 +62,12 @@ def workbook(year: int) -> ViewResponse:
 def accruals(year: int) -> ViewResponse:
     """Show what each initiative had used and not been paid when the year ended."""
     rows = list_accruals(db.session(), require_budget_year(year))
-    return render_template("finance/statements/accruals.html", year=year, accruals=build_accruals_table(year, rows))
+    return render_template(
+        "finance/statements/accruals.html",
+        year=year,
+        accruals=build_accruals_table(year, rows),
+        movable=[row.activity for row in rows if row.movable],
+    )
 
 
 @pages.get("/upplupet.xlsx")

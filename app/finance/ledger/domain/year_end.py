@@ -1,5 +1,6 @@
 """Reconcile each initiative's cost in the ledger against the books (rule PAID)."""
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -10,9 +11,10 @@ from app.finance.ledger.domain import is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
+from app.funding.ledger.domain.balance import compute_balance
 from app.funding.ledger.domain.year_cost import YearCost, compute_year_cost, sum_undecided
 from app.kernel.core.money import sum_by_key
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 _TOLERANCE_ORE = 100  # a smaller difference is rounding
 _UNKNOWN = Cell("Okänt")
@@ -163,7 +165,12 @@ class Accrual:
     paid_ahead: int  # Paid for later years, by 31 December.
     cost: int | None
     reported_to: date | None
-    overspent: int = 0  # used beyond the grant
+    accrued: int | None  # the unpaid cost of all years so far; negative when more is paid than is used or claimed
+    brought_forward: int = 0  # the balance of earlier years, less what is claimed of it
+    unreported_years: Sequence[int] = ()  # earlier years whose balance is not known
+    overspent: int = 0  # used beyond the grant or a line of it
+    movable: int = 0  # of that, what the year's other lines have room for
+    overspent_lines: Sequence[str] = ()
     claimed: int = 0  # for the year, whenever, and not repaid by 31 December
     claimed_earlier: int = 0  # the same for earlier years
     claimed_later: int = 0  # of those two, what was claimed after 31 December
@@ -175,11 +182,6 @@ class Accrual:
     assumed: int = 0  # of that, what comes from old claims that give no reason
     undecided: int = 0
     has_returns: bool = False  # some of the year's grant has gone back to the frame
-
-    @property
-    def accrued(self) -> int | None:
-        """The unpaid cost; negative when more has been paid than is used or claimed back."""
-        return None if self.cost is None or self.paid is None else self.cost - self.paid + self.claimed
 
     @property
     def remark(self) -> str:
@@ -198,9 +200,22 @@ class Accrual:
                 yield f"Insatsägarens prognos för året är {format_whole_kronor(self.estimate)}."
         elif self.paid is None:
             yield "Tidigare utbetalningar är inte registrerade."
-        elif self.overspent:
+        else:
+            yield from self._list_overspending()
+        if self.brought_forward:
+            kind = "utbetalt men inte förbrukat" if self.brought_forward > 0 else "upplupen kostnad"
+            counted = "" if self.accrued is None else " Beloppet är inräknat."
+            yield f"{format_whole_kronor(abs(self.brought_forward))} är {kind} från tidigare år.{counted}"
+        if self.unreported_years:
+            yield f"Saldot för {join_words(map(str, self.unreported_years))} är inte inräknat: godkänd rapport saknas."
+
+    def _list_overspending(self) -> Iterator[str]:
+        if self.movable:
+            amount, lines = format_whole_kronor(self.movable), join_words(self.overspent_lines)
+            yield f"{amount} är förbrukat utöver budgeten för {lines} och ersätts bara om medel omfördelas dit."
+        if beyond_grant := self.overspent - self.movable:
             limit = "det som återstår efter återföring till ramen" if self.has_returns else "det beviljade"
-            yield f"{format_whole_kronor(self.overspent)} är förbrukat utöver {limit} och ersätts inte."
+            yield f"{format_whole_kronor(beyond_grant)} är förbrukat utöver {limit} och ersätts inte."
 
     def _list_deductions(self) -> Iterator[str]:
         if self.disallowed > self.assumed:
@@ -231,52 +246,71 @@ def _sum_claims_without_year(ledger: Ledger, activity: Activity, year: int) -> i
 
 
 def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
-    """Yield each initiative that has money for a year, an advance or a claim. ``entries`` are of all years."""
+    """Yield each initiative that has money for a year, a balance or a claim. ``entries`` are of all years."""
+    by_activity: defaultdict[Activity, list[Entry]] = defaultdict(list)
+    for entry in entries:
+        if entry.activity and entry.activity.initiative_id:
+            by_activity[entry.activity].append(entry)
+    for activity in sorted(by_activity, key=lambda activity: activity.sort_key):
+        if accrual := _build_accrual(Ledger.on(by_activity[activity], None), activity, year):
+            yield accrual
+
+
+def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | None:
+    """Split a grant's balance on 31 December into claims, advances for later years and the rest."""
     last_day = date(year, 12, 31)
-    ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, last_day)
-    ever_claimed = [entry for entry in entries if entry.stage is Stage.CLAIMED]
-    ids_with_year = {claim.claim_id for claim in ever_claimed if claim.year != UNKNOWN_YEAR}
-    activities = {*ledger.list_activities(year), *(claim.activity for claim in ever_claimed if claim.activity)}
-    for activity in sorted(activities, key=lambda activity: activity.sort_key):
-        paid_by_year = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
-        paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
-        used = ledger.amount(Measure.USED, year, activity)
-        claimed = ledger.receivable(year, activity, last_day)
-        claims = [claim for claim in ledger.list_claims(activity) if claim.year <= year]
-        claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
-        returns = ledger.list_at(Stage.RETURNED, activity, year)
-        has_grant = ledger.committed(year, activity) or any(
-            entry.claim_id and entry.day and entry.day > last_day for entry in returns
-        )
-        repayments = (entry for entry in ledger.list_at(Stage.PAID, activity) if entry.claim_id in ids_with_year)
-        earlier_years = {entry.year for entry in (*claims, *repayments)}
-        claimed_earlier = sum(ledger.receivable(other, activity, last_day) for other in earlier_years if other < year)
-        if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
-            cost = (
-                compute_year_cost(ledger, year, activity)
-                if has_grant
-                else YearCost(used or 0, used or 0, 0, waived=ledger.waived(year, activity))
-            )
-            yield Accrual(
-                activity,
-                used,
-                at_year_end.amount(Measure.PAID_FOR_YEAR, year, activity),
-                paid_ahead,
-                cost.ore if cost else None,
-                ledger.reported_to(year, activity),
-                overspent=cost.overspent if cost else 0,
-                claimed=claimed,
-                claimed_later=min(claimed_later, claimed + claimed_earlier),
-                claimed_earlier=claimed_earlier,
-                claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
-                requested=ledger.unpaid(year, activity, last_day),
-                waived=cost.waived if cost else 0,
-                estimate=ledger.owner_estimate(year, activity),
-                disallowed=cost.disallowed if cost else 0,
-                assumed=cost.assumed if cost else 0,
-                undecided=sum_undecided(ledger, year, activity),
-                has_returns=bool(returns),
-            )
+    balance = compute_balance(ledger, activity, last_day)
+    this_year = balance.get_year(year)
+    earlier = [row for row in balance.years if row.year < year]
+    receivable = _map_earlier_receivables(ledger, activity, year)
+    brought_forward = sum(
+        row.ore - receivable.get(row.year, 0) for row in earlier if row.is_complete and not row.unknown
+    )
+    paid_ahead = sum(row.paid for row in balance.years if row.year > year)
+    claimed = ledger.receivable(year, activity, last_day)
+    claimed_earlier = sum(receivable.values())
+    if not any((this_year.has_grant, this_year.used, this_year.paid, paid_ahead, claimed_earlier, brought_forward)):
+        return None
+    claims = [claim for claim in ledger.list_claims(activity) if claim.year <= year]
+    claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
+    cost = this_year.cost if this_year.is_complete else YearCost(0, 0, 0)
+    unused_budget = ledger.committed(year, activity) - this_year.accepted
+    reports = ledger.list_at(Stage.USED, activity, year)
+    return Accrual(
+        activity,
+        used=ledger.amount(Measure.USED, year, activity),
+        paid=None if balance.unknown else this_year.paid,
+        paid_ahead=paid_ahead,
+        cost=cost.ore if this_year.is_complete else None,
+        reported_to=ledger.reported_to(year, activity),
+        accrued=claimed - this_year.ore - brought_forward if this_year.is_complete and not balance.unknown else None,
+        brought_forward=brought_forward,
+        unreported_years=[row.year for row in earlier if row.paid and not row.is_complete],
+        overspent=cost.overspent,
+        movable=max(min(cost.overspent, unused_budget - cost.assumed), 0),
+        overspent_lines=[text for report in reports for text in report.overspent_lines],
+        claimed=claimed,
+        claimed_later=min(claimed_later, claimed + claimed_earlier),
+        claimed_earlier=claimed_earlier,
+        claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
+        requested=ledger.unpaid(year, activity, last_day),
+        waived=cost.waived,
+        estimate=ledger.owner_estimate(year, activity),
+        disallowed=cost.disallowed,
+        assumed=cost.assumed,
+        undecided=sum_undecided(ledger, year, activity),
+        has_returns=bool(ledger.list_at(Stage.RETURNED, activity, year)),
+    )
+
+
+def _map_earlier_receivables(ledger: Ledger, activity: Activity, year: int) -> dict[int, int]:
+    """Map earlier years to what is claimed for them and was not repaid when this one ended."""
+    claim_ids = {
+        entry.claim_id for entry in ledger.history if entry.stage is Stage.CLAIMED and entry.year != UNKNOWN_YEAR
+    }
+    repayments = [entry for entry in ledger.list_at(Stage.PAID, activity) if entry.claim_id in claim_ids]
+    years = {entry.year for entry in (*ledger.list_claims(activity), *repayments) if entry.year < year}
+    return {earlier: ledger.receivable(earlier, activity, date(year, 12, 31)) for earlier in years}
 
 
 def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
@@ -316,7 +350,7 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     )
     explanation = (
         "Belopp i kronor. Upplupen kostnad är det som har förbrukats enligt godkända rapporter, "
-        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Kostnader som "
+        "högst det beviljade, minus det som var utbetalt vid årets slut. Tidigare år är inräknade. Kostnader som "
         "inte godtas dras av, och det återkrävda räknas inte som utbetalt. Obetalda rekvisitioner "
         "gäller året och var inte betalda den 31 december. De är ett underlag tills rapporten är godkänd "
         "och läggs inte till den upplupna kostnaden. Fordran är det som har återkrävts och inte var "

@@ -21,7 +21,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, changes, form
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
-from app.funding.applications.domain.refusals import FormProblem, build_error
+from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
 from app.funding.applications.models import Application, EarlierCall, Submission
 from app.funding.applications.policies import HANDLE_APPLICATION
@@ -36,13 +36,15 @@ from app.funding.applying import documents, domain, queries
 from app.funding.applying.domain import ExpectedSchedule, checks, completions, limits
 from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
+from app.funding.initiatives.queries import find_initiative_for_application
+from app.funding.payments.queries.costs import read_balance
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services.notices import release_group
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, errors
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -184,6 +186,10 @@ def _check_change(
         )
         yield from changes.check_change(change, content, minimums)
         yield from changes.list_change_warnings(change, content, current.used if current else {})
+        if current and change.topic is changes.Topic.OWNER:
+            initiative = db.require(find_initiative_for_application(session, current.applications[0].id))
+            if (balance := read_balance(session, initiative)).ore:
+                yield build_warning(changes.CHANGE, "", "change.balance", balance.handover_sentence)
     elif current:
         inherited_starts_on = current.applications[-1].starts_on
         yield from changes.check_full_form_change(current.grant, content, inherited_starts_on=inherited_starts_on)

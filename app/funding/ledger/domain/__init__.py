@@ -107,7 +107,8 @@ class Entry(NamedTuple):
     claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
     disallowed: int | None = None  # the part of a report that is not accepted; of an old claim, what it disallows
     has_several_lines: bool = False  # of a report
-    beyond_lines: int = 0  # accepted, but more than the lines have; only from ``read_cost_entries``
+    beyond_lines: int = 0  # accepted, but more than the lines have; only from ``add_line_facts``
+    overspent_lines: tuple[str, ...] = ()  # the costs of ``beyond_lines``
     is_in_doubt: bool = False  # whether a later report includes what the claim disallows is not known
     request_number: int | None = None
 

@@ -49,6 +49,11 @@ def compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> YearCost
     reported_to = ledger.reported_to(year, activity)
     if reported_to is None or reported_to < date(year, 12, 31) or sum_undecided(ledger, year, activity):
         return None
+    return compute_cost_so_far(ledger, year, activity)
+
+
+def compute_cost_so_far(ledger: Ledger, year: int, activity: Activity) -> YearCost:
+    """Return the cost of as much of a year as the accepted reports cover."""
     used = ledger.total(Measure.USED, year, activity)
     reports = ledger.list_at(Stage.USED, activity, year)
     stated = sum(report.disallowed or 0 for report in reports)

@@ -2,13 +2,14 @@
 
 from collections.abc import Sequence
 
+from app.funding.ledger.domain.balance import YearBalance
 from app.funding.payments.domain.account import LineAccount
 from app.funding.payments.domain.years import YearAccount
 
-_DEPEND_ON_EARLIER_PAYMENTS = {"paid", "free"}
+_DEPEND_ON_EARLIER_PAYMENTS = {"paid", "free", "ore"}
 
 
-def sum_column(lines: Sequence[LineAccount | YearAccount], column: str) -> int | None:
+def sum_column(lines: Sequence[LineAccount | YearAccount | YearBalance], column: str) -> int | None:
     """Return None while earlier payments are unknown, so that the page prints "Okänt" and not 0."""
     if column in _DEPEND_ON_EARLIER_PAYMENTS and any(line.unknown for line in lines):
         return None

@@ -17,7 +17,7 @@ from app.kernel.core import clock
 
 def list_year_accounts(session: Session, initiative: Initiative, balances: Account) -> list[YearAccount]:
     """Return an initiative's money year by year."""
-    ledger, activity = read_initiative(session, initiative), build_initiative_activity(initiative)
+    ledger, activity = read_initiative(session, initiative, reports=True), build_initiative_activity(initiative)
     years = sorted({*balances.years, *ledger.by_year(Measure.GRANTED)})
     return [summarize_year(ledger, activity, year, balances.list_year_lines(year)) for year in years]
 

@@ -22,6 +22,7 @@ from app.funding.payments.models import Payment, Waiver
 from app.funding.payments.policies import withhold_notes
 from app.funding.payments.queries import debts, plans
 from app.funding.payments.queries.citations import map_citations
+from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -60,7 +61,7 @@ def show(initiative_id: int) -> ViewResponse:
         payments=withhold_notes(session, actor, payments),
         citations=citations,
         doubts=list_doubts(session, initiative.application_ids),
-        paid=read_initiative(session, initiative).total(Measure.PAID_FOR_YEAR),
+        paid=read_initiative(session, initiative, reports=True).total(Measure.PAID_FOR_YEAR),
         changes=withhold_notes(session, actor, queries.list_line_changes(session, initiative)),
         waivers=withhold_notes(session, actor, queries.list_waivers(session, initiative)),
         strikable=queries.map_voidable_entries(session, initiative),
@@ -286,7 +287,14 @@ def settle(initiative_id: int) -> ViewResponse:
                 _warn_of_secret_claim(initiative)
             return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=initiative.id)
     return _render_claim_form(
-        form, initiative, money=debt.account, debt=debt, settles=True, claims=claims, offset=offset
+        form,
+        initiative,
+        money=debt.account,
+        debt=debt,
+        settles=True,
+        claims=claims,
+        offset=offset,
+        balance=read_balance(db.session(), initiative),
     )
 
 

@@ -4,12 +4,13 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_charter
 from app.funding.applications.domain import UNDECIDED
+from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.figures.domain.goals import VERDICT_WORDS
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain.balance import Balance
+from app.funding.payments.queries.costs import read_balance
 from app.funding.reports.queries import InitiativeResults, compute_public_results, get_schedule
-from app.funding.reports.queries.acceptance import load_reported_costs
 from app.kernel.core.money import format_kronor
 from app.kernel.text.sensitive import mask_personal_numbers
 from app.kernel.text.swedish import format_day
@@ -26,24 +27,26 @@ def describe_results_so_far(session: Session, application: Application) -> list[
     if initiative is None:
         return []
     schedule = get_schedule(session, initiative)
+    balance = read_balance(session, initiative)
+    handover = [balance.handover_sentence] if application.topic is Topic.OWNER else []
     if not schedule.accepted:
-        return ["Ingen godkänd rapport om insatsen är registrerad."]
+        return ["Ingen godkänd rapport om insatsen är registrerad.", *handover]
     totals = compute_public_results(session, schedule, least=get_charter(session).smallest_group)
     if totals is None:
         return ["Insatsens rapporter har en sekretessmarkering och återges inte här."]
     return [
         f"De godkända rapporterna avser tiden från {format_day(totals.since)} till {format_day(totals.until)}.",
-        _describe_costs(session, initiative),
+        _describe_costs(balance),
+        *handover,
         *_describe_results(totals),
     ]
 
 
-def _describe_costs(session: Session, initiative: Initiative) -> str:
-    costs = load_reported_costs(session, initiative, always=True)
-    used = sum(costs.reported.values())
-    granted = sum(line.ore for line in initiatives.list_granted_lines(session, initiative))
+def _describe_costs(balance: Balance) -> str:
+    used = sum(row.used for row in balance.years)
+    granted = sum(row.granted for row in balance.years)
     text = f"Insatsen har använt {format_kronor(used)} av beviljade {format_kronor(granted)}."
-    if disallowed := sum(costs.disallowed.values()):
+    if disallowed := sum(row.cost.disallowed for row in balance.years):
         text += f" Av det använda godtar förbundet inte {format_kronor(disallowed)}."
     return text
 

@@ -6,8 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.ledger.domain.year_end import list_accruals
-from app.finance.ledger.queries import read_cost_entries
+from app.finance.ledger.queries import list_accruals, read_cost_entries
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from tests.factories.economy import KR, RENT, STAFF
@@ -94,9 +93,7 @@ def test_a_late_claim_for_an_earlier_year_is_in_both_years_receivables(db_sessio
     claim = adjusting.Claim(6_000 * KR, date(2019, 2, 20), "Bankgiro", "670-6600")
     cashier.adjust(adjusting.claim_repayment, claim=claim)
 
-    (first,), (second,) = (
-        list_accruals(year, read_cost_entries(db_session, year, all_years=True)) for year in (2017, 2018)
-    )
+    (first,), (second,) = (list_accruals(db_session, year) for year in (2017, 2018))
 
     assert (first.claimed, second.claimed, second.claimed_earlier) == (6_000 * KR, 0, 6_000 * KR)
     assert second.claimed_later == 6_000 * KR

@@ -1,0 +1,64 @@
+"""Complete the ledger's entries with what only a grant's budget lines show, and read its balance."""
+
+from collections.abc import Callable, Iterator, Sequence
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.funding.initiatives.models import Initiative
+from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.funding.ledger.domain.balance import Balance, compute_balance
+from app.funding.ledger.queries import build_initiative_activity, read_initiative
+from app.funding.payments.domain.account import Key
+from app.funding.payments.queries.balances import get_account
+from app.funding.payments.queries.debts import map_groundless_waivers
+from app.funding.reports.domain.acceptance import compute_accepted
+from app.funding.reports.queries.acceptance import load_reported_costs
+from app.kernel.database import db
+
+
+def read_balance(session: Session, initiative: Initiative, day: date = date.max) -> Balance:
+    """Return a grant's balance now, or at the end of an earlier day."""
+    entries = read_initiative(session, initiative, reports=True).history
+    ledger = Ledger.on(add_line_facts(session, entries, lambda _: True), None)
+    return compute_balance(ledger, build_initiative_activity(initiative), day)
+
+
+def add_line_facts(session: Session, entries: Sequence[Entry], is_wanted: Callable[[Entry], bool]) -> list[Entry]:
+    """Add overspent lines to the wanted reports, and reverse groundless waivers. It loads each such grant's account."""
+    completed = list(entries)
+    waivers = {}
+    for place, entry in enumerate(entries):
+        if entry.stage is Stage.USED and entry.has_several_lines and entry.counts_on(None) and is_wanted(entry):
+            overspent = _map_overspent_lines(session, _get_initiative(session, entry), entry.year)
+            completed[place] = entry._replace(beyond_lines=sum(overspent.values()), overspent_lines=tuple(overspent))
+        elif entry.stage is Stage.WAIVED and entry.counts_on(None) and is_wanted(entry):
+            waivers[entry.activity, entry.year] = entry
+    for waiver in waivers.values():
+        completed += _reverse_groundless_waivers(session, waiver)
+    return completed
+
+
+def _get_initiative(session: Session, entry: Entry) -> Initiative:
+    return session.get_one(Initiative, db.require(entry.activity).initiative_id)
+
+
+def _map_overspent_lines(session: Session, initiative: Initiative, year: int) -> dict[str, int]:
+    """Map a year's costs to what is accepted beyond their budgets. That is not paid unless money is moved."""
+    if initiative.is_own:
+        return {}
+    account = get_account(session, initiative)
+    overspent = {}
+    for key, reported in load_reported_costs(session, initiative, always=True).reported.items():
+        line = account.get_line(Key(*key))
+        ore = compute_accepted(reported, line.disallowed) - max(line.in_force, 0)
+        if line.key.year == year and ore > 0:
+            overspent[line.key.text] = ore
+    return overspent
+
+
+def _reverse_groundless_waivers(session: Session, waiver: Entry) -> Iterator[Entry]:
+    """Yield what takes a year's waivers out of its cost, as far as they have been repaid or granted since."""
+    for key, ore in map_groundless_waivers(session, _get_initiative(session, waiver)).items():
+        if key.year == waiver.year:
+            yield waiver._replace(ore=-ore)
