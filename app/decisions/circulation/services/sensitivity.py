@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.decisions.circulation import queries
 from app.decisions.notice_board.queries import list_attested_versions
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain import Kind, Verdict, attendees
 from app.kernel.database import db, secrecy
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.meetings.signing import queries as signing
@@ -113,6 +113,8 @@ def _iter_grounds(review: publishing.MaskingReview, index: int | None) -> Iterat
         if finding.kind is Kind.CONFIDENTIALITY and finding.passage.place == index:
             yield from [finding.provision] if finding.provision else finding.grounds
     for decision in review.decisions.values():
+        if decision.key.startswith(attendees.KEY_PREFIX):
+            continue  # only an extract of the secret § names that person
         if decision.verdict is Verdict.MASK and decision.passage.place == index:
             yield decision.provision or _MASKED
 
