@@ -32,7 +32,7 @@ from sqlalchemy.types import TypeDecorator
 from app.kernel.core import clock
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
-from app.kernel.database import storage, time_limits, write_lock
+from app.kernel.database import secrecy_cache, storage, time_limits, write_lock
 from app.kernel.database.constants import inline_constants
 
 P = ParamSpec("P")
@@ -187,6 +187,7 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
         **({} if is_in_memory else pool),
     )
     event.listen(engine, "handle_error", _strip_error_detail)
+    secrecy_cache.install(engine)
     if is_sqlite:
         event.listen(engine, "connect", _configure_sqlite)
         pacer = write_lock.Pacer()
@@ -196,14 +197,16 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
     else:
         # Before the first query.
         event.listen(engine, "connect", _check_encoding, insert=True)
-        event.listen(engine, "connect", _turn_off_jit)
+        event.listen(engine, "connect", _configure_postgresql)
         event.listen(engine, "checkout", _apply_time_limits)
     return engine
 
 
-def _turn_off_jit(dbapi: Any, _record: object) -> None:
-    """PostgreSQL overrates the recursive query for secrecy, and would compile it anew for each run."""
-    dbapi.execute("SET jit = off")
+def _configure_postgresql(dbapi: Any, _record: object) -> None:
+    """Let the connection plan the secrecy query only once."""
+    # Once psycopg has prepared a statement by itself, it drops all prepared statements at the next rollback.
+    dbapi.prepare_threshold = None
+    dbapi.execute("SET jit = off")  # PostgreSQL overrates the query, and would compile it anew for each run
     dbapi.commit()
 
 
@@ -263,15 +266,6 @@ def close_session() -> None:
     db_session = g.pop("db_session", None)
     if db_session is not None:
         db_session.close()
-
-
-def keep_plans() -> None:
-    """End a safe request's reading so that PostgreSQL keeps the connection's plans for the next request.
-
-    Psycopg drops them at a rollback. They take memory, so this is only for pages that a crowd asks for at once.
-    """
-    if is_read_only(session()):
-        session().commit()
 
 
 def engine() -> Engine:

@@ -1,8 +1,8 @@
 """The one query that says what is secret, and on what ground (rule O3; ADR 71).
 
 A package declares its marks and links beside its models. A link from one row to another means that the second one's
-own words or bytes may tell of the first. The query follows the links from the marks each time it is asked, so a later
-mark reaches back.
+own words or bytes may tell of the first. The query follows the links from the marks anew in each transaction, so a
+later mark reaches back. ``secrecy_cache`` runs it.
 """
 
 from __future__ import annotations
@@ -19,15 +19,17 @@ from sqlalchemy.orm import QueryableAttribute, Session
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
-from app.kernel.database import db
+from app.kernel.database import db, secrecy_cache
 
 CLOSED_DOORS = "stängda dörrar"
 """Stands in for the provision where the board has closed its doors without naming one."""
 FILES = "file_version"
+_FEW_LINKS = 2
 
 Column = ColumnElement[Any] | QueryableAttribute[Any]
 Kind = str | type[db.Base]
 """A model or its table's name, or a name for something that has no table of its own."""
+FileFilter = Callable[[ColumnElement[int]], ColumnElement[bool]]
 
 
 class Ground(NamedTuple):
@@ -70,6 +72,7 @@ class Link:
     conditions: Sequence[ColumnElement[bool]]
     unless: Callable[[GroundColumns], ColumnElement[bool]] | None
     only_own_mark: bool
+    through_files: FileFilter | None
 
 
 MARKS: list[Mark] = []
@@ -105,15 +108,20 @@ def link(
     target: str = "",
     unless: Callable[[GroundColumns], ColumnElement[bool]] | None = None,
     only_own_mark: bool = False,
+    through_files: FileFilter | None = None,
 ) -> None:
     """Declare that one row is secret while another is. Each is given by its id, or by a foreign key to it.
 
     ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, what the source
     has inherited does not pass. Index what the query has to look up.
+
+    A link from a file to another kind should give ``through_files``, a condition on an id that holds for every file by
+    which secrecy can reach the link. Otherwise a question about any kind has to follow all secret files.
     """
     source = source or _find_kind(source_id)
     target = target or _find_kind(target_id)
-    LINKS.append(Link(source, target, source_id.expression, target_id.expression, conditions, unless, only_own_mark))
+    ids = (source_id.expression, target_id.expression)
+    LINKS.append(Link(source, target, *ids, conditions, unless, only_own_mark, through_files))
 
 
 def index_marks(name: str, condition: str) -> sa.Index:
@@ -144,9 +152,9 @@ def list_kinds() -> set[str]:
     return {declared.kind for declared in MARKS} | {declared.target for declared in LINKS}
 
 
-def _list_links_to(kind: str) -> list[Link]:
-    """Return the links by which secrecy can reach a kind. The query need not follow the others."""
-    kinds = {kind}
+def _list_links_to(*targets: str) -> list[Link]:
+    """Return the links by which secrecy can reach some kinds. The query need not follow the others."""
+    kinds = set(targets)
     while more := {step.source for step in LINKS if step.target in kinds and not step.only_own_mark} - kinds:
         kinds |= more
     return [step for step in LINKS if step.target in kinds]
@@ -198,55 +206,95 @@ def _select_next_on_sqlite(secret: sa.CTE, links: Sequence[Link]) -> Select[*tup
     return _select_row(*columns).select_from(secret.join(targets, targets.c.key != ""))
 
 
-def _follow(first: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], dialect: str) -> sa.CTE:
+def _follow(
+    first: Sequence[Select[*tuple[Any, ...]]], links: Sequence[Link], dialect: str, *, all_files: bool = True
+) -> sa.CTE:
     """Build the rows that the links lead to from the first ones, each once for every ground."""
     secret = select(sa.union_all(*first).subquery()).cte("secret", recursive=True, nesting=True)
-    if not links:
-        return secret
     select_next = _select_next_on_sqlite if dialect == "sqlite" else _select_next_on_postgresql
-    return secret.union(select_next(secret, links))
+    following = select_next(secret, links)
+    filters = dict.fromkeys(step.through_files for step in links if step.source == FILES and step.target != FILES)
+    if not all_files and None not in filters:
+        row = following.selected_columns
+        following = following.where(sa.or_(row.kind != FILES, *(leads_on(row.id) for leads_on in filters if leads_on)))
+    return secret.union(following)
 
 
-class _SecretRows(FunctionElement[Any]):
-    """Some columns of the secret rows of one kind. Its SQL is written at compilation, to keep cache keys small."""
-
-    name = "secret_rows"
-    inherit_cache = True
+def _get_query(kind: str, dialect_name: str) -> secrecy_cache.Query:
+    declarations = len(MARKS) + len(LINKS)
+    return _write_query(_choose_kinds(kind, declarations), dialect_name, declarations)
 
 
-@compiles(_SecretRows)
-def _compile_secret_rows(element: _SecretRows, compiler: SQLCompiler, **_options: Any) -> str:
-    kind, *columns = map(str, element.clauses)
-    return _write_sql(kind, tuple(columns), compiler.dialect.name, len(MARKS) + len(LINKS))
+@cache
+def _choose_kinds(kind: str, _declarations: int) -> frozenset[str]:
+    """Choose the kinds to read along with this one, so that three queries serve all questions.
+
+    A few kinds lie next to the marks. The others depend on each other, so one costs nearly as much as all of them.
+    Files are the most numerous, and are read only when they are asked for.
+    """
+    kinds = frozenset(list_kinds())
+    nearest = frozenset(each for each in kinds if len(_list_links_to(each)) <= _FEW_LINKS)
+    if kind in nearest:
+        return nearest
+    return kinds if kind == FILES else kinds - {FILES}
 
 
 @cache  # writing it takes a hundred times as long as running it
-def _write_sql(kind: str, columns: tuple[str, ...], dialect_name: str, _declarations: int) -> str:
+def _write_query(kinds: frozenset[str], dialect_name: str, _declarations: int) -> secrecy_cache.Query:
     dialect = sa.make_url("sqlite://" if dialect_name == "sqlite" else "postgresql+psycopg://").get_dialect()()
-    links = _list_links_to(kind)
-    kinds = {kind, *(step.source for step in links)}
+    links = _list_links_to(*kinds)
+    sources = kinds | {step.source for step in links}
     first = [
         _select_row(
             _text(declared.kind), declared.marked_id, declared.provision, _text(declared.table), declared.own_id
         ).where(*declared.conditions)
         for declared in MARKS
-        if declared.kind in kinds
+        if declared.kind in sources
     ]
-    secret = _follow(first, links, dialect_name)
-    statement = select(*(secret.c[name] for name in columns))
-    compiled = statement.where(secret.c.kind == kind).compile(dialect=dialect, compile_kwargs={"literal_binds": True})
-    return f"({compiled})"
+    secret = _follow(first, links, dialect_name, all_files=FILES in kinds)
+    statement = select(secret).where(secret.c.kind.in_(sorted(kinds)))
+    compiled = statement.compile(dialect=dialect, compile_kwargs={"literal_binds": True})
+    return secrecy_cache.Query(str(compiled), kinds)
 
 
-def _build_secret_rows(kind: Kind, *columns: str) -> _SecretRows:
+class _SecretRows(FunctionElement[Any]):
+    """The secret rows of one kind, or their ids: a subquery over the JSON that ``secrecy_cache`` fills in."""
+
+    name = "secret_rows"
+    inherit_cache = True
+
+
+# DISTINCT makes SQLite store and index the rows, instead of reading the JSON again for each row of a join.
+_FROM_JSON = {
+    ("sqlite", "ids"): "SELECT value FROM json_each({})",
+    ("sqlite", "grounds"): """SELECT DISTINCT CAST(json_extract(value, '$[0]') AS integer) AS id,
+        json_extract(value, '$[1]') AS provision, json_extract(value, '$[2]') AS mark_table,
+        json_extract(value, '$[3]') AS mark_id FROM json_each({})""",
+    ("postgresql", "ids"): "SELECT CAST(value AS integer) FROM jsonb_array_elements(CAST({} AS jsonb))",
+    ("postgresql", "grounds"): """SELECT CAST(value -> 0 AS integer) AS id, value ->> 1 AS provision,
+        value ->> 2 AS mark_table, CAST(value -> 3 AS integer) AS mark_id
+        FROM jsonb_array_elements(CAST({} AS jsonb))""",
+}
+
+
+@compiles(_SecretRows)
+def _compile_secret_rows(element: _SecretRows, compiler: SQLCompiler, **options: Any) -> str:
+    kind, shape = map(str, element.clauses)
+    placeholder = secrecy_cache.Placeholder(kind, shape == "ids", _get_query)
+    parameter = compiler.process(sa.bindparam(f"secret_{kind}_{shape}", placeholder, sa.Text), **options)
+    dialect_name = "sqlite" if compiler.dialect.name == "sqlite" else "postgresql"
+    return f"({_FROM_JSON[dialect_name, shape].format(parameter)} {secrecy_cache.MARKER})"
+
+
+def _build_secret_rows(kind: Kind, shape: str) -> _SecretRows:
     if _name(kind) not in list_kinds():
         raise ValueError(f"no mark and no link leads to {_name(kind)}")
-    return _SecretRows(*map(sa.literal_column, (_name(kind), *columns)))
+    return _SecretRows(sa.literal_column(_name(kind)), sa.literal_column(shape))
 
 
 def select_grounds(kind: Kind) -> FromClause:
     """Return ``id``, ``provision``, ``mark_table`` and ``mark_id`` for each secret row of a kind and each ground."""
-    return _build_secret_rows(kind, "id", "provision", "mark_table", "mark_id").table_valued(
+    return _build_secret_rows(kind, "grounds").table_valued(
         sa.column("id", sa.Integer),
         sa.column("provision", sa.Text),
         sa.column("mark_table", sa.Text),
@@ -269,30 +317,32 @@ def select_provisions(kind: Kind) -> Subquery:
 
 def is_secret(key: Column, kind: Kind = "") -> ColumnElement[bool]:
     """Build the SQL condition that the row with this id, or behind this foreign key, is secret."""
-    return key.bool_op("IN")(_build_secret_rows(kind or _find_kind(key), "id"))
+    return key.bool_op("IN")(_build_secret_rows(kind or _find_kind(key), "ids"))
 
 
 @db.prepared
-def _select_all(kind: str) -> db.Statement:
-    grounds = select_grounds(kind)
-    return select(grounds).order_by(grounds.c.mark_table, grounds.c.mark_id)
+def _select_any(kind: str) -> db.Statement:
+    return select(1).select_from(_build_secret_rows(kind, "ids").table_valued("id")).limit(1)
 
 
 def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None) -> dict[int, list[Ground]]:
     """Return the grounds of the secret rows of a kind, by id: of all, or of those among ``ids``."""
     if ids is not None and not ids:
         return {}
-    grounds = db.memoize(session, f"secret {_name(kind)}", lambda: _load_grounds(session, _name(kind)))
+    session.flush()
+    serial = secrecy_cache.get_cache(session.connection()).serial
+    grounds = db.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
     return grounds if ids is None else {row_id: grounds[row_id] for row_id in ids if row_id in grounds}
 
 
 def _load_grounds(session: Session, kind: str) -> dict[int, list[Ground]]:
-    session.flush()
+    db.fetch_rows(session, _select_any(kind)).close()  # brings the cache up to date
     grounds: dict[int, list[Ground]] = {}
-    for row_id, *ground in db.fetch_rows(session, _select_all(kind)):
+    for row_id, *ground in secrecy_cache.get_cache(session.connection()).rows[kind]:
         grounds.setdefault(row_id, []).append(Ground(*ground))
     for row_id, own in grounds.items():
-        own.sort(key=lambda ground: (ground[1:] != (kind, row_id), ground.table != "case_file"))
+        if len(own) > 1:
+            own.sort(key=lambda ground: (ground[1:] != (kind, row_id), ground.table != "case_file", ground[1:]))
     return grounds
 
 
@@ -312,16 +362,9 @@ def find_provision(session: Session, row: Any) -> str:
 
 
 @db.prepared
-def _select_file_grounds(*, checksums: Sequence[str]) -> db.Statement:
+def _select_secret_files(*, checksums: Sequence[str]) -> db.Statement:
     files = db.Base.metadata.tables[FILES]
-    grounds = select_grounds(FILES)
-    return (
-        select(files.c.sha256, grounds.c.provision, grounds.c.mark_table, grounds.c.mark_id)
-        .join(grounds, grounds.c.id == files.c.id)
-        .where(files.c.sha256.in_(checksums))
-        .distinct()
-        .order_by(grounds.c.mark_table, grounds.c.mark_id)
-    )
+    return select(files.c.id, files.c.sha256).where(files.c.sha256.in_(checksums), is_secret(files.c.id))
 
 
 def map_file_grounds(session: Session, checksums: Collection[str]) -> dict[str, list[Ground]]:
@@ -329,10 +372,13 @@ def map_file_grounds(session: Session, checksums: Collection[str]) -> dict[str, 
     if not checksums:
         return {}
     session.flush()
+    files = db.fetch_rows(session, _select_secret_files(checksums=sorted(checksums)))
+    checksum_by_id = {file.id: file.sha256 for file in files}
+    rows = [row for row in secrecy_cache.get_cache(session.connection()).rows[FILES] if row.id in checksum_by_id]
     grounds: dict[str, list[Ground]] = {}
-    for sha256, *ground in db.fetch_rows(session, _select_file_grounds(checksums=sorted(checksums))):
-        grounds.setdefault(sha256, []).append(Ground(*ground))
-    return grounds
+    for file_id, *ground in sorted(rows, key=lambda row: (row.mark_table, row.mark_id)):
+        grounds.setdefault(checksum_by_id[file_id], []).append(Ground(*ground))
+    return {sha256: list(dict.fromkeys(of_file)) for sha256, of_file in grounds.items()}
 
 
 def trace(session: Session, row: Any) -> dict[str, set[int]]:

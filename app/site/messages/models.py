@@ -3,9 +3,11 @@
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ForeignKey
+from sqlalchemy import ColumnElement, ForeignKey, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.documents.files.domain import ERASED_SHA256
+from app.documents.files.models import AttachedFile, FileVersion
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.kernel.database import holds, secrecy
@@ -30,9 +32,19 @@ class OfficeMessage(Base):
     approval_ids: Mapped[list[Any] | None] = mapped_column(info=holds.NO_TEXT)  # erased with the record or its files
 
 
+def _may_lead_to_answer(file_id: ColumnElement[int]) -> ColumnElement[bool]:
+    """An answered e-mail inherits secrecy only from a file with its bytes, or from an e-mail that encloses it."""
+    file = FileVersion.__table__.alias("passed")
+    twin = FileVersion.__table__.alias("same_bytes")
+    is_answered = exists().where(OfficeMessage.answered_file_id == twin.c.id)
+    encloses = exists().where(AttachedFile.message_id == twin.c.id)
+    is_erased = twin.c.sha256 == ERASED_SHA256  # all erased files have one checksum, so stop at the first
+    return exists().where(file.c.id == file_id, twin.c.sha256 == file.c.sha256, is_erased | is_answered | encloses)
+
+
 secrecy.link(OfficeMessage.case_id, OfficeMessage.id)
 secrecy.link(Application.id, OfficeMessage.id, OfficeMessage.case_id == Application.case_id)
 secrecy.link(Initiative.id, OfficeMessage.id, OfficeMessage.case_id == Initiative.case_id)
 secrecy.link(OfficeMessage.record_id, OfficeMessage.id)
-secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id)
-secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id, through_files=_may_lead_to_answer)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id, through_files=_may_lead_to_answer)

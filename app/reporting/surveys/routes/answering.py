@@ -85,7 +85,6 @@ def _render_page(name: str, link: queries.Link, **context: Any) -> str:
         _, questionnaire = _load_cached_questionnaire(link.code)
     (association,) = ui.association_of_page()
     context |= build_questionnaire_context(link, questionnaire)
-    db.keep_plans()  # planning the query for secret names takes longer than all the rest
     return ui.render_partial(f"reporting/surveys/{name}.html", association=association, link=link, **context)
 
 
