@@ -1,26 +1,30 @@
-"""The configuration of nginx in the manual lets people log in."""
+"""The configuration of nginx in the manual lets people log in, and logs no secrets."""
 
 from __future__ import annotations
 
 import gzip
 import http.client
 import re
+import secrets
 import socket
 import ssl
 import subprocess
 import time
 from contextlib import ExitStack, closing
+from functools import partial
+from urllib.parse import quote
 
 import pytest
 import trustme
 
+from app.association.personal_links.services.kinds import list_kinds
 from app.config import ROOT
 from tests.support import gunicorn, people
 
 pytestmark = [pytest.mark.slow, pytest.mark.nginx]
 NAME = "klubba.example"
 FRAME = """
-pid {folder}/pid; error_log {folder}/log; daemon off; worker_processes 1;
+pid {folder}/pid; error_log {folder}/log warn; daemon off; worker_processes 1;
 events {{}}
 http {{
   access_log {folder}/access;
@@ -85,18 +89,19 @@ def wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
         time.sleep(0.05)
 
 
-def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path):
-    plain, secure, trust = front
-
-    def send_request(method, body=None, path="/logga-in", **headers):
-        raw = socket.create_connection(("127.0.0.1", secure), timeout=30)
-        connection = http.client.HTTPConnection(NAME, secure)
+def send(front, method, body=None, path="/logga-in", **headers):
+    _, secure, trust = front
+    raw = socket.create_connection(("127.0.0.1", secure), timeout=30)
+    with closing(http.client.HTTPConnection(NAME, secure)) as connection:
         connection.sock = trust.wrap_socket(raw, server_hostname=NAME)
         connection.request(method, path, body, headers)
         response = connection.getresponse()
-        page = response.read().decode()
-        connection.close()
-        return response, page
+        return response, response.read().decode()
+
+
+def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path):
+    plain, secure, _ = front
+    send_request = partial(send, front)
 
     first, page = send_request("GET")
     cookie = first.headers["Set-Cookie"].partition(";")[0]
@@ -121,6 +126,44 @@ def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path
     logged = (tmp_path / "access").read_text()
     assert "/halsa" in logged
     assert not re.search("svara|static", logged, re.IGNORECASE)
+
+
+def test_no_kind_of_personal_link_is_logged_or_passed_on(app, front, tmp_path):
+    plain, secure, _ = front
+    token = secrets.token_urlsafe(32)
+    with app.app_context():
+        rules = [kind.shape.rule for kind in list_kinds()]
+    assert len(rules) >= 11
+
+    for rule in rules:
+        link = re.sub(r"<\w+>", token, re.sub(r"<int:\w+>", "1", rule))
+        in_queries = (f"/logga-in?next={link}", f"/logga-in?next={quote(link, safe='')}")
+        for path in (link, f"{link}.ics", f"{link}/bilaga/1", link[:-1], "/" + link[1].upper() + link[2:], *in_queries):
+            headers = send(front, "GET", path=path)[0].headers
+            assert (headers["Referrer-Policy"], headers["X-Robots-Tag"]) == ("strict-origin", "noindex, nofollow"), path
+        assert send(front, "GET", Referer=f"https://{NAME}{link}")[0].status == 200
+        assert send(front, "GET", path=link, Cookie="a" * 9000)[0].status == 400
+        assert send(front, "POST", path=link, **{"Content-Length": str(2**30)})[0].status == 413
+        for port, status in ((plain, 301), (secure, 400)):
+            with closing(http.client.HTTPConnection("127.0.0.1", port)) as connection:
+                connection.request("GET", link)
+                assert connection.getresponse().status == status
+
+    first, page = send(front, "GET", path=in_queries[0])
+    csrf_token = re.search(r'name="csrf_token" value="([^"]+)"', page)[1]
+    form = {
+        "Content-Type": "application/x-www-form-urlencoded",
+        "Cookie": first.headers["Set-Cookie"].partition(";")[0],
+    }
+    body = f"csrf_token={csrf_token}&email=a@b.example&password=x"
+    posted, page = send(front, "POST", body, in_queries[0], **form, Referer=f"https://{NAME}:{secure}/")
+    assert (posted.status, 'value="a@b.example"' in page) == (422, True)
+    ordinary, _ = send(front, "GET", path="/logga-in?next=/diarium")
+    assert (ordinary.headers["Referrer-Policy"], ordinary.headers["X-Robots-Tag"]) == ("same-origin", None)
+    send(front, "GET", path="/halsa")  # by now, nginx has logged the request before
+    logged = (tmp_path / "access").read_text() + (tmp_path / "log").read_text()
+    assert "next=/diarium" in logged
+    assert token[:20] not in logged
 
 
 def test_only_what_our_own_pages_ask_for_is_compressed(front):

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from urllib.parse import unquote
 
 from app.kernel.core.limits import DAY, Limit
@@ -37,11 +38,26 @@ class LinkShape:
         return str(_ARGUMENT.findall(self.rule)[-1].strip("<>"))
 
     @property
+    def path_pattern(self) -> str:
+        """A regular expression for the path before the secret."""
+        *fixed_parts, _ = _ARGUMENT.split(self.rule)
+        return r"\d+".join(map(re.escape, fixed_parts))
+
+    @property
     def pattern(self) -> str:
         """A regular expression for the link without its host. The key is looked ahead at, since it may be cut off."""
-        *fixed_parts, _ = _ARGUMENT.split(self.rule)
-        path = r"\d+".join(map(re.escape, fixed_parts))
-        return rf"{path}(?=([A-Za-z0-9_-]{{{self.key_length}}}))"
+        return rf"{self.path_pattern}(?=([A-Za-z0-9_-]{{{self.key_length}}}))"
+
+
+def has_link(url: str, shapes: tuple[LinkShape, ...]) -> bool:
+    """Return whether a URL is a personal link, even a mistyped one, or carries one in its query."""
+    return bool(_compile_paths(shapes).search(unquote(url)))
+
+
+@cache
+def _compile_paths(shapes: tuple[LinkShape, ...]) -> re.Pattern[str]:
+    paths = "|".join(shape.path_pattern for shape in shapes)
+    return re.compile(f"(^|=)({paths})", re.IGNORECASE)
 
 
 def get_key(token: str) -> str:

@@ -14,7 +14,7 @@ from app.kernel.text.sensitive import mask_personal_numbers
 REQUEST_ID_HEADER = "X-Request-ID"
 _REQUEST_ID_KEY = "klubba.request_id"
 _EMAIL_ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]+@[\w-]+(?:\.[\w-]+)+")
-_TOKEN = re.compile(r"(?<![\w-])[A-Za-z0-9_-]{43}(?![\w-]|\.py)")  # 32 random bytes in base64url
+_TOKEN = re.compile(r"(?:(?<![\w-])|(?<=%2[Ff]))[A-Za-z0-9_-]{43}(?![\w-]|\.py)")  # 32 random bytes in base64url
 _MASKED = "[maskat]"
 
 

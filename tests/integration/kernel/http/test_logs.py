@@ -47,6 +47,12 @@ def test_the_error_page_the_header_and_the_log_share_an_id(make_app, caplog, mon
     assert rest[-2:] == ["    ValueError: /prov/<code> [maskat]", "    [maskat] [maskat: personnummer]"]
 
 
+def test_a_personal_link_is_masked_in_an_escaped_url_too():
+    record = logging.makeLogRecord({"msg": f"/inbjudan/{'k' * 43} ?next=%2Finbjudan%2F{'k' * 43}"})
+
+    assert logs.LogFormatter().format(record).endswith("/inbjudan/[maskat] ?next=%2Finbjudan%2F[maskat]")
+
+
 def test_gunicorn_writes_the_same_format_without_the_address(capsys, monkeypatch):
     for attribute in ("handlers", "filters"):
         monkeypatch.setattr(logging.getLogger("gunicorn.error"), attribute, [])

@@ -52,7 +52,7 @@ class TestByLink:
         assert page.heading == "Kommer du till sammanträdet?"
         assert "Svar från Bo Almqvist" in page.words
         assert "noindex" in page.headers["X-Robots-Tag"]
-        assert page.headers["Referrer-Policy"] == "same-origin"
+        assert page.headers["Referrer-Policy"] == "strict-origin"
         assert get_reply(db_session, summoned, world.chair).answer is None
 
         words = page.words
