@@ -127,11 +127,11 @@ def _render(page: Any, without: Sequence[Any], **options: Any) -> Image.Image:
     """Render letters unsmoothed, so that each of their pixels has the text's own colour."""
     scale = min(_SCALE, _MAX_PIXELS / max(page.get_size()))
     for part in without:
-        raw.FPDFPageObj_SetIsActive(part.raw, False)  # noqa: FBT003 -- a C function
+        raw.FPDFPageObj_SetIsActive(part.raw, False)
     with closing(page.render(scale=scale, no_smoothtext=True, **options)) as bitmap:
         image: Image.Image = bitmap.to_pil().copy()
     for part in without:
-        raw.FPDFPageObj_SetIsActive(part.raw, True)  # noqa: FBT003
+        raw.FPDFPageObj_SetIsActive(part.raw, True)
     return image
 
 

@@ -8,6 +8,7 @@ from flask import url_for
 from sqlalchemy import select
 
 from app.association.register import services as register
+from app.association.register.models import RecordFile
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.screening.services.scanning import scan_next_file
@@ -24,6 +25,7 @@ from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
 from app.meetings.packets.services import withdrawing as packet_withdrawing
+from app.site.messages.queries import list_case_files
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
@@ -440,3 +442,24 @@ def test_a_closed_packet_exposes_nothing_and_opens_when_the_annex_is_shared_agai
 
     withdrawing.set_withdrawn(db_session, director, meeting=meeting, file_id=file_id, withdrawn=False)
     assert len(packet_withdrawing.list_exposures(db_session, {FILES: {file_id}})) == 1
+
+
+def test_a_message_does_not_offer_a_withdrawn_annex(db_session, meeting, file_id, sent, office):
+    before = {row.file.id for row in list_case_files(db_session, meeting.case_id)}
+    submit(office, REMOVE)
+    assert before - {row.file.id for row in list_case_files(db_session, meeting.case_id)} == {file_id}
+
+
+def test_a_release_of_the_summons_asks_about_a_withdrawn_annex(db_session, file_id, sent, office):
+    record_id = db_session.scalar(select(RecordFile.record_id).filter_by(file_version_id=file_id))
+    submit(office, REMOVE)
+    request = office.post("/diarium/utlamnande/ny", data={"subject": "Kallelsen", "received_on": "2017-02-14"}).location
+    office.post(f"{request}/handlingar", data={"record_ids": record_id})
+    form = {"outcome": "given", "record_ids": record_id, "delivery": "email", "email": "fragar@annat.example"}
+
+    page = office.post(f"{request}/svar", data=form)
+
+    assert page.status_code == 422
+    assert "fil 2: bilagan är återkallad" in page.words
+    assert "Fil 2: Lönesamtal.pdf" in page.words
+    assert office.post(f"{request}/svar", data=form | {"release_reason": "Den är offentlig"}).status_code == 303

@@ -1,0 +1,86 @@
+"""Files with covered text on their way to members and requesters."""
+
+from io import BytesIO
+
+import pytest
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls
+
+from app.documents.screening.models import FileScan
+from app.documents.screening.queries import list_file_findings
+from app.documents.screening.services.scanning import scan_next_file
+from app.meetings.agenda.services import agenda, annexes
+from tests.factories import meetings
+from tests.integration.site.search.test_files import run_worker, search
+from tests.unit.documents.screening.test_covered import NAME, box, make_pdf, text
+from tests.unit.documents.screening.test_files import make_docx
+
+
+@pytest.fixture
+def meeting(db_session, world):
+    return meetings.create_meeting(db_session, world)
+
+
+@pytest.fixture
+def attach(db_session, director, meeting):
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Lokaler")
+    place = {"actor": director, "meeting": meeting, "item_id": item.id}
+    return lambda name, content: annexes.add_annex(db_session, filename=name, content=content, **place).file_version
+
+
+def describe(session, file):
+    return [finding.description for finding in list_file_findings(session, {file.sha256: "Bilagan"})]
+
+
+def test_a_scan_from_before_the_upgrade_is_not_trusted(db_session, attach):
+    file = attach("rapport.pdf", make_pdf(text(), box()))
+    scan = FileScan(sha256=file.sha256, looked_at=file.created_at, finds=[], is_stale=True)
+    db_session.add(scan)
+    assert describe(db_session, file) == ["Bilagan, sidan 1: dolt innehåll (övertäckt text)"]
+    db_session.commit()
+
+    assert (scan_next_file(), scan_next_file()) == (True, False)
+
+    db_session.refresh(scan)
+    assert scan.finds == [["hidden", "sidan 1", "övertäckt text"]]
+
+
+@pytest.mark.slow
+@pytest.mark.libreoffice
+@pytest.mark.parametrize("is_covered", [True, False])
+def test_a_box_that_is_drawn_in_word_is_judged_by_the_pages(db_session, world, meeting, as_user, attach, is_covered):
+    member = as_user(world.board_users[2])
+    style = f"position:absolute;margin-left:0;margin-top:{0 if is_covered else 90}pt;width:99pt;height:18pt;z-index:1"
+    shape = f'<rect xmlns="urn:schemas-microsoft-com:vml" style="{style}" fillcolor="black"/>'
+
+    def write(document):
+        document.add_paragraph("Växthuset")
+        document.add_paragraph(NAME).add_run()._r.append(parse_xml(f"<w:pict {nsdecls('w')}>{shape}</w:pict>"))
+
+    file = attach("rapport.docx", make_docx(write))
+    meetings.send_summons(db_session, world, meeting)
+    page = f"/sammantraden/{meeting.day}/bilaga/1/las"
+    assert describe(db_session, file) == ["Bilagan: inte kontrollerad ännu"]
+    assert NAME not in member.get(page).words
+
+    run_worker(db_session)
+    assert scan_next_file()
+
+    assert describe(db_session, file) == ["Bilagan, sidan 1: dolt innehåll (övertäckt text)"] * is_covered
+    for words in (member.get(page).words, str(search(member, "växthuset"))):
+        assert ("Växthuset" in words, NAME in words) == (True, not is_covered)
+
+
+@pytest.mark.parametrize("delivery", ["email", "by_hand"])
+def test_a_badly_masked_copy_is_released_only_after_its_own_warning(office, outbox, delivery):
+    request = office.post("/diarium/utlamnande/ny", data={"subject": "Rapporten", "received_on": "2017-02-14"}).location
+    content = make_pdf(text(), box())
+    form = {"outcome": "partly_given", "provision": "21 kap. 1 § OSL", "release_reason": "Namnen är maskade"}
+    form |= {"delivery": delivery, "email": "fragar@annat.example"}
+
+    def answer(values):
+        return office.post(f"{request}/svar", data=values | {"file": (BytesIO(content), "maskad.pdf")})
+
+    warning = answer(form)
+    assert (warning.status_code, len(outbox())) == (422, 0)
+    assert answer(warning.form()).status_code == 303
