@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
-from sqlalchemy import Integer, Select, case, cast, extract, func, null, select, union, union_all
+from sqlalchemy import Integer, Select, case, cast, extract, func, literal, null, select, union, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.domain import hash_token
@@ -202,28 +202,49 @@ def list_open_board_meetings(session: Session) -> list[MeetingAhead]:
 
 @dataclass(frozen=True, slots=True)
 class PendingMatter:
-    """A § that the office must interpret, or a member with an overdue payment."""
+    """A § that the office must interpret, a member with an overdue payment, or contributions to request."""
 
+    kind: Literal["ruling", "overdue", "request"]
     year: int
     name: str
     member_id: int | None
 
 
 def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
-    """List uninterpreted § and overdue members.
+    """List uninterpreted §, overdue members and years with contributions to request.
 
     One statement is used, since the overview queries every package.
     """
-    return db.fetch_all(session, PendingMatter, _select_pending_matters(today=today))
+    return db.fetch_all(
+        session, PendingMatter, _select_pending_matters(today=today, year=today.year, month=today.month)
+    )
+
+
+def _select_years_to_request(year: int, month: int) -> Select[*tuple[Any, ...]]:
+    """Select the years in which a member's requests and payments cover only the months that have passed.
+
+    Last year counts only for a member with an entry, since others were handled outside Klubba.
+    """
+    entry = models.ContributionEntry
+    decided = func.coalesce(Contribution.own_ore, Contribution.by_key_ore)
+    months_passed = (year - ContributionYear.year) * 12 + month - 1
+    is_own_entry = (entry.contribution_id == Contribution.id) & entry.struck_on.is_(None)
+    is_left_over = (ContributionYear.year + 1 == year) & select(entry.id).where(is_own_entry).exists()
+    statement = select(literal("request"), ContributionYear.year, literal(""), null()).join_from(
+        ContributionYear, Contribution
+    )
+    for kind in EntryKind:
+        ore = select(func.coalesce(func.sum(entry.ore), 0)).where(is_own_entry, entry.kind == kind).scalar_subquery()
+        statement = statement.where(ore < decided, ore * 12 <= decided * months_passed)
+    return statement.where((ContributionYear.year == year) | is_left_over).group_by(ContributionYear.year)
 
 
 @db.prepared
-def _select_pending_matters(*, today: date) -> db.Statement:
-    """Select (year, name, member id) for overdue members and uninterpreted §."""
+def _select_pending_matters(*, today: date, year: int, month: int) -> db.Statement:
     entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case((entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0)
     late = (
-        select(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        select(literal("overdue").label("kind"), ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
         .join_from(entry, Contribution)
         .join(ContributionYear)
         .join(MemberOrganisation)
@@ -231,8 +252,10 @@ def _select_pending_matters(*, today: date) -> db.Statement:
         .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
         .having(func.sum(owed) > 0)
     )
-    unstated = select(Budget.year, paragraph_reference, null()).where(paragraph_reference.is_not(None))
-    return union_all(late, unstated).order_by("year", "name")
+    unstated = select(literal("ruling"), Budget.year, paragraph_reference, null()).where(
+        paragraph_reference.is_not(None)
+    )
+    return union_all(late, unstated, _select_years_to_request(year, month)).order_by("year", "name")
 
 
 def list_members(session: Session, year: int) -> list[Member]:

@@ -338,18 +338,19 @@ def word(year: int, number: int) -> ViewResponse:
 
 
 def list_budget_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks: overdue contributions, and § that need interpreting."""
-    return [
-        Task(
-            (f"Påminn {pending.name} om bidraget för {pending.year}, eller registrera att det har kommit"),
-            url_for("contributions.member", year=pending.year, member_id=pending.member_id),
-        )
-        if pending.member_id
-        else Task(
-            f"Ange om {pending.name} fastställer budgeten för {pending.year}", url_for("budget.year", year=pending.year)
-        )
-        for pending in (queries.list_pending_matters(session, today) if actor.may(HANDLE_BUDGET) else ())
-    ]
+    """List the office's tasks: contributions that are overdue or to be requested, and § that need interpreting."""
+    return list(map(_build_task, queries.list_pending_matters(session, today))) if actor.may(HANDLE_BUDGET) else []
+
+
+def _build_task(pending: queries.PendingMatter) -> Task:
+    year = pending.year
+    if pending.kind == "overdue":
+        text = f"Påminn {pending.name} om bidraget för {year}, eller registrera att det har kommit"
+        return Task(text, url_for("contributions.member", year=year, member_id=pending.member_id))
+    if pending.kind == "request":
+        text = f"Begär medlemsbidrag som återstår för {year}, eller registrera att de har kommit"
+        return Task(text, url_for("contributions.year", year=year))
+    return Task(f"Ange om {pending.name} fastställer budgeten för {year}", url_for("budget.year", year=year))
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
