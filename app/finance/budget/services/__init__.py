@@ -119,7 +119,8 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
         initial_amounts = rules.apply_grants(
             initial_amounts or _build_first_amounts(session, year), map_committed_by_item(session, year)
         )
-        number, amounts = (1, rules.apply_contributions(initial_amounts, queries.sum_decided_by_line(session, year)))
+        number, amounts = 1, initial_amounts
+    amounts = rules.apply_contributions(amounts, queries.sum_decided_by_line(session, year))
     draft = Budget(year=year, number=number, state=BudgetState.DRAFT)
     amounts, draft.reserved = rules.apply_new_names(amounts, latest_adopted.reserved if latest_adopted else [])
     _set_amounts(session, draft, amounts)

@@ -1,6 +1,7 @@
 """Members' contributions from the key to the money on the account."""
 
 import io
+from datetime import date
 
 import docx
 import pytest
@@ -126,3 +127,27 @@ def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
     desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})
     assert len(outbox()) == 2
     assert queries.map_emails_by_member(desk.session) == {last: "k@norrsele.example"}
+
+
+def test_one_task_asks_for_the_next_instalment_when_the_last_has_run_out(desk):
+    def count_tasks(*days):
+        matters = (queries.list_pending_matters(desk.session, date.fromisoformat(day)) for day in days)
+        return [sum(matter.kind == "request" for matter in of_day) for of_day in matters]
+
+    desk.share()
+    assert count_tasks("2017-12-31", "2018-01-01", "2019-01-01") == [0, 1, 0]
+    desk.fill("/bidrag/2018/begar?delar=2", giro="670-6600")
+    assert count_tasks("2018-06-30", "2018-07-01", "2019-02-01") == [0, 1, 1]
+    desk.fill("/bidrag/2018/begar?delar=2", giro="670-6600")
+    assert count_tasks("2018-12-31", "2019-02-01") == [0, 0]
+
+
+def test_a_revised_budget_starts_with_the_present_contributions(desk):
+    desk.share()
+    desk.draft()
+    desk.enter()
+    desk.share(total="9 000 000")
+
+    desk.send("/budget/2018", {})
+
+    assert (desk.plan().number, desk.plan().contributions()) == (2, 9_000_000_00)
