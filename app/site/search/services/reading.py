@@ -12,6 +12,7 @@ from pypdfium2 import PdfiumError
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
+from app.documents.file_text.documents import pages as page_text
 from app.documents.files.domain import COPIED_TYPES, PDF
 from app.documents.files.services import copies
 from app.documents.pdf import ConversionError, ocr
@@ -21,7 +22,6 @@ from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.database import db
 from app.kernel.database.storage import StorageUnavailableError, get_storage
-from app.site.search import documents
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
 from app.site.search.queries import files as queries
@@ -55,16 +55,16 @@ def read_next_file() -> bool:
     """Index the text of one file; False if none is waiting."""
     if (claim := _claim_next(FileState.WAITING)) is None:
         return False
-    text = documents.FileText([], [])
+    text = page_text.FileText([], [])
     if not claim.is_skipped:
         if (content := _load_content(claim)) is None:
             return True
         try:
-            text = documents.extract_text(*_to_indexed_form(content, claim.media_type))
+            text = page_text.extract_text(*_to_indexed_form(content, claim.media_type))
         except copies.SERVER_FAULTS:
             return True  # tried again when the lease ends
         except ConversionError as error:
-            text = documents.FileText([], [], format_error(error))
+            text = page_text.FileText([], [], format_error(error))
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
     batches = indexed.split() if db.sqlite_path(db.engine()) else [indexed]
@@ -93,7 +93,7 @@ def read_next_scan() -> bool:
     text = problem = ""
     try:
         content, _ = _to_indexed_form(content, claim.media_type)
-        text = ocr.read_image(documents.render_scan(documents.try_flatten_pdf(content), number))
+        text = ocr.read_image(page_text.render_scan(page_text.try_flatten_pdf(content), number))
     except (ocr.OcrError, PdfiumError, ConversionError):
         problem = f"Sidan {number} gick inte att läsa."
     indexed = prepare_text([(f"sidan {number}", text)])
@@ -110,7 +110,7 @@ def _to_indexed_form(content: bytes, media_type: str) -> tuple[bytes, str]:
     readable, readable_type = copies.to_readable(content, media_type)
     if media_type in COPIED_TYPES and may_cover_text(readable):
         copy = copies.copy_stored_file(content, media_type)
-        if list_covered_pages(copy, documents.MAX_PAGES):
+        if list_covered_pages(copy, page_text.MAX_PAGES):
             return copy, PDF
     return readable, readable_type
 

@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
+from app.documents.file_text.documents import pages as page_text
 from app.documents.files import services as files
 from app.documents.files.domain import DOC, HEIC, PDF
 from app.documents.pdf import ocr
@@ -19,7 +20,7 @@ from app.meetings.legacy_minutes import services as legacy_minutes
 from app.meetings.legacy_minutes.domain import EarlierFacts
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
-from app.site.search import documents, wiring
+from app.site.search import wiring
 from app.site.search.domain import FileState, split_passages
 from app.site.search.models import SearchFile, SearchPassage
 from app.site.search.queries import terms
@@ -230,7 +231,7 @@ def test_earlier_minutes_without_paragraphs_are_found_by_their_body(db_session, 
 @pytest.mark.both_databases
 def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, director, monkeypatch):
     record = register_file(db_session, REPORT)
-    extract_text = documents.extract_text
+    extract_text = page_text.extract_text
 
     def erase_meanwhile(*arguments):
         ground = Ground(GroundKind.NOT_A_RECORD, "Uppladdad av misstag")
@@ -238,7 +239,7 @@ def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, dire
         db_session.commit()
         return extract_text(*arguments)
 
-    monkeypatch.setattr(documents, "extract_text", erase_meanwhile)
+    monkeypatch.setattr(page_text, "extract_text", erase_meanwhile)
     run_worker(db_session)
 
     traces.assert_erased("Växthuset")
@@ -319,7 +320,7 @@ def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(db_session, 
     register_file(db_session, REPORT)
     db_session.commit()
     with monkeypatch.context() as patch:
-        patch.setattr(documents, "extract_text", lambda *_: 1 / 0)
+        patch.setattr(page_text, "extract_text", lambda *_: 1 / 0)
         for _ in range(3):
             with pytest.raises(ZeroDivisionError):
                 reading.read_next_file()

@@ -7,15 +7,15 @@ from io import BytesIO
 
 import pytest
 
+from app.documents.file_text.documents import pages as page_text
 from app.documents.files.domain import DOCX, ODT, PDF, PPTX, XLSX
 from app.kernel.text.sensitive import MASKED
-from app.site.search import documents
 from app.site.search.domain import find_match_spans, join_divided_words, split_passages, tokenize_query
 from tests.factories import office_files
 
 
 def read(content: bytes, media_type: str) -> list[tuple[str, str]]:
-    text = documents.extract_text(content, media_type)
+    text = page_text.extract_text(content, media_type)
     assert text.problem == ""
     return [(page.label, page.text.strip()) for page in text.pages]
 
@@ -43,22 +43,22 @@ def test_open_document_keeps_words_apart_and_leaves_comments_out():
 
 
 def test_a_page_break_in_a_table_row_counts_once():
-    mark = documents.PAGE_MARK
-    table = documents._join_table([[f"a{mark}b", f"{mark}c"], ["d"]])
+    mark = page_text.PAGE_MARK
+    table = page_text._join_table([[f"a{mark}b", f"{mark}c"], ["d"]])
 
     assert table.split(mark) == ["a", "b | c\nd"]
 
 
 def test_a_picture_of_a_page_is_a_scan_also_under_a_stamp_and_an_empty_page_is_not():
-    assert documents.extract_text(office_files.scan("Ett", stamp="Signerat"), PDF).scans == [1]
-    assert documents.extract_text(office_files.pdf("Ett", ""), PDF).scans == []
+    assert page_text.extract_text(office_files.scan("Ett", stamp="Signerat"), PDF).scans == [1]
+    assert page_text.extract_text(office_files.pdf("Ett", ""), PDF).scans == []
 
 
 def test_a_picture_of_a_page_is_a_scan_also_with_a_whole_text_layer():
     layer = "Fragan har beretts av f6rbundets kansli under h6sten.\n" * 20
 
-    assert documents.extract_text(office_files.scan("Ett", stamp=layer), PDF).scans == [1]
-    assert documents.extract_text(office_files.pdf(layer), PDF).scans == []
+    assert page_text.extract_text(office_files.scan("Ett", stamp=layer), PDF).scans == [1]
+    assert page_text.extract_text(office_files.pdf(layer), PDF).scans == []
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_a_divided_word_stays_in_one_passage():
 
 @pytest.mark.parametrize("media_type", [PDF, DOCX, XLSX, PPTX, ODT, "application/msword"])
 def test_a_file_that_cannot_be_read_says_so(media_type):
-    text = documents.extract_text(b"PK\x03\x04 broken", media_type)
+    text = page_text.extract_text(b"PK\x03\x04 broken", media_type)
 
     assert text.pages == []
     assert text.problem
@@ -91,18 +91,18 @@ def test_a_file_that_cannot_be_read_says_so(media_type):
     ("limit", "value", "expected_pages"), [("MAX_PAGES", 1, ["Ett"]), ("MAX_CHARACTERS", 10, ["Ett", "Två"])]
 )
 def test_a_limit_keeps_the_beginning_and_names_the_page(monkeypatch, limit, value, expected_pages):
-    monkeypatch.setattr(documents, limit, value)
+    monkeypatch.setattr(page_text, limit, value)
 
-    text = documents.extract_text(office_files.pdf("Ett", "Två\nTre fyra"), PDF)
+    text = page_text.extract_text(office_files.pdf("Ett", "Två\nTre fyra"), PDF)
 
     assert [page.text.strip() for page in text.pages] == expected_pages
     assert "sidan 2" in text.problem
 
 
 def test_scanned_pages_over_the_limit_are_named(monkeypatch):
-    monkeypatch.setattr(documents, "MAX_SCANNED_PAGES", 1)
+    monkeypatch.setattr(page_text, "MAX_SCANNED_PAGES", 1)
 
-    text = documents.extract_text(office_files.scan("Ett", "Två"), PDF)
+    text = page_text.extract_text(office_files.scan("Ett", "Två"), PDF)
 
     assert text.scans == [1]
     assert "sidan 2" in text.problem
