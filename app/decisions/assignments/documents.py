@@ -1,6 +1,7 @@
 """The template context for the Word list of commissions."""
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
+from dataclasses import replace
 from datetime import date
 
 from app.association.organisation.domain import Letterhead, build_letterhead
@@ -11,9 +12,11 @@ from app.kernel.text.swedish import capfirst, pluralize
 Context = dict[str, Value]
 
 
-def build_list_context(rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date) -> Context:
+def build_list_context(
+    rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date, secret_ids: Container[int] = ()
+) -> Context:
     """Build the context for UPPDRAGSLISTA, leaving out commissions not yet attested."""
-    attested_rows = [row for row in rows if row.stands]
+    attested_rows = [_withhold(row) if row.id in secret_ids else row for row in rows if row.stands]
     reported_rows = [row for row in attested_rows if row.reported_on is not None]
     open_rows = [row for row in attested_rows if row.reported_on is None]
     return {
@@ -27,6 +30,11 @@ def build_list_context(rows: Iterable[CommissionRow], association: Letterhead, *
         "oppna": [_build_open_entry(row, today) for row in open_rows],
         "redovisade": [_build_reported_entry(row) for row in reported_rows],
     }
+
+
+def _withhold(row: CommissionRow) -> CommissionRow:
+    """The list is annexed and passed on, so it names a secret § and does not quote it (rule O3)."""
+    return replace(row, what="sekretess, läses efter inloggning", to_words="–", person="", report="")
 
 
 def _describe_open_count(open_rows: list[CommissionRow], today: date) -> str:

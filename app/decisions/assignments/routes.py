@@ -19,7 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink, Task
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst
@@ -53,6 +53,7 @@ def index() -> ViewResponse:
         "decisions/assignments/index.html",
         rows=rows,
         any=bool(all_rows),
+        secret_ids=secrecy.map_grounds(db.session(), "commission", [row.id for row in rows]),
         filters=_FILTERS,
         chosen=chosen_filter if chosen_filter in _FILTERS else _UNREPORTED_FILTER,
         people=sorted({row.whom for row in all_rows}),
@@ -84,7 +85,8 @@ def word() -> ViewResponse:
     session, today = db.session(), clock.today()
     association = organisation.get_association(session)
     body = organisation.get_board(session).name
-    context = build_list_context(_list_readable(), association, body=body, today=today)
+    secret_ids = secrecy.map_grounds(session, "commission")
+    context = build_list_context(_list_readable(), association, body=body, today=today, secret_ids=secret_ids)
     rendered = files.render_document(session, UPPDRAGSLISTA, context, mark=marks.mark_printout(clock.now()))
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
