@@ -10,6 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain import CaseState, RecordDirection
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.models import spares_published
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
@@ -160,4 +161,6 @@ append_only(RecordMove, sealed=False)  # the sealed log has every move
 secrecy.mark(Case.id, Case.confidentiality_provision)
 secrecy.mark(Record.id, Record.confidentiality_provision)
 secrecy.link(Record.case_id, Record.id)
-secrecy.link(RecordFile.record_id, RecordFile.file_version_id)
+secrecy.link(
+    RecordFile.record_id, RecordFile.file_version_id, unless=spares_published(RecordFile.file_version_id, "record")
+)

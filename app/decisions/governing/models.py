@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from datetime import date
 
-from sqlalchemy import ForeignKey
+from sqlalchemy import ForeignKey, select
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case, Record
 from app.decisions.governing.domain import GoverningKind
 from app.decisions.own_duties.models import OwnDuty
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.models import PUBLISHED_FILES
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -81,3 +82,6 @@ freeze_once_set(
 secrecy.link(GoverningDocument.case_id, GoverningDocument.id)
 secrecy.link(GoverningDocument.id, GoverningDocument.proposed_file_id)
 secrecy.link(GoverningVersion.document_id, GoverningVersion.file_version_id)
+PUBLISHED_FILES.append(
+    select(GoverningVersion.file_version_id).join(GoverningDocument).where(GoverningDocument.is_public)
+)

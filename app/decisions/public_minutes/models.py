@@ -11,6 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.register.models import Record, RecordFile
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.models import PUBLISHED_FILES
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
@@ -208,3 +209,4 @@ secrecy.link(
     unless=is_shown,
     only_own_mark=True,
 )
+PUBLISHED_FILES.append(select(PublishedVersion.word_id).where(PublishedVersion.unpublished_at.is_(None)))

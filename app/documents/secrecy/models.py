@@ -1,10 +1,14 @@
 """How secrecy passes between stored files."""
 
-from sqlalchemy import ForeignKey
+from collections.abc import Callable
+from typing import Any
+
+from sqlalchemy import ColumnElement, ForeignKey, Select, exists, func, or_
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import AttachedFile, FileVersion
+from app.documents.sealing.models import PdfExport
 from app.kernel.database import holds, secrecy
 from app.kernel.database.db import Base
 
@@ -18,7 +22,40 @@ class KeptMark(Base):
     provision: Mapped[str] = mapped_column(info=holds.typed("Sekretessbestämmelse för en fil"))
 
 
+PUBLISHED_FILES: list[Select[Any]] = []
+"""Each selects the ids of files that the association has put on the web. Declared beside the models."""
+
+
+def spares_published(
+    file_id: secrecy.Column, *own_tables: str
+) -> Callable[[secrecy.GroundColumns], ColumnElement[bool]]:
+    """Build ``unless`` for a link to a file, so that an inherited mark does not reach a later copy of a published one.
+
+    The copy has the same bytes, so the mark would take the original off the web. A mark in ``own_tables`` is about
+    the file itself, and does.
+    """
+
+    def is_spared(ground: secrecy.GroundColumns) -> ColumnElement[bool]:
+        copy = FileVersion.__table__.alias("later_copy")
+        original = FileVersion.__table__.alias("original")
+        export = PdfExport.__table__.alias("original_export")
+        source_id = func.coalesce(export.c.source_id, original.c.id)
+        return ground.table.not_in(own_tables) & (
+            exists()
+            .select_from(copy, original.outerjoin(export, export.c.file_version_id == original.c.id))
+            .where(copy.c.id == file_id, original.c.sha256 == copy.c.sha256, original.c.id < copy.c.id)
+            .where(or_(*(source_id.in_(ids) for ids in PUBLISHED_FILES)))
+            .correlate_except(copy, original, export)
+        )
+
+    return is_spared
+
+
 _TWIN = FileVersion.__table__.alias("twin")
 secrecy.mark(KeptMark.file_version_id, KeptMark.provision)
 secrecy.link(FileVersion.id, _TWIN.c.id, _TWIN.c.sha256 == FileVersion.sha256, FileVersion.sha256 != ERASED_SHA256)
-secrecy.link(AttachedFile.message_id, AttachedFile.file_version_id)
+secrecy.link(
+    AttachedFile.message_id,
+    AttachedFile.file_version_id,
+    unless=spares_published(AttachedFile.file_version_id, "record"),
+)

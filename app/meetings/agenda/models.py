@@ -14,6 +14,7 @@ from app.association.organisation.models import Body
 from app.association.register.domain import RecordDirection
 from app.association.register.models import FOLLOWS_RECORD, Case, Record, RecordFile
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.models import spares_published
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import append_only
@@ -580,7 +581,7 @@ secrecy.link(
 secrecy.link(ItemCopy.original_id, ItemCopy.agenda_item_id)
 secrecy.link(Annex.agenda_item_id, Annex.id)
 secrecy.link(Annex.paragraph_id, Annex.id)
-secrecy.link(Annex.id, Annex.file_version_id)
+secrecy.link(Annex.id, Annex.file_version_id, unless=spares_published(Annex.file_version_id, "annex", "record"))
 secrecy.link(WaitingMatter.case_id, WaitingMatter.id)
 secrecy.link(WaitingMatter.earlier_item_id, WaitingMatter.id, IS_CARRIED)
 secrecy.link(WaitingMatter.paragraph_id, WaitingMatter.id)

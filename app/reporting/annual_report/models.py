@@ -5,11 +5,12 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, select, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
+from app.documents.secrecy.models import PUBLISHED_FILES
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -255,3 +256,4 @@ class Discharge(Base):
 append_only(YearSending)
 freeze_once_set(YearDocument, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
 freeze_once_set(YearDocument, "final_id", "signed_on")
+PUBLISHED_FILES.append(select(YearDocument.final_id).where(YearDocument.published_on.is_not(None)))

@@ -22,6 +22,7 @@ from app.decisions.own_duties.models import OwnDuty
 from app.decisions.own_duties.queries import list_active
 from app.decisions.own_duties.services import DutyFacts, add_duty
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
 from app.meetings.agenda.services import agenda, annexes, summoning
 from app.meetings.corrections.domain import CorrectionRequest
@@ -550,3 +551,22 @@ def test_a_repeal_ends_the_review_until_it_is_taken_back(db_session, office):
         return [duty.due_on for duty in list_active(db_session)]
 
     assert [list_due_days(day) for day in ("2017-02-15", "2017-03-01", "")] == [[], [], [date(2017, 4, 1)]]
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(
+    ("is_public", "annex_mark", "is_open"), [("y", "", True), ("", "", False), ("y", "OSL", False)]
+)
+def test_rule_o3_an_inherited_mark_spares_a_published_file(
+    db_session, world, office, as_user, is_public, annex_mark, is_open
+):
+    add(office, is_public=is_public)
+    on_meeting = {"actor": cycle.office(world), "meeting": create_meeting(db_session, world)}
+    item = agenda.add_item(db_session, **on_meeting, heading="Personal", kind=ItemKind.INFORMATION)
+    item.secrecy = "39 kap. 2 § OSL"
+
+    annexes.add_annex(
+        db_session, **on_meeting, item_id=item.id, filename="Kopia.pdf", content=OLD, title="Kopia", secrecy=annex_mark
+    )
+
+    assert read(as_user(world.board_users[2]), LIST) == [OLD] * is_open
