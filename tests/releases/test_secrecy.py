@@ -38,7 +38,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import blank_email
-from app.records.exposure import services
+from app.records.exposure.services import checking
 from tests.conftest import build_settings, prepare_app
 from tests.releases.test_decisions import SIGNED, Installation
 from tests.support import releases
@@ -210,7 +210,7 @@ def test_what_is_handled_stays_handled(site):
     for form in (*forms, forms[0]):
         assert site.office.post(form.get("action"), data=form_values(form)).status_code == 303
     with site.app.app_context():
-        services.run_check()
+        checking.run_check()
 
     assert (site.list_lines(), site.list_tasks()) == ([], [])
     assert site.query("SELECT DISTINCT handled_by FROM exposure") == [("Maj Lindell",)]
@@ -227,7 +227,7 @@ def test_publishing_the_minutes_again_as_masked_gives_no_new_task(site):
                 publishing.decide_finding(session, **at, key=finding.key, verdict=Verdict.MASK, provision="39 kap. OSL")
             sha256 = publishing.load_masking_review(session, 3).sha256
             publishing.publish_minutes(session, **at, sha256=sha256, unpublish_on=None)
-        services.run_check()
+        checking.run_check()
 
     minutes = site.app.test_client().get("/protokoll/2017/2017-03-17")
 

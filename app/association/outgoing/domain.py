@@ -1,8 +1,7 @@
 """Why typed text is not sent by e-mail, and what each kind of e-mail tells."""
 
 SENTENCES = {
-    "outgoing.secret_name": "”{name}” är namnet på en ansökan eller insats med sekretess och skickas inte med e-post. "
-    "Skriv diarienumret i stället.",
+    "outgoing.needs_review": "Texten behöver prövas innan den skickas. Ändra den, eller kryssa i att den får skickas.",
     "outgoing.personal_number": (
         "Texten innehåller något som ser ut som ett personnummer ({number}) och kan inte skickas med e-post. "
         "Ta bort numret."

@@ -12,19 +12,25 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.association.register.services.readers import Exposure, Rows
 from app.documents.files import services as files
-from app.documents.secrecy.queries import list_mentioned_names
+from app.documents.screening import queries as screening
+from app.documents.screening.services import approve_findings
+from app.documents.secret_text import queries as secret_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
+from app.kernel.mail import review
 from app.kernel.mail.attachments import iter_parts
 from app.kernel.mail.outbox import Clearance, OutboxMessage
 from app.kernel.mail.templating import OwnLines, find_secret_case, render_text
-from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.sensitive import SensitiveFinding, personal_number_spans
 from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
+
+_REVIEWED = "Avsändaren har prövat texten."
 
 
 def check_typed_text(session: Session, text: str, *, field: str, about: Iterable[HasIdentity]) -> None:
@@ -32,14 +38,36 @@ def check_typed_text(session: Session, text: str, *, field: str, about: Iterable
     for row in about:
         if case := find_secret_case(session, row.__tablename__, row.id):
             raise DomainError("outgoing.secret_case", field=field, number=case.number)
-    for name in list_mentioned_names(session, text):
-        raise DomainError("outgoing.secret_name", field=field, name=name)
     for start, end in personal_number_spans(text):
         raise DomainError("outgoing.personal_number", field=field, number=text[start:end])
 
 
+def map_unreviewed(session: Session, text: str, *, about: HasIdentity) -> dict[str, SensitiveFinding]:
+    """Return the open questions about a text by their keys. An answer holds for e-mail ``about`` the same row."""
+    place = f"text:{about.__tablename__}:{about.id}"
+    check = secret_text.load_check(session)
+    findings = secret_text.list_text_findings(check, text, place=place, where="Texten", about=about)
+    unapproved = screening.list_unapproved_findings(session, findings)
+    return {screening.finding_key(finding): finding for finding in unapproved}
+
+
+def require_review(session: Session, text: str, *, about: HasIdentity) -> None:
+    """Ask about confidential words in a text, or store the answer that the form has brought."""
+    findings = map_unreviewed(session, text, about=about)
+    answer = review.get_answer(session)
+    if not findings.keys() <= set(answer.keys):
+        raise review.UnreviewedTextError(findings)
+    approve_findings(session, actor=answer.actor, findings=findings.values(), reason=_REVIEWED)
+
+
+def approve_reviewed_file(session: Session, actor: Actor, file: FileVersion) -> None:
+    """Let the answer about a text hold for the file that it is stored in, which a personal link shows."""
+    findings = screening.list_copied_text(session, {file.sha256: file.filename})
+    approve_findings(session, actor=actor, findings=findings, reason=_REVIEWED)
+
+
 def accept_own_lines(
-    session: Session, actor: Actor | None, text: str, *, about: Iterable[HasIdentity], is_emailed: bool
+    session: Session, actor: Actor | None, text: str, *, about: Sequence[HasIdentity], is_emailed: bool
 ) -> OwnLines | None:
     """Return the lines for the e-mail, or None if none were typed. Refuses on the field ``own_lines``."""
     if not (text := text.strip()):
@@ -47,6 +75,7 @@ def accept_own_lines(
     check_typed_text(session, text, field="own_lines", about=about)
     if not is_emailed:
         raise DomainError("outgoing.no_email", field="own_lines")
+    require_review(session, text, about=about[0])
     return OwnLines(actor.name if actor else SYSTEM_NAME, text)
 
 

@@ -12,6 +12,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.services.duties import Duty
+from app.association.outgoing.services import require_review
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.register.domain import DecisionRecorded
@@ -213,6 +214,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
     facts = queries.load_asking_facts(session, question, nobody_recused=nobody_recused)
     if reasons := _list_blocking_reasons(session, question, facts):
         raise DomainError("transition.blocked", reasons=reasons)
+    require_review(session, question.heading, about=question)
     if question.case_id is None:
         question.case = register_services.open_case(session, actor=actor, heading=question.heading)
         session.flush()

@@ -3,7 +3,7 @@
 Everything public starts from published versions, so a draft can never appear (rule O5).
 """
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -17,16 +17,25 @@ from app.association.register.models import Case, Record, RecordFile
 from app.decisions.matters.queries.appeals import has_meeting_appeals
 from app.decisions.public_minutes.domain import (
     MASK,
+    Data,
     Decision,
     Formality,
+    Kind,
     MarkedName,
     ParagraphGround,
     Passage,
+    Verdict,
+    attendees,
+    iter_texts,
     list_substantive_clauses,
 )
+from app.decisions.public_minutes.domain.copies import Copy
 from app.decisions.public_minutes.domain.masking import find_names
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, is_own_mask
+from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
+from app.documents.secret_text import queries as secret_text
+from app.documents.secret_text.domain import PassageKind
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy, text_search
@@ -411,6 +420,51 @@ def _select_paragraph_grounds(*, meeting_id: int) -> db.Statement:
         .join(grounds, grounds.c.id == Paragraph.id)
         .where(Paragraph.meeting_id == meeting_id, ~is_own_mask(secrecy.GroundColumns(table, grounds.c.mark_id)))
         .order_by(Paragraph.id, table, grounds.c.mark_id)
+    )
+
+
+def iter_copies(session: Session, snapshot: Data, grounds: Sequence[ParagraphGround]) -> Iterator[Copy]:
+    """Yield the confidential words in minutes, unless their § has the same mark and is asked about as a whole.
+
+    The names of initiatives are left to ``find_names``, which knows from what day each was in use.
+    """
+    check = secret_text.load_check(session)
+    for path, whole_text in iter_texts(snapshot):
+        for match in check.list_matches(whole_text):
+            source = match.passage
+            passage = Passage(path, match.start, match.end)
+            if source.kind is PassageKind.MASK:
+                provision = source.provision
+            else:
+                number = None if passage.place is None else snapshot["paragrafer"][passage.place]["tal"]
+                asked = {(ground.mark_table, ground.mark_id) for ground in grounds if ground.number == number}
+                marks = [
+                    mark for mark in secret_text.list_marks(session, source) if (mark.table, mark.row_id) not in asked
+                ]
+                if not marks:
+                    continue
+                provision = marks[0].provision
+            kind = Kind.CONFIDENTIALITY if provision else Kind.PERSONAL_DATA
+            proposed = "" if provision == secrecy.CLOSED_DOORS else provision
+            yield Copy(passage, whole_text, secret_text.describe_source(session, source), kind, proposed)
+
+
+def list_chosen_masks(session: Session) -> Sequence[Any]:
+    """List the masks in force whose words a person has chosen, each with its meeting and the frozen minutes."""
+    return db.fetch_rows(session, _select_chosen_masks()).all()
+
+
+@db.prepared
+def _select_chosen_masks() -> db.Statement:
+    latest = select(func.max(Masking.id)).group_by(Masking.minutes_version_id, Masking.key).correlate(None)
+    is_chosen = Masking.key.startswith("hand:") | Masking.key.startswith(attendees.KEY_PREFIX)
+    return (
+        select(Masking.id, Masking.path, Masking.starts_at, Masking.ends_at, Masking.provision)
+        .add_columns(MinutesVersion.meeting_id, FileVersion.data)
+        .join(MinutesVersion, MinutesVersion.id == Masking.minutes_version_id)
+        .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
+        .where(Masking.id.in_(latest), Masking.verdict == Verdict.MASK, is_chosen)
+        .order_by(Masking.id)
     )
 
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.services.readers import Exposure, Rows
+from app.association.register.services.readers import COPIED_TO_WEB, Exposure, Rows
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
 from app.decisions.public_minutes.documents import (
@@ -20,7 +20,7 @@ from app.decisions.public_minutes.documents import (
     format_title,
     strip_metadata,
 )
-from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, copies, masking
 from app.decisions.public_minutes.domain.attendees import find_secret_attendees
 from app.decisions.public_minutes.domain.masking import apply_masks
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, ShownParagraph
@@ -28,6 +28,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import PUBLICERAT_PROTOKOLL
 from app.documents.sealing import services as sealing
+from app.documents.secret_text.domain import Passage, PassageKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -78,6 +79,19 @@ class MaskingReview:
         finding_keys = {finding.key for finding in self.findings}
         return [decision for decision in self.decisions.values() if decision.key not in finding_keys]
 
+    def lets_stand(self, path: str, words: str) -> bool:
+        """Say whether a person has decided that these words may be shown at this path."""
+        text = domain.get_text(self.data, path)
+        for decision in self.decisions.values():
+            passage = decision.passage
+            if (
+                decision.verdict is Verdict.STAND
+                and passage.path == path
+                and words in text[passage.start : passage.end]
+            ):
+                return True
+        return False
+
     def finding(self, key: str) -> SecrecyFinding:
         """Return the finding with a key; raises DomainError ``disclosure.unknown``."""
         for candidate in self.findings:
@@ -124,8 +138,29 @@ def build_masking_review(
     grounds = queries.list_paragraph_grounds(session, meeting.id) if has_secret_paragraphs else []
     findings = masking.list_findings(snapshot, marks, names, secret_annexes, grounds)
     findings += find_secret_attendees(frozen, grounds)
+    findings += copies.list_findings(snapshot, queries.iter_copies(session, snapshot, grounds), findings, decisions)
     record_marks = {number: marks[number] for number in queries.list_open_case_numbers(session, list(marks))}
     return MaskingReview(version, snapshot, masking.reword_record_marks(findings, record_marks), decisions)
+
+
+def list_masked_passages(session: Session) -> list[Passage]:
+    """Read the masked words from the frozen minutes, since a mask only says where they stand."""
+    passages = []
+    for mask in queries.list_chosen_masks(session):
+        corrections = _map_correction_sentences(session, mask.meeting_id) if "rattelser" in mask.path else {}
+        text = domain.get_text(domain.build_public_snapshot(mask.data, signed=(), corrections=corrections), mask.path)
+        passages.append(
+            Passage(
+                PassageKind.MASK,
+                text[mask.starts_at : mask.ends_at],
+                Masking.__tablename__,
+                mask.id,
+                provision=mask.provision,
+                before=text[: mask.starts_at],
+                after=text[mask.ends_at :],
+            )
+        )
+    return passages
 
 
 def _list_signatures(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
@@ -295,7 +330,7 @@ def publish_minutes(
         raise DomainError("disclosure.same")
     if count_withdrawals(earlier) != withdrawals:
         raise DomainError("disclosure.withdrawn")
-    _unpublish_secret(session, secret)
+    unpublish_as_secret(session, secret)
     _record_shown(session, review)
     published = _create_version(session, actor, review, earlier, unpublish_on)
     for ground in secrecy.list_grounds(session, published):  # on the whole minutes; the first page's finding named it
@@ -446,8 +481,9 @@ def _show_every_paragraph(session: Session, version: PublishedVersion, ground: s
 
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
-    """List the published minutes that a record's mark would take off the web. A case's page offers that as a choice."""
+    """List the published minutes that a mark would take off the web. For a case's own §§ its page offers a choice."""
     version_ids = () if "case_file" in rows else rows.get(PublishedVersion.__tablename__, ())
+    version_ids = {*version_ids, *rows.get(COPIED_TO_WEB, ())}
     versions = (session.get_one(PublishedVersion, version_id) for version_id in sorted(version_ids))
     readers = (
         "Alla kan läsa det på webben. En markering tar bort det därifrån tills du har prövat och publicerat det igen."
@@ -461,11 +497,13 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
 
 def unpublish_secret(session: Session) -> None:
     """Note as unpublished the versions that a mark keeps off the web. A periodic task of the worker."""
-    _unpublish_secret(session, queries.list_secret_versions(session))
+    unpublish_as_secret(session, queries.list_secret_versions(session))
 
 
-def _unpublish_secret(session: Session, versions: Sequence[PublishedVersion]) -> None:
+def unpublish_as_secret(session: Session, versions: Sequence[PublishedVersion]) -> None:
     for version in versions:
+        if version.unpublished_at is not None:
+            continue
         _mark_unpublished(version, None, SECRET)
         _record_unpublished(session, None, version, f"avpublicerade protokollet, version {version.number}: sekretess")
 

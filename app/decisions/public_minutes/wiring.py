@@ -12,6 +12,7 @@ from app.association.register.services import (
 from app.association.register.services.readers import exposures
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
+from app.documents.secret_text.queries import other_passages
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
 from app.kernel.http import menu
@@ -32,6 +33,7 @@ def init_app(app: Flask) -> None:
     published_minutes.subscribe(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)
     keep_minutes_published.subscribe(services.keep_published)
+    other_passages.subscribe(services.list_masked_passages)
     exposures.subscribe(services.list_exposures)
     decisions_published.subscribe(routes.map_published_urls)
     hooks.tasks.subscribe(routes.list_publishing_tasks)

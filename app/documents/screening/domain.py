@@ -102,6 +102,22 @@ class Unscreened(FileFinding):
         return "Ladda om sidan om en stund för att se resultatet."
 
 
+@dataclass(frozen=True, slots=True)
+class CopiedText(FileFinding):
+    """Confidential words in a file. No scan stores them, so an erasure finds the approval by how its key begins."""
+
+    def key(self, secret: str) -> str:
+        return format_copy_prefix(self.sha256, secret) + super(CopiedText, self).key(secret)
+
+
+def format_copy_prefix(sha256: str, secret: str) -> str:
+    return SensitiveFinding(SensitiveKind.SECRECY, f"copy:{sha256}", "").key(secret)
+
+
+def to_copied_text(sha256: str, finding: SensitiveFinding) -> CopiedText:
+    return CopiedText(finding.what, finding.place, finding.where, finding.text, finding.whole, sha256=sha256)
+
+
 def to_file_finding(sha256: str, name: str, kind: str, place: str, text: str) -> FileFinding:
     where = f"{name}, {place}" if place else name
     return FileFinding(SensitiveKind(kind), f"file:{sha256}:{place}", where, text, sha256=sha256)

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.queries import LoginState, get_sender_name, list_people
 from app.association.organisation.queries import may_email
 from app.documents.screening import queries as screening
+from app.documents.secret_text import queries as secret_text
 from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
@@ -18,6 +19,7 @@ from app.kernel.core import settings
 from app.kernel.database import db, secrecy
 from app.kernel.mail import outbox
 from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
+from app.kernel.text.sensitive import SensitiveFinding, scan_data
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -115,10 +117,18 @@ def build_application_url(application: Application, suffix: str = "") -> str:
     return settings.absolute_url(build_application_path(application, suffix))
 
 
+def list_letter_findings(session: Session, application: Application, data: object) -> list[SensitiveFinding]:
+    """Find personnummer and other matters' confidential text in the data of a document for the applicant."""
+    place = get_screening_place(application)
+    findings = list(scan_data(data, place=place, where="Brevet"))
+    check = secret_text.load_check(session)
+    return findings + secret_text.list_text_findings(check, data, place=place, where="Brevet", about=application)
+
+
 def screen_attachment(session: Session, application: Application, file: FileVersion) -> list[dict[str, str]]:
     """Return the attachments: the file, or none if it is secret or has an unapproved finding (rules O3, GDPR)."""
     attachments = [outbox.to_attachment(file)]
-    findings = screening.scan_generated_documents(session, attachments, place=get_screening_place(application))
+    findings = list_letter_findings(session, application, file.data)
     is_withheld = screening.list_unapproved_findings(session, findings) or secrecy.list_grounds(session, file)
     return [] if is_withheld else attachments
 

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.register.services import case_panels
 from app.association.register.services.readers import files_naming
 from app.decisions.public_minutes.queries import case_names, related_cases
-from app.documents.secrecy.queries import secret_names
+from app.documents.secret_text.queries import other_passages
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
 from app.funding.reports.domain import SEE_ALL
@@ -23,7 +23,7 @@ def init_app(app: Flask) -> None:
     case_names.subscribe(queries.list_case_names)
     files_naming.subscribe(queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)
-    secret_names.subscribe(queries.list_secret_names)
+    other_passages.subscribe(queries.list_name_passages)
     menu.add_item(
         app,
         "Ansökningar",

@@ -1,6 +1,6 @@
 """Base forms: Swedish messages, service calls with inline errors, and concurrent editing."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import cached_property
 from io import SEEK_END
@@ -46,6 +46,8 @@ from app.kernel.http.removed_texts import list_removed_texts, list_stored_texts
 from app.kernel.http.rich_text_field import ProseField as ProseField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.rich_text_field import RichTextField as RichTextField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.web import ViewResponse, wants_json
+from app.kernel.mail import review
+from app.kernel.text.sensitive import SensitiveFinding
 from app.kernel.text.swedish import join_words
 
 P = ParamSpec("P")
@@ -111,6 +113,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         self.has_new_wordings = False  # whether saving has changed ``earlier_wordings``
         self.general_errors: list[str] = []
         self.error_status = 422
+        self.text_to_review: Mapping[str, SensitiveFinding] = {}  # by key; ``form_for`` asks about it
         self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
         self.reset_names: set[str] = set()  # fields that autosave left as stored, lists included
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
@@ -223,6 +226,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         An ``EditConflict`` is re-raised for the conflict page, extended with the other stored
         values that this form would overwrite.
         """
+        if keys := request.form.getlist("reviewed_text"):
+            review.set_answer(db.session(), review.Answer(current_actor(), keys))
         try:
             with self.keeping_wordings():
                 yield
@@ -319,6 +324,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         """Attach the error's messages to its field, or to the summary if there is no such field."""
         if isinstance(error, LimitReached):
             self.error_status = 429
+        if isinstance(error, review.UnreviewedTextError):
+            self.text_to_review = error.findings
         field = self[error.field] if error.field and error.field in self else None
         if field is None:
             self.general_errors += format_reasons(error)

@@ -453,6 +453,11 @@ class ReportRecordForm(forms.Form):
     """The meeting that a record is reported to. The first whose summons has not been sent is proposed."""
 
     meeting_id = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int)
+    approves_title = BooleanField(
+        "Rubriken och filnamnen får visas för alla",
+        description="De står då i kallelsen och protokollet, och rubriken i det publika diariet. "
+        "Annars anges bara handlingens nummer.",
+    )
 
     @classmethod
     def among(cls, meetings: Sequence[Meeting]) -> Self:

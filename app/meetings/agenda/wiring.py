@@ -15,7 +15,7 @@ from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services import deeds
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
-from app.documents.secrecy.queries import in_frozen_text
+from app.documents.secret_text.queries.files import printed_marks
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
@@ -107,4 +107,4 @@ def init_app(app: Flask) -> None:
             *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after.", "attendance_list."),
         ),
     )
-    in_frozen_text.subscribe(map_frozen_marks)
+    printed_marks.subscribe(map_frozen_marks)

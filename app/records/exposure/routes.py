@@ -11,7 +11,8 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
-from app.records.exposure import domain, queries, services
+from app.records.exposure import domain, queries
+from app.records.exposure.services import checking
 
 pages = Blueprint("exposure", __name__, url_prefix="/diarium/sekretesskontroll")
 
@@ -36,7 +37,7 @@ def index() -> ViewResponse:
 def handle(exposure_id: int) -> ViewResponse:
     """Note that the office has assessed it."""
     with db.transaction() as session:
-        services.mark_handled(session, actor=require_actor(), exposure_id=exposure_id)
+        checking.mark_handled(session, actor=require_actor(), exposure_id=exposure_id)
     return flash_and_redirect("Fallet är markerat som hanterat.", "exposure.index")
 
 

@@ -3,22 +3,26 @@
 from flask import Flask
 
 from app.association.outgoing.queries import blanked_receipts
+from app.association.register.services import readers
 from app.kernel.cli import audit_commands
 from app.kernel.core import hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
-from app.records.exposure import cli, domain, routes, services
+from app.records.exposure import cli, domain, routes
 from app.records.exposure.queries import blanked
+from app.records.exposure.services import checking, copies
 
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     audit_commands.add_command(cli.audit_secrecy)
     blanked_receipts.subscribe(blanked.list_receipts)
+    readers.copies.subscribe(copies.map_rows_with_copies)
+    readers.mark_set.subscribe(copies.unpublish_copies)
     hooks.tasks.subscribe(routes.list_tasks)
-    upgraded.subscribe(services.check_after_upgrade)
-    worker.long_jobs.subscribe(services.run_check_if_due)
+    upgraded.subscribe(checking.check_after_upgrade)
+    worker.long_jobs.subscribe(checking.run_check_if_due)
     menu.add_item(
         app,
         "Diarium",

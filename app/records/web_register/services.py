@@ -5,11 +5,9 @@ from collections.abc import Collection
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
+from app.association.register.services import set_record_public
 from app.kernel.core.actor import Actor
-from app.kernel.database import audit_log
 from app.records.web_register import queries
-
-_record_audit = audit_log.Recorder("web_register")
 
 
 def choose_public_records(session: Session, *, actor: Actor, year: int, record_ids: Collection[int]) -> None:
@@ -23,7 +21,4 @@ def choose_public_records(session: Session, *, actor: Actor, year: int, record_i
         if not row.obstacle and row.is_public != (row.id in record_ids)
     ]
     for record in register.list_records_by_ids(session, changed_ids):
-        record.is_public = not record.is_public
-        action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
-        sentence = f"{verb} handling {record.number} i det publika diariet"
-        _record_audit(session, actor, record.case, action, sentence)
+        set_record_public(session, actor, record, is_public=not record.is_public)

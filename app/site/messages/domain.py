@@ -24,7 +24,7 @@ SENTENCES = {
     "message.secret_file": "{name} omfattas av en sekretessmarkering{where} och skickas inte med e-post.",
     "message.barred": "Svaret kan inte skickas till den adressen på grund av {reason}.",
     "message.too_large": "Ett meddelande får ha högst {count} bilagor, på sammanlagt högst {size} MB.",
-    "message.unapproved": "Bilagorna behöver prövas innan de skickas. Ange ett skäl, eller välj andra filer.",
+    "message.unapproved": "Meddelandet behöver prövas innan det skickas. Ange ett skäl, eller ändra det.",
     "message.nobody_chosen": "Välj minst en mottagare.",
     "message.recipients_changed": (
         "Inget har skickats, eftersom någon av mottagarna har ändrats sedan du öppnade sidan. "

@@ -4,13 +4,14 @@ import click
 from flask import Flask
 from flask.cli import AppGroup
 
+from app.documents.secret_text.queries.files import indexed_texts
 from app.kernel.database import db
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
 from app.meetings.minutes.services.access import paragraph_autosaved
 from app.meetings.reader.queries import scanned_texts
 from app.site.search import routes, services
-from app.site.search.queries.files import get_progress, map_scanned_texts
+from app.site.search.queries.files import get_progress, map_indexed_texts, map_scanned_texts
 from app.site.search.services import files
 
 
@@ -19,6 +20,7 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(commands)
     paragraph_autosaved.subscribe(services.postpone_paragraph)
     scanned_texts.subscribe(map_scanned_texts)
+    indexed_texts.subscribe(map_indexed_texts)
     worker.long_jobs.subscribe(services.run_backfill_round)
     worker.long_jobs.subscribe(read_files)
     worker.long_jobs.subscribe(read_scans)

@@ -313,7 +313,7 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
         case=case,
         record=record,
         published=published,
-        exposures=readers.list_exposures_of(db.session(), record or case),
+        exposures=readers.list_exposures_of(db.session(), record or case, with_copies=True),
     )
 
 

@@ -486,6 +486,17 @@ def correct_record(
     _record_audit(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
 
 
+def set_record_public(session: Session, actor: Actor | None, record: Record, *, is_public: bool) -> None:
+    """Store whether the record's content may be printed: in the public register, and where it is reported."""
+    if record.is_public == is_public:
+        return
+    record.is_public = is_public
+    action, verb = ("show", "visade") if is_public else ("hide", "dolde")
+    sentence = f"{verb} handling {record.number} i det publika diariet"
+    audit_log.Recorder("web_register")(session, actor, record.case, action, sentence)
+    record_changed(session, actor, record, FormerRecord(record.id, record.number, record.content))
+
+
 def retitle_files(record: Record, old_title: str, new_title: str) -> None:
     """Retitle the uploaded files whose title was copied from the record's old content."""
     for link in record.files:
@@ -593,6 +604,7 @@ def mark_case(
         unpublish_minutes(session, actor, case)
     elif keep_published and actor:
         keep_minutes_published(session, actor, case)
+    readers.mark_set(session)
 
 
 def unmark_case(session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None) -> None:

@@ -61,6 +61,13 @@ exposures: Hook[[Session, Rows], list[Exposure]] = Hook()
 files_naming: Hook[[Session, Collection[int]], Collection[int]] = Hook()
 """Answers with the ids of the files that no link leads to, but which name what a mark on these cases would hide."""
 
+copies: Hook[[Session, Rows], Rows] = Hook()
+"""Answers with the e-mails that have the rows' words, and under ``COPIED_TO_WEB`` the published minutes that do."""
+COPIED_TO_WEB = "published copy"
+
+mark_set: Hook[[Session], None] = Hook()
+"""Called when a case or a record has got a mark, to recheck what is public."""
+
 
 def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     """List who can read the rows, with what can be withdrawn first."""
@@ -70,9 +77,14 @@ def list_exposures(session: Session, rows: Rows) -> list[Exposure]:
     )
 
 
-def list_exposures_of(session: Session, row: db.Base) -> list[Exposure]:
-    """List who can read a case, a record, an item, an annex or a file, or what is made from it."""
+def list_exposures_of(session: Session, row: db.Base, *, with_copies: bool = False) -> list[Exposure]:
+    """List who can read a case, a record, an item, an annex or a file, or what is made from it.
+
+    Looking for copies of its words means reading all published minutes and the outbox.
+    """
     rows = secrecy.trace(session, row)
+    for answer in copies(session, rows) if with_copies else ():
+        rows |= {kind: set(ids) for kind, ids in answer.items()}
     if case_ids := rows.get(Case.__tablename__):
         rows.setdefault(secrecy.FILES, set()).update(*files_naming(session, case_ids))
     return list_exposures(session, rows)

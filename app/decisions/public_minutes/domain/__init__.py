@@ -310,6 +310,17 @@ def iter_texts(node: Any, *steps: str) -> Iterator[tuple[str, str]]:
                 yield from iter_texts(inner, *steps, str(name))
 
 
+def get_text(snapshot: Mapping[str, Any], path: str) -> str:
+    """Return the text at a path, or "" if the snapshot has none there."""
+    node: Any = snapshot
+    try:
+        for step in path.split("."):
+            node = node[int(step) if step.isdecimal() else step]
+    except LookupError:
+        return ""
+    return node if isinstance(node, str) else ""
+
+
 def get_path_part(path: str) -> str:
     """Return the part that a path lies in: "bakgrund" of "paragrafer.3.bakgrund.0.stycke"."""
     steps = path.split(".")

@@ -23,6 +23,7 @@ from app.decisions.public_minutes.domain import (
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import compile_names, personal_number_spans
+from app.meetings.agenda.domain.reported import is_citation
 
 Span = tuple[int, int]
 Marks = Mapping[str, Sequence[str]]
@@ -95,7 +96,7 @@ def list_remaining_personal_numbers(snapshot: Mapping[str, Any], decisions: Iter
 def _iter_pattern_findings(snapshot: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
     for path, text in domain.iter_texts(snapshot):
         for kind, span in find_sensitive_spans(text):
-            yield _build_finding(snapshot, path, text, kind, span)
+            yield build_finding(snapshot, path, text, kind, span)
 
 
 def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list[SecrecyFinding]:
@@ -108,7 +109,7 @@ def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list
             place = Passage(path).place
             if place is None or snapshot["paragrafer"][place]["dnr"] != marked.case_number:
                 for match in pattern.finditer(text):
-                    finding = _build_finding(snapshot, path, text, Kind.CONFIDENTIALITY, match.span())
+                    finding = build_finding(snapshot, path, text, Kind.CONFIDENTIALITY, match.span())
                     by_key[finding.key] = replace(finding, grounds=(ground,), provision=marked.provision)
     return list(by_key.values())
 
@@ -117,16 +118,16 @@ def find_secret_annexes(frozen: Mapping[str, Any], provisions: Mapping[int, str]
     """Find the titles of the annexes that have a provision, given by the annex's number (rule O3)."""
     for place, paragraph in enumerate(frozen["paragrafer"]):
         for index, annex in enumerate(paragraph["bilagor"]):
-            if provision := provisions.get(int(annex["nr"])):
+            if (provision := provisions.get(int(annex["nr"]))) and not is_citation(annex["titel"]):
                 path, text = f"paragrafer.{place}.bilagor.{index}.text", annex["text"]
                 title = (len(text) - len(annex["titel"]), len(text))
-                finding = _build_finding(frozen, path, text, Kind.CONFIDENTIALITY, title)
+                finding = build_finding(frozen, path, text, Kind.CONFIDENTIALITY, title)
                 yield replace(
                     finding, grounds=(f"Bilagan kan omfattas av sekretess ({provision}).",), provision=provision
                 )
 
 
-def _build_finding(snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span) -> SecrecyFinding:
+def build_finding(snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span) -> SecrecyFinding:
     start, end = span
     return SecrecyFinding(
         f"{kind}:{path}:{start}-{end}",
@@ -314,7 +315,7 @@ def _search_passages(snapshot: Mapping[str, Any], place: int | None, part: str, 
     ]
 
 
-def _iter_correction_masks(snapshot: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
+def iter_correction_masks(snapshot: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
     """Yield the same masks in the rättelser of their §§, which quote them and come later."""
     texts = dict(domain.iter_texts(snapshot))
     for mask in masks:
@@ -328,7 +329,7 @@ def apply_masks(snapshot: Mapping[str, Any], decisions_by_key: Mapping[str, Deci
     public: Data = copy.deepcopy(dict(snapshot))
     masks = [decision for decision in decisions_by_key.values() if decision.verdict is Verdict.MASK]
     masks_by_path: dict[str, list[Decision]] = {}
-    for decision in (*masks, *_iter_correction_masks(snapshot, masks)):
+    for decision in (*masks, *iter_correction_masks(snapshot, masks)):
         if not decision.passage.whole:
             masks_by_path.setdefault(decision.passage.path, []).append(decision)
     for path, decisions in masks_by_path.items():

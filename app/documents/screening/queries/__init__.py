@@ -5,7 +5,7 @@ answers with an empty list only when every file has been scanned and nothing was
 """
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple, TypeVar
 
@@ -18,12 +18,13 @@ from app.documents.screening import domain
 from app.documents.screening.domain import UNREAD_SCAN, FileFinding, Scan, ScanRows, to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.screening.queries.numbers import hash_number, is_outdated
+from app.documents.secret_text.queries.files import map_copy_findings
 from app.kernel.core.app_state import cache_per_app
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.database.storage import StorageUnavailableError, get_storage
-from app.kernel.text.sensitive import SensitiveFinding, scan_data
+from app.kernel.text.sensitive import SensitiveFinding
 
 Finding = TypeVar("Finding", bound=SensitiveFinding)
 
@@ -71,6 +72,7 @@ def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: 
     sizes = {sha256: domain.weigh(file.media_type, file.size) for sha256, file in stored.items() if file.finds is None}
     to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once(sizes)
     findings: list[FileFinding] = []
+    scanned = {}
     for sha256, name in files.items():
         if sha256 not in stored:  # erased, so there is nothing to read
             continue
@@ -79,7 +81,18 @@ def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: 
             findings.append(domain.to_unscreened(sha256, name))
         else:
             findings += [to_file_finding(sha256, name, *row) for row in rows]
-    return findings
+            scanned[sha256] = name
+    return [*findings, *list_copied_text(session, scanned)]
+
+
+def list_copied_text(session: Session, files: Mapping[str, str]) -> list[FileFinding]:
+    """Find confidential words in stored files, given as {SHA-256: display name}."""
+    return [domain.to_copied_text(sha256, finding) for sha256, finding in map_copy_findings(session, files).items()]
+
+
+def list_copy_approvals(session: Session, sha256: str) -> Sequence[FindingApproval]:
+    prefix = domain.format_copy_prefix(sha256, settings().secret_key)
+    return session.scalars(select(FindingApproval).where(FindingApproval.key.startswith(prefix))).all()
 
 
 def list_upload_findings(content: bytes, media_type: str, name: str) -> list[FileFinding]:
@@ -147,15 +160,6 @@ def scan_content(content: bytes, media_type: str) -> Scan:
     found = list_found(content, media_type)
     numbers = dict.fromkeys((number.place, hash_number(number.digits)) for number in found if number.digits)
     return Scan(to_rows(found), list(numbers))
-
-
-def scan_generated_documents(
-    session: Session, attachments: Iterable[Mapping[str, str]], *, place: str
-) -> list[SensitiveFinding]:
-    """Find personnummer in the data that the attached documents were rendered from."""
-    checksums = [attachment["sha256"] for attachment in attachments]
-    contexts = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(checksums)))
-    return [finding for context in contexts for finding in scan_data(context, place=place, where="Meddelandet")]
 
 
 def find_unscanned_file(session: Session, *, since: datetime) -> FileVersion | None:

@@ -56,7 +56,7 @@ from app.kernel.mail import outbox
 from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
 from app.kernel.text.notes import Note
 from app.kernel.text.search_terms import try_parse_date
-from app.kernel.text.sensitive import SensitiveFinding, scan_data
+from app.kernel.text.sensitive import SensitiveFinding
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.queries import get_meeting
 
@@ -150,8 +150,7 @@ def _list_mail_states(application: Application, since: datetime, until: datetime
 
 
 def _scan_letter(application: Application, context: documents.Context) -> list[SensitiveFinding]:
-    place = notifications.get_screening_place(application)
-    return list(scan_data(context, place=place, where="Brevet"))
+    return notifications.list_letter_findings(db.session(), application, context)
 
 
 def _list_unapproved_findings(application: Application, context: documents.Context) -> list[SensitiveFinding]:

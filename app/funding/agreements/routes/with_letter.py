@@ -12,7 +12,6 @@ from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
 from app.kernel.database import editing
-from app.kernel.text.sensitive import scan_data
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +32,7 @@ def find_unsent_letter(session: Session, application: Application) -> UnsentLett
         return None
     decision, context = letters.get_decision_and_letter(session, application)
     obstacles = [f"{note.title}." for note in list_letter_notes(session, decision, context)]
-    findings = scan_data(context, place=notifications.get_screening_place(application), where="Brevet")
+    findings = notifications.list_letter_findings(session, application, context)
     if screening.list_unapproved_findings(session, findings):
         obstacles.append("En uppgift i brevet behöver prövas.")
     is_secret = notifications.is_secret(session, application)

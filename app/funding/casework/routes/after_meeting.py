@@ -33,7 +33,6 @@ from app.kernel.core.errors import format_error
 from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.mail import outbox
-from app.kernel.text.sensitive import scan_data
 from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
@@ -134,7 +133,7 @@ def _find_letter_obstacle(session: Session, decision: ApplicationDecision, conte
 
 def _find_obstacle(session: Session, application: Application, context: Context) -> str:
     """Say why a document cannot simply be e-mailed to the applicant; "" if it can."""
-    findings = scan_data(context, place=notifications.get_screening_place(application), where="Dokumentet")
+    findings = notifications.list_letter_findings(session, application, context)
     if screening.list_unapproved_findings(session, findings):
         return "Dokumentet innehåller en uppgift som behöver prövas innan det skickas med e-post."
     is_secret = notifications.is_secret(session, application)

@@ -2,6 +2,7 @@
 
 from sqlalchemy.orm import Session
 
+from app.association.outgoing.services import require_review
 from app.association.register import services as register_services
 from app.association.register.domain import CaseState, RecordDirection
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
@@ -63,6 +64,7 @@ def dismiss_application(session: Session, *, actor: Actor, application_id: int, 
     reason = _require_reason(reason)
     application = queries.get_application_for_update(session, application_id)
     require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, reason=reason)
+    require_review(session, reason, about=application)
     log_text = f"avskrev ansökan: {reason}"
     advance_application(session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason)
     if open_completion := queries.find_open_completion_request(session, application.id):

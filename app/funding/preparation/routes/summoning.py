@@ -7,6 +7,7 @@ from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
+from app.association.outgoing.services import map_unreviewed
 from app.documents.screening import queries as screening
 from app.documents.screening.services import approve_findings
 from app.funding.applications import routes
@@ -59,6 +60,8 @@ def group_summons(meeting_id: int) -> ViewResponse:
             form.general_errors.append("Välj bilagorna igen.")
     uploads = [file.file_version for file in queries.list_point_files(session, meeting_id)]
     findings = recipients.list_findings(session, uploads)
+    if draft.newcomers:
+        form.text_to_review = map_unreviewed(session, draft.text, about=meeting)
     return form.render(
         "funding/preparation/group_summons.html",
         meeting=meeting,

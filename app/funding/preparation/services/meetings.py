@@ -13,6 +13,7 @@ from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.services.closing import require_active
+from app.association.outgoing.services import map_unreviewed
 from app.association.register import services as register
 from app.documents.files import services as files
 from app.documents.kinds import GRUPPRAPPORT
@@ -137,7 +138,7 @@ def move_meeting(
     _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier)
     if held_on < clock.today() or meeting.is_cancelled:
         return 0
-    if draft and draft.is_sent and draft.names:
+    if draft and draft.is_sent and draft.names and not map_unreviewed(session, draft.text, about=meeting):
         return summoning.send_summons(session, actor=actor, meeting_id=meeting.id)
     email = render_email(
         "funding/preparation/email/meeting_moved.txt",

@@ -16,7 +16,7 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
-from app.documents.secrecy.queries import list_secret_files
+from app.documents.secret_text.queries.files import list_marked_files
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.notifications import Recipient
 from app.funding.preparation import queries
@@ -79,7 +79,7 @@ def list_findings(session: Session, uploads: Iterable[FileVersion]) -> list[File
 
 def list_withheld(session: Session, uploads: Sequence[FileVersion]) -> set[str]:
     """Return the checksums of the files that are read only after logging in."""
-    secret = list_secret_files(session, [file.sha256 for file in uploads])
+    secret = list_marked_files(session, [file.sha256 for file in uploads])
     return secret | {finding.sha256 for finding in list_findings(session, uploads)}
 
 

@@ -161,7 +161,8 @@ def request_with_own_lines(session: Session, actor: Actor, rounds: Sequence[Prep
     session.flush()
     batches = [batch for batch in list_batches(session) if set(rounds) & set(batch.rounds)] if text else []
     is_emailed = any(list_addressees(session, batch) for batch in batches)
-    lines = outgoing.accept_own_lines(session, actor, text, about=rounds, is_emailed=is_emailed)
+    about = [row for round_ in rounds for row in (round_.application, round_)]  # a new round has no lasting id yet
+    lines = outgoing.accept_own_lines(session, actor, text, about=about, is_emailed=is_emailed)
     request_opinions(session, rounds, lines)
     if lines is None:
         return

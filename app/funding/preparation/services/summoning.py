@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
-from app.association.outgoing.services import check_typed_text
+from app.association.outgoing.services import approve_reviewed_file, check_typed_text, require_review
 from app.association.personal_links.services import replace_token
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
@@ -109,6 +109,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     names = _require_newcomers(draft)
     # The digits in a video meeting's link are no personnummer.
     check_typed_text(session, draft.text.replace(meeting.digital_link, ""), field="", about=())
+    require_review(session, draft.text, about=meeting)
     dismiss_former(session, meeting)
     holders = recipients.map_holders(session, meeting)
     meeting.calendar_sequence += 1
@@ -121,6 +122,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
     else:
         title = "Uppdaterad kallelse" if draft.earlier else "Kallelse"
         sending = _register_text(session, actor, meeting, SendingKind.SUMMONS, title, draft.text, draft.fingerprint)
+        approve_reviewed_file(session, actor, sending.file_version)
         _register_files(session, actor, meeting)
     application_links = _issue_application_links(session, meeting, names)
     for address, name in names.items():
@@ -196,8 +198,11 @@ def send_notes(session: Session, *, actor: Actor, meeting_id: int, marks_duty: b
     names = _require_newcomers(draft) if draft.is_sent else draft.names
     texts = [text for point in queries.list_points(session, meeting.id) for text in (point.heading, point.note)]
     texts += [meeting.place, meeting.present, meeting.other_points]
-    check_typed_text(session, "\n".join(map(spell_out_links, texts)), field="", about=())
+    text = "\n".join(map(spell_out_links, texts))
+    check_typed_text(session, text, field="", about=())
+    require_review(session, text, about=meeting)
     sending = draft.earlier if draft.earlier and draft.is_sent else _register_notes(session, actor, meeting, draft)
+    approve_reviewed_file(session, actor, sending.file_version)
     for address, name in names.items():
         email = render_email(
             "funding/preparation/email/notes.txt",

@@ -1,9 +1,11 @@
 """The wording of the item in which records are reported to the board.
 
-A record's own words go in the titles of its annexes, which secrecy and erasure follow one by one. Only a record
-without a file is quoted in the item's text.
+A record is cited by its number until a person has approved its words, since an e-mail's subject may say anything.
+They then go in the titles of its annexes, which secrecy and erasure follow one by one. Only a record without a file is
+quoted in the item's text.
 """
 
+import re
 from datetime import date
 
 from app.kernel.text.swedish import format_day
@@ -26,8 +28,19 @@ def format_title(words: str, number: str) -> str:
     return f"{words} ({number})"
 
 
-def format_bullet(number: str, content: str, *, is_secret: bool) -> str:
-    return f"{name_record(number)}: {'har sekretessmarkering och läses hos kansliet' if is_secret else content}"
+def format_citation(number: str, position: int) -> str:
+    """Return the title of a record's file, counted from 1, without any of its words."""
+    return name_record(number) if position == 1 else f"{name_record(number)}, fil {position}"
+
+
+def is_citation(title: str) -> bool:
+    return re.fullmatch(r"Handling \S+-\d+(, fil \d+)?", title) is not None
+
+
+def format_bullet(number: str, content: str, *, is_secret: bool, is_approved: bool) -> str:
+    if is_secret:
+        return f"{name_record(number)}: har sekretessmarkering och läses hos kansliet"
+    return f"{name_record(number)}: {content if is_approved else 'läses hos kansliet'}"
 
 
 def is_bullet_of(text: object, name: str) -> bool:

@@ -14,8 +14,9 @@ from app.association.register.models import RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding, Unscreened
-from app.documents.secrecy import queries as secret_files
 from app.documents.secrecy.models import KeptMark
+from app.documents.secret_text import queries as secret_text
+from app.documents.secret_text.queries.files import list_marked_files
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
@@ -74,6 +75,22 @@ def list_person_ids_with_login(session: Session) -> set[int]:
     return set(session.scalars(statement))
 
 
+def list_summons_findings(session: Session, context: Mapping[str, Any]) -> list[SensitiveFinding]:
+    """List a summons' marks and personnummer, and the confidential text in what has no mark of its own."""
+    findings = list(scan_summons(context))
+    check = secret_text.load_check(session)
+    for item in context.get("arenden", ()):
+        if not item.get("sekretess"):
+            titles = [annex["titel"] for annex in item["bilagor"] if not annex.get("sekretess")]
+            place, where = f"agenda_item:{item['id']}", f"Ärende {item['nr']}"
+            findings += secret_text.list_text_findings(check, item | {"bilagor": titles}, place=place, where=where)
+    for annex in context.get("ovriga_bilagor", ()):
+        if not annex.get("sekretess"):
+            place, where = f"file:{annex.get('sha256', '')}", f"Bilaga {annex['nr']}, namnet"
+            findings += secret_text.list_text_findings(check, annex["titel"], place=place, where=where)
+    return findings
+
+
 def compute_withheld(
     session: Session, meeting: Meeting, context: Mapping[str, Any], *, if_approved: bool = False
 ) -> Withheld:
@@ -86,10 +103,12 @@ def compute_withheld(
     sent_items, summons_annexes = context.get("arenden", ()), list_summons_annexes(context)
     names = {annex.get("sha256", ""): annex["text"] for annex in summons_annexes}
     findings = screening.list_unapproved_findings(
-        session, [*scan_summons(context), *screening.list_file_findings(session, names)]
+        session, [*list_summons_findings(session, context), *screening.list_file_findings(session, names)]
     )
     if if_approved:
-        findings = [finding for finding in findings if type(finding) is not FileFinding]
+        findings = [
+            finding for finding in findings if isinstance(finding, Unscreened) or not isinstance(finding, FileFinding)
+        ]
     flagged_places = {tuple(finding.place.split(":")[:2]) for finding in findings}
     unscreened = {finding.sha256 for finding in findings if isinstance(finding, Unscreened)}
     secret_item_ids = _list_secret_item_ids(session, meeting, {item["id"] for item in sent_items})
@@ -102,7 +121,7 @@ def compute_withheld(
         *(annex.get("sha256", "") for item in withheld_items for annex in item["bilagor"]),
         *(annex["sha256"] for annex in summons_annexes if annex.get("sekretess")),
         *({finding.sha256 for finding in findings if isinstance(finding, FileFinding)} - unscreened),
-        *secret_files.list_secret_files(session, names),
+        *list_marked_files(session, names),
     }
     item_ids = frozenset(item["id"] for item in withheld_items)
     return Withheld(item_ids, frozenset(files | unscreened), frozenset(unscreened - files))

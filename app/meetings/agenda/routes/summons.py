@@ -34,7 +34,7 @@ from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import find_summoned_meeting
 from app.meetings.agenda.queries.agenda import load_agenda
-from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
+from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login, list_summons_findings
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers, list_settled_items
 from app.meetings.agenda.queries.told import get_announced_time
@@ -195,7 +195,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     audience = summoning.drop_leavers(session, audience)
     rows = _build_recipient_rows(meeting, newest) if newest and not newest.outside else []
     opened_count = sum(row["opened"][0] == "done" for row in rows)
-    summons_findings = screening.list_unapproved_findings(session, journey.scan_summons(context))
+    summons_findings = screening.list_unapproved_findings(session, list_summons_findings(session, context))
     annex_findings = screening.list_unapproved_findings(
         session, screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes))
     )

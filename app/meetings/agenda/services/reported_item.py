@@ -51,15 +51,21 @@ def add_record(session: Session, actor: Actor | None, meeting: Meeting, matter: 
     item = _find_or_add_item(session, actor, meeting)
     matter.heading = reported.name_record(record.number)
     readable = [file for file, obstacle in map_obstacles(session, record).items() if not obstacle]
-    for file in readable:
-        words = record.content if file is readable[0] else choose_annex_title("", file.filename, record.content)
-        paper = (reported.format_title(words, record.number), file.id, _choose_mark(session, record, file))
+    for position, file in enumerate(readable, start=1):
+        paper = (_choose_title(session, record, file, position), file.id, _choose_mark(session, record, file))
         annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=[paper])
     for file_id in list_withdrawn_file_ids(session, meeting.id) & {file.id for file in readable}:
         set_withdrawn(session, actor, meeting=meeting, file_id=file_id, withdrawn=False)  # it had been taken back
     if not readable:
         _add_bullet(session, actor, item, matter)
     return item
+
+
+def _choose_title(session: Session, record: Record, file: FileVersion, position: int) -> str:
+    if not record.is_public or secrecy.list_grounds(session, record):
+        return reported.format_citation(record.number, position)
+    words = record.content if position == 1 else choose_annex_title("", file.filename, record.content)
+    return reported.format_title(words, record.number)
 
 
 def _choose_mark(session: Session, record: Record, file: FileVersion) -> str:
@@ -113,9 +119,9 @@ def reword_record(
 ) -> None:
     """Give the item the record's new number and words. Titles that the office has typed stay."""
     record = db.require(matter.record)
-    for annex in list_own_annexes(session, item, matter):
-        if annex.title.startswith(f"{former.content} ("):
-            annex.title = reported.format_title(record.content, record.number)
+    for position, annex in enumerate(list_own_annexes(session, item, matter), start=1):
+        if annex.title.startswith(f"{former.content} (") or reported.is_citation(annex.title):
+            annex.title = _choose_title(session, record, annex.file_version, position)
         else:
             annex.title = annex.title.replace(f"({former.number})", f"({record.number})")
     had_bullet = _strike_bullet(session, actor, item, matter)
@@ -127,9 +133,9 @@ def reword_record(
 def _add_bullet(session: Session, actor: Actor | None, item: AgendaItem, matter: WaitingMatter) -> None:
     record = db.require(matter.record)
     is_secret = bool(secrecy.list_grounds(session, record))
-    bullet = reported.format_bullet(record.number, record.content, is_secret=is_secret)
+    bullet = reported.format_bullet(record.number, record.content, is_secret=is_secret, is_approved=record.is_public)
     _write_background(session, actor, item, item.background.append({"punkt": bullet}))
-    if not is_secret:
+    if record.is_public and not is_secret:
         session.merge(QuotedMatter(waiting_matter_id=matter.id, agenda_item_id=item.id))
 
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_board
+from app.association.register.services import set_record_public
 from app.association.register.services.followers import FormerRecord
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -26,11 +27,15 @@ if TYPE_CHECKING:
 _record_audit = audit_log.Recorder("reported")
 
 
-def report_record(session: Session, *, actor: Actor | None, record: Record, meeting_id: int | None) -> None:
+def report_record(
+    session: Session, *, actor: Actor | None, record: Record, meeting_id: int | None, approves_title: bool = False
+) -> None:
     """Put a record on a meeting's agenda, or among what waits for one. One that is on an agenda stays there."""
     session.refresh(record, with_for_update={"of": type(record)})
     if record.erased_at or record.struck_at:
         raise DomainError("reported.record_gone")
+    if approves_title:
+        set_record_public(session, actor, record, is_public=True)
     is_reported = any(matter.dropped_at is None for matter in lock_reports(session, [record.id]))
     matter = waiting.enqueue_matter(
         session,

@@ -34,11 +34,12 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
-from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
+from app.meetings.agenda.domain.journey import map_annex_names_by_sha256
 from app.meetings.agenda.domain.telling import Audience
 from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.queries.by_link import list_summons_findings
 from app.meetings.agenda.queries.invited import find_convener
 from app.meetings.agenda.queries.meetings import Convenee
 from app.meetings.agenda.queries.told import get_announced_time
@@ -266,7 +267,7 @@ def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Mee
 
 def enclose(session: Session, mailing: notifications.Mailing, summons: Summons) -> notifications.Mailing:
     """Attach the summons to its e-mail, or close the e-mail if something in it needs a login (rules O3, GDPR)."""
-    findings = list(scan_summons(summons.data))
+    findings = list_summons_findings(session, summons.data)
     approval = secret_files.find_approval(session, findings)
     file = db.require(summons.file_version)
     is_secret = approval is None and secrecy.map_file_grounds(session, [file.sha256])
@@ -283,7 +284,9 @@ def _approve_findings(
     unseen_files: Container[str],
 ) -> None:
     """Approve the findings in the summons and its annexes with the given reason."""
-    summons_findings = list(scan_summons(context))
+    if not reason.strip():
+        return
+    summons_findings = list_summons_findings(session, context)
     annexes = [annex for annex in agenda.list_annexes(session, meeting.id) if annex.sha256 not in unseen_files]
     annex_findings = screening_queries.list_file_findings(session, map_annex_names_by_sha256(annexes))
     screening.approve_findings(session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason)

@@ -306,7 +306,8 @@ def list_approvals(session: Session, sha256: str) -> Sequence[FindingApproval]:
     """List the approvals of what screening found in the file. They quote its title."""
     scan = find_scan(session, sha256)
     keys = [screening.finding_key(to_file_finding(sha256, "", *row)) for row in (scan.finds if scan else ())]
-    return session.scalars(select(FindingApproval).where(FindingApproval.key.in_(keys))).all()
+    of_scan = session.scalars(select(FindingApproval).where(FindingApproval.key.in_(keys))).all()
+    return [*of_scan, *screening.list_copy_approvals(session, sha256)]
 
 
 def list_emails_with(session: Session, sha256: str) -> Sequence[OutboxMessage]:

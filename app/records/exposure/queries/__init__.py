@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association.accounts.models import Person
 from app.association.outgoing.queries import Receipt, list_receipts
-from app.decisions.public_minutes.models import PublishedVersion
+from app.decisions.public_minutes.models import Masking, PublishedVersion
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage
 from app.records.exposure.models import Exposure, ExposureEmail
@@ -75,8 +75,16 @@ def count_unhandled(session: Session) -> int:
     return session.scalars(select(func.count()).select_from(Exposure).where(_IS_UNHANDLED)).one()
 
 
-def count_unpublished(session: Session) -> int:
-    return session.scalars(select(func.count(PublishedVersion.unpublished_at))).one()
+def summarize_marks(session: Session) -> tuple[int | None, ...]:
+    """Return numbers that change when a mark or a mask is set, or minutes are unpublished."""
+    return tuple(db.fetch_rows(session, _select_mark_summary()).one())
+
+
+@db.prepared
+def _select_mark_summary() -> db.Statement:
+    parts = [select(func.count(PublishedVersion.unpublished_at)), select(func.count(Masking.id))]
+    parts += [select(func.sum(mark.own_id)).where(*mark.conditions) for mark in secrecy.MARKS]
+    return select(*(part.scalar_subquery() for part in parts))
 
 
 def lock_exposure(session: Session, exposure_id: int) -> Exposure:

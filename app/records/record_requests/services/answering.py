@@ -17,6 +17,8 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.screening.domain import FileFinding
 from app.documents.secrecy import queries as secret_files
+from app.documents.secret_text import queries as secret_text
+from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -167,12 +169,19 @@ def _scan_email(
     """Scan the answer for sensitive content; an approval holds for this request and address."""
     findings = [finding for record in released_records for finding in list_findings(session, record)]
     findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
+    check = secret_text.load_check(session)
+    findings += secret_text.list_text_findings(
+        check, answer.message, place="message", where="Meddelandet", about=request.case
+    )
     for number, upload in enumerate(uploads, start=1):
         media_type = files.detect_incoming_type(*upload)
         where = f"Bifogad fil {number}"
         sha256 = hashlib.sha256(upload.content).hexdigest()
         findings += screening_queries.list_upload_findings(upload.content, media_type, where)
         findings += secret_files.list_findings(session, [sha256], place=f"file:{sha256}", where=where)
+        if check.index.passages:
+            words = [upload.filename, read_text(upload.content, media_type)]
+            findings += secret_text.list_text_findings(check, words, place=f"file:{sha256}", where=where)
         own_provision = secrecy.find_provision(session, request.case)  # the file is registered there
         findings += sensitive.secrecy_findings(own_provision, place=f"file:{sha256}", where=where)
     for finding in findings:

@@ -12,8 +12,11 @@ from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import quotas
 from app.association.outgoing import services as outgoing
 from app.association.register import services as register
+from app.documents.screening.queries import list_approval_ids
+from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.mail.outbox import to_attachment
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.site.messages import domain, queries
 from app.site.messages.models import OfficeMessage
@@ -76,7 +79,10 @@ def send_message(
     enclosed += enclosing.store_uploads(session, actor, enclosures)
     for file in enclosed:
         outgoing.check_typed_text(session, file.filename, field="file", about=())
-    attachments, message.approval_ids = enclosing.attach_screened(session, actor, enclosed, enclosures, addresses)
+    attachments = [to_attachment(file) for file in enclosed]
+    findings = enclosing.screen_message(session, actor, [subject, text], enclosed, enclosures, addresses)
+    message.approval_ids = list_approval_ids(session, findings)
+    approval = find_approval(session, findings)
     greeting, rest = domain.split_greeting(text)
     sender = f"{actor.name}\n{get_sender_name(session)}"
     for group, person in chosen:
@@ -91,6 +97,7 @@ def send_message(
             subject_type=message.__tablename__,
             subject_id=message.id,
             attachments=attachments,
+            approval=approval,
         )
         queued.thread = audience.answered.thread if audience.answered else None
     people = [person for _, person in chosen]

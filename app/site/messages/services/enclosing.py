@@ -12,12 +12,13 @@ from app.association.outgoing.queries import find_case_number
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.secrecy import queries as secret_files
+from app.documents.secret_text import queries as secret_text
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import secrecy
-from app.kernel.mail import outbox
-from app.kernel.mail.attachments import Attachment
+from app.kernel.database import db, secrecy
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
+from app.kernel.text.sensitive import SensitiveFinding
 from app.site.messages import queries
 from app.site.messages.domain import MAX_FILES, Enclosures, UnapprovedFindingsError
 
@@ -52,15 +53,18 @@ def store_uploads(session: Session, actor: Actor, enclosures: Enclosures) -> lis
     ]
 
 
-def attach_screened(
-    session: Session, actor: Actor, enclosed: Sequence[FileVersion], enclosures: Enclosures, addresses: Collection[str]
-) -> tuple[list[Attachment], list[int]]:
-    """Return the attachments, and the ids of their approvals.
+def screen_message(
+    session: Session,
+    actor: Actor,
+    texts: Sequence[str],
+    enclosed: Sequence[FileVersion],
+    enclosures: Enclosures,
+    addresses: Collection[str],
+) -> list[SensitiveFinding]:
+    """Ask about all that is found in the texts and the files, and return the findings once they are approved.
 
     A reason holds for the findings that the page showed, and for these recipients only. None lets a secret file out.
     """
-    if not enclosed:
-        return [], []
     secret = secrecy.map_file_grounds(session, [file.sha256 for file in enclosed])
     for file in enclosed:
         for ground in secret.get(file.sha256, ()):
@@ -68,16 +72,18 @@ def attach_screened(
             raise DomainError(
                 "message.secret_file", field="file", name=file.filename, where=number and f" i ärende {number}"
             )
-    attachments = [outbox.to_attachment(file) for file in enclosed]
     names = {file.sha256: f"Bilaga {number}" for number, file in enumerate(enclosed, start=1)}
-    findings = [
-        replace(finding, place=f"message:{sorted(addresses)}:{finding.place}")
-        for finding in screening_queries.list_file_findings(session, names, scan_all=True)
-    ]
+    words = [*texts, *(file.filename for file in enclosed)]
+    place = "\n".join(words)  # so that the same name in another message is asked about anew
+    with db.memoizing(session):
+        findings = secret_text.list_text_findings(secret_text.load_check(session), words, place=place, where="Texten")
+        findings += secret_files.list_findings(session, names, place="files", where="Bilagorna")
+        findings += screening_queries.list_file_findings(session, names, scan_all=True)
+    findings = [replace(finding, place=f"message:{sorted(addresses)}:{finding.place}") for finding in findings]
     shown = [finding for finding in findings if screening_queries.finding_key(finding) in enclosures.shown_keys]
     unapproved = screening_queries.list_unapproved_findings(session, findings)
     screening.approve_findings(session, actor=actor, findings=shown, reason=enclosures.reason)
     if screening_queries.list_unapproved_findings(session, findings):
         by_key = {screening_queries.finding_key(finding): finding for finding in unapproved}
         raise UnapprovedFindingsError(by_key, [file.filename for file in enclosed])
-    return attachments, screening_queries.list_approval_ids(session, findings)
+    return findings

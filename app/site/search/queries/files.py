@@ -1,6 +1,6 @@
 """Files in the index: which are to be read, and how far the worker has come."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date
 from itertools import groupby
 from operator import attrgetter
@@ -155,3 +155,16 @@ def map_scanned_texts(session: Session, file_ids: Sequence[int]) -> dict[int, Sc
         passages = tuple(Passage(row.page, row.text) for row in rows if row.text)
         texts[file_id] = ScannedText(passages, rows[0].state is FileState.DONE, rows[0].problem)
     return texts
+
+
+def map_indexed_texts(session: Session, checksums: Collection[str]) -> dict[str, str]:
+    """Return the text of the files that have been read to the end, by SHA-256."""
+    is_read = (SearchFile.id == FileVersion.id) & (SearchFile.state == FileState.DONE)
+    newest = select(func.max(FileVersion.id)).where(is_read, FileVersion.sha256.in_(checksums))
+    rows = session.execute(
+        select(FileVersion.sha256, SearchPassage.text)
+        .join(SearchPassage, SearchPassage.file_id == FileVersion.id)
+        .where(FileVersion.id.in_(newest.group_by(FileVersion.sha256).correlate(None)))
+        .order_by(FileVersion.id, SearchPassage.id)
+    )
+    return {sha256: "\n".join(row.text for row in group) for sha256, group in groupby(rows, attrgetter("sha256"))}

@@ -8,7 +8,11 @@ from io import BytesIO
 import docx
 import pytest
 
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
 from app.decisions.assignments import queries
+from app.documents.files.domain import DOCX
+from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock as kernel_clock
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
@@ -159,3 +163,16 @@ def test_word_list_contains_attested_commissions(db_session, world, meeting, as_
     assert "Ta fram en plan" in cells
     assert "Kansliet" in cells
     assert "2017-01-31" in cells
+
+
+def test_rule_o3_the_word_list_names_a_secret_paragraph_and_does_not_quote_it(db_session, world, meeting, as_user):
+    office = as_user(world.director)
+    post_commission(office, find_place(db_session, meeting))
+    attest(db_session, world, meeting)
+    row = get_only_commission(db_session)
+    mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", meeting.held_on)
+    register.mark_case(db_session, actor=cycle.office(world), case_id=row.case_id, mark=mark)
+
+    text = read_text(office.get("/uppdrag/uppdragslista.docx").data, DOCX)
+
+    assert ("fram en plan" in text, str(meeting.held_on) in text) == (False, True)

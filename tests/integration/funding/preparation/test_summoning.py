@@ -11,6 +11,7 @@ from sqlalchemy import select
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.organisation.queries import get_association
+from app.association.register import services as register
 from app.association.register.models import Record
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.models import GroupMeeting
@@ -505,3 +506,16 @@ def test_other_notes_stand_under_the_summons_own_point_for_them(office, world, d
     text = read_docx_text(queries.find_sending(db_session, 1, SendingKind.NOTES).file_version)
     assert f"1. Läget\n2. {heading}\nLokalen byts.\nEnkäten är klar.\n3. Nästa möte\nI maj." in text
     assert text.lower().count("övrig") == 1
+
+
+def test_rule_o3_a_point_that_quotes_a_marked_case_is_asked_about_once(planned, office, new_client, outbox, db_session):
+    heading = "Hot mot Tyra Holmkvist"
+    mark(register.open_case(db_session, actor=None, heading=heading))
+    press(office, SUMMONS, new_points=heading)
+
+    (key,) = press(office, SUMMONS, "send").tree.xpath("//input[@name='reviewed_text']/@value")
+    assert not outbox()
+    press(office, SUMMONS, "send", reviewed_text=key)
+    press(office, SUMMONS, "send", starts_at="14")
+
+    assert (len(outbox()), heading in new_client().get(find_link(outbox()[-1])).words) == (12, True)

@@ -63,7 +63,7 @@ class Desk:
         return self.run(register.register_record, case_id=self.case.id, content=content)
 
     def report(self, record):
-        self.run(reporting.report_record, record=record, meeting_id=self.meeting.id)
+        self.run(reporting.report_record, record=record, meeting_id=self.meeting.id, approves_title=True)
         return record
 
     def mark(self, record):
@@ -102,7 +102,7 @@ def press(office, record, action="", **values):
     page = f"/diarium/{record.case_id}/handling/{record.serial}/anmal"
     form = office.get(page).form(page + action) if action else office.get(page).form()
     for _ in range(2):  # a double click changes nothing
-        assert office.post(page + action, data=form | values).status_code == 303
+        assert office.post(page + action, data=form | {"approves_title": "y"} | values).status_code == 303
 
 
 @pytest.mark.both_databases
@@ -214,6 +214,9 @@ def test_the_item_follows_a_move_and_a_correction(desk):
     letter, note = (desk.run(move_record, case_id=desk.case.id, serial=n, to_case_id=case.id) for n in (1, 2))
     facts = RecordFacts(direction=letter.direction, dated=letter.dated, counterpart="Åsa", content="Remissvar")
     desk.run(register.correct_record, case_id=case.id, serial=1, facts=facts)
+    assert desk.list_annexes()[0] == (f"Handling {case.number}-1", "")
+    desk.report(letter)
+    desk.report(note)
 
     assert desk.list_annexes() == [(f"Remissvar ({case.number}-1)", ""), (f"Tabell ({case.number}-1)", "")]
     assert list(desk.list_items()[0].background.blocks) == [{"punkt": f"Handling {note.number}: Årsbok"}]
@@ -297,3 +300,15 @@ def test_records_are_taken_up_apart_from_other_matters(desk):
 
     assert [item.heading for item in desk.list_items()] == ["Meddelanden"]
     assert (other_item.background, left.waits) == ("", True)
+
+
+def test_rule_o3_a_record_is_cited_by_number_until_its_title_is_approved(desk, office):
+    letter, note = desk.receive("Klagomål", {"Intyg.txt": b"Text"}), desk.note("Samtal")
+    for record in (letter, note):
+        press(office, record, approves_title="")
+
+    assert desk.list_annexes() == [(f"Handling {letter.number}", ""), (f"Handling {letter.number}, fil 2", "")]
+    assert "Samtal" not in desk.list_items()[0].background
+
+    press(office, letter)
+    assert desk.list_annexes() == [as_annex(letter), (f"Intyg ({letter.number})", "")]

@@ -5,6 +5,8 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.config import COMMAND
+from app.decisions.public_minutes.models import PublishedVersion
+from app.decisions.public_minutes.services import unpublish_as_secret
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log, db
@@ -15,6 +17,7 @@ from app.records.exposure import queries
 from app.records.exposure.domain import Finding
 from app.records.exposure.models import Exposure, ExposureEmail
 from app.records.exposure.queries.findings import list_findings
+from app.records.exposure.services import copies
 
 _record_audit = audit_log.Recorder("exposure")
 
@@ -42,20 +45,23 @@ def store_findings(session: Session, findings: Iterable[Finding]) -> None:
 
 
 def run_check() -> None:
-    """Find what has left and store it, without a write lock in the slow part."""
+    """Store the disclosures and unpublish minutes with copied text, without a write lock in the slow part."""
     with db.new_session(read_only=True) as session:
-        findings = list_findings(session, clock.today())
+        published = copies.map_unreviewed_copies(session)
+        findings = [*list_findings(session, clock.today()), *copies.list_findings(session, published, clock.today())]
+        version_ids = [version.id for version in published]
     if findings:
         with db.new_transaction() as session:
             store_findings(session, findings)
+            unpublish_as_secret(session, [session.get_one(PublishedVersion, version_id) for version_id in version_ids])
 
 
 def run_check_if_due() -> None:
-    """Check when the worker starts, each night, and when minutes have left the web."""
+    """Check when the worker starts, each night, after a new mark or mask, and when minutes have left the web."""
     now = clock.local_now()
     night = now.toordinal() - (now.hour < NIGHTLY_CHECK_HOUR)
     with db.new_session(read_only=True) as session:
-        mark = (night, queries.count_unpublished(session))
+        mark = (night, queries.summarize_marks(session))
     worker.run_if_changed(run_check, mark)
 
 

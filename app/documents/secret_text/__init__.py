@@ -1,0 +1,1 @@
+"""Compares outgoing text and files with confidential fields and masked passages (rule O3; ADR 71)."""

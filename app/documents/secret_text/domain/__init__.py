@@ -1,0 +1,143 @@
+"""Finding confidential passages in a text. Pure.
+
+Standard words and numbers are dropped from both sides, which leaves the distinctive words. A confidential sentence is
+indexed by each run of four of them, so a part of it is found too, whatever the case, line breaks and small words
+in between. A sentence with three must have all three, and one with two must stand word for word. One with fewer is a
+standard phrase. Names and masked passages are often shorter than that, and are looked for as they are written.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import NamedTuple
+
+from app.documents.secret_text.domain.words import is_distinctive, list_keys, split_words
+from app.kernel.text.sensitive import compile_names
+
+_RUN = 4  # distinctive words
+_SHORTEST_RUN = 2
+_CONTEXT = 2  # words on each side of a masked passage
+
+
+class PassageKind(Enum):
+    SENTENCE = auto()  # of a confidential field
+    MASK = auto()  # masked by hand in minutes
+    NAME = auto()  # of a confidential application or initiative
+    COUNTERPART = auto()  # of a confidential case or record
+
+
+@dataclass(frozen=True, slots=True)
+class Passage:
+    """Confidential words, and the row that has them. ``before`` and ``after`` is the text around a mask."""
+
+    kind: PassageKind
+    text: str
+    table: str = ""
+    row_id: int = 0
+    field: str = ""  # "table.column"; the table may be a part of the row, such as its clauses
+    provision: str = ""  # of a mask; the secrecy query knows those of the others
+    before: str = ""
+    after: str = ""
+
+    @property
+    def is_unmistakable(self) -> bool:
+        """Whether a match is reason to act before anybody is asked. A name or two words may be there by chance."""
+        if self.kind is not PassageKind.SENTENCE:
+            return self.kind is PassageKind.MASK
+        words = [word for word in split_words(self.text) if is_distinctive(word.key)]
+        return len(words) > _SHORTEST_RUN or all(self.text[word.start].isupper() for word in words)
+
+
+class Match(NamedTuple):
+    passage: Passage
+    start: int
+    end: int
+    text: str
+    has_context: bool = False  # it stands among the same words as the mask
+
+
+class Index:
+    """Some confidential passages, prepared for searching. It lives no longer than a transaction."""
+
+    def __init__(self, passages: Iterable[Passage]) -> None:
+        self.passages = tuple(dict.fromkeys(passages))
+        self.fingerprint = hash(self.passages)
+        self._sentences: dict[str, list[Passage]] = {}
+        self._literals: dict[str, list[Passage]] = {}  # by their longest word
+        self._runs: dict[tuple[str, ...], list[str]] = {}
+        for passage in self.passages:
+            if passage.kind is PassageKind.SENTENCE:
+                self._sentences.setdefault(passage.text, []).append(passage)
+            elif passage.text.strip():
+                self._literals.setdefault(max(passage.text.casefold().split(), key=len), []).append(passage)
+        for sentence in self._sentences:
+            for run in _list_runs(sentence):
+                self._runs.setdefault(run, []).append(sentence)
+
+    def search(self, text: str) -> list[Match]:
+        """List the matches in order. The same words match once for each row that has them."""
+        matches = [*self._search_sentences(text), *self._search_literals(text)]
+        return sorted(matches, key=lambda match: (match.start, -match.end))
+
+    def _search_sentences(self, text: str) -> Iterator[Match]:
+        spans: dict[str, list[tuple[int, int]]] = {}
+        for sentence, start, end in self._search_runs(text) if self._runs else ():
+            earlier = spans.setdefault(sentence, [])
+            if earlier and start < earlier[-1][1]:
+                earlier[-1] = (earlier[-1][0], end)
+            else:
+                earlier.append((start, end))
+        for sentence, of_sentence in spans.items():
+            for start, end in of_sentence:
+                yield from (Match(passage, start, end, text[start:end]) for passage in self._sentences[sentence])
+
+    def _search_runs(self, text: str) -> Iterator[tuple[str, int, int]]:
+        all_words = split_words(text)
+        wording = " ".join(word.key for word in all_words)
+        words = [word for word in all_words if is_distinctive(word.key)]
+        keys = tuple(word.key for word in words)
+        for length in range(_SHORTEST_RUN, _RUN + 1):
+            for first in range(len(keys) - length + 1):
+                for sentence in self._runs.get(keys[first : first + length], ()):
+                    if length > _SHORTEST_RUN or " ".join(list_keys(sentence)) in wording:
+                        yield sentence, words[first].start, words[first + length - 1].end
+
+    def _search_literals(self, text: str) -> Iterator[Match]:
+        folded = text.casefold()
+        for word, passages in self._literals.items():
+            for passage in passages if word in folded else ():
+                for hit in compile_names([passage.text]).finditer(text):
+                    has_context = _has_context(passage, text, *hit.span())
+                    if has_context or not _is_ordinary_use(passage, hit[0]):
+                        yield Match(passage, *hit.span(), hit[0], has_context)
+
+
+def _list_runs(sentence: str) -> list[tuple[str, ...]]:
+    all_keys = list_keys(sentence)
+    keys = tuple(filter(is_distinctive, all_keys))
+    if len(keys) < _SHORTEST_RUN or (len(all_keys) == _SHORTEST_RUN and not sentence.istitle()):
+        return []  # such as "Intern kontroll"
+    length = min(len(keys), _RUN)
+    return [keys[first : first + length] for first in range(len(keys) - length + 1)]
+
+
+def _has_context(passage: Passage, text: str, start: int, end: int) -> bool:
+    before = list_keys(passage.before)[-_CONTEXT:]
+    after = list_keys(passage.after)[:_CONTEXT]
+    if not (before or after):
+        return False
+    nearby = text[max(0, start - 100) : end + 100]
+    return " ".join([*before, *list_keys(passage.text), *after]) in " ".join(list_keys(nearby))
+
+
+def _is_ordinary_use(passage: Passage, written: str) -> bool:
+    """Say whether the words are likely to stand there by chance, as "nästa steg" or a masked "sjukdom" does."""
+    keys = list_keys(passage.text)
+    distinctive_count = sum(map(is_distinctive, keys))
+    if passage.kind is PassageKind.NAME:
+        return distinctive_count == 0 and written.islower()
+    if passage.kind is PassageKind.COUNTERPART:  # "Norsjö kommun" is the counterpart of many
+        return distinctive_count < max(len(keys), _SHORTEST_RUN)
+    if distinctive_count >= _SHORTEST_RUN or len(keys) > _RUN:
+        return False
+    return distinctive_count == 0 or passage.text.islower() or written.islower()

@@ -1,0 +1,62 @@
+"""Splitting text into words, and telling which of them say something about a matter. Pure."""
+
+import re
+import unicodedata
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any, NamedTuple
+
+_LETTERS = r"[^\W_][\w\u0300-\u036f]*"  # a Mac may write å as a letter and a ring
+_JOINER = re.compile(r"[\u00ad\u200b-\u200d\u2060\u2010\u2011-](?:\r?\n)?")  # a hyphen may end a line of a PDF
+_WORD = re.compile(rf"{_LETTERS}(?:{_JOINER.pattern}{_LETTERS})*")
+_SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÅÄÖ”\"])|\n| \| ")
+_ENDINGS = ("", "a", "ar", "arna", "d", "de", "e", "en", "er", "erna", "et", "n", "na", "r", "t", "te")
+
+
+class Word(NamedTuple):
+    key: str  # without case, hyphens and a genitive s
+    start: int
+    end: int
+
+
+def split_words(text: str) -> list[Word]:
+    return [Word(_to_key(match[0]), *match.span()) for match in _WORD.finditer(text)]
+
+
+def list_keys(text: str) -> list[str]:
+    return [_to_key(word) for word in _WORD.findall(text)]
+
+
+def _to_key(word: str) -> str:
+    if not word.isalnum():
+        word = unicodedata.normalize("NFC", _JOINER.sub("", word))
+    return word.casefold().removesuffix("s")
+
+
+def split_sentences(text: str) -> list[str]:
+    return [sentence.strip() for sentence in _SENTENCE_END.split(text) if sentence.strip()]
+
+
+def is_distinctive(key: str) -> bool:
+    """Say whether a word is neither a number nor one that any association's papers are full of."""
+    return len(key) > 1 and not key[0].isdigit() and key not in _load_standard_words()
+
+
+@cache
+def _load_standard_words() -> frozenset[str]:
+    keys: set[str] = set()
+    for line in Path(__file__).with_name("standard_words.txt").read_text("utf-8").splitlines():
+        for word in line.partition("#")[0].split():
+            endings = _ENDINGS if word.endswith("+") else ("",)
+            keys.update(_to_key(word.removesuffix("+") + ending) for ending in endings)
+    return frozenset(keys)
+
+
+def iter_strings(data: Any) -> Iterator[str]:
+    """Yield every string in nested dictionaries and lists."""
+    if isinstance(data, str):
+        yield data
+    elif isinstance(data, dict | list | tuple):
+        for value in data.values() if isinstance(data, dict) else data:
+            yield from iter_strings(value)

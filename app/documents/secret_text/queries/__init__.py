@@ -1,0 +1,113 @@
+"""The check of outgoing words, which e-mail, publication and the release of records share.
+
+The confidential passages are read from their own rows in each transaction, so there is no copy to erase.
+"""
+
+from collections.abc import Collection, Iterable
+from functools import cached_property
+from textwrap import shorten
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.documents.secret_text.domain import Index, Match, Passage, PassageKind
+from app.documents.secret_text.domain.words import is_distinctive, iter_strings, list_keys
+from app.documents.secret_text.queries import fields
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db, secrecy
+from app.kernel.database.audit_log import HasIdentity
+from app.kernel.mail.templating import case_numbers
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers
+
+other_passages: Hook[[Session], Collection[Passage]] = Hook()
+"""Answers with confidential words that are no whole field: masked passages, and the names of secret initiatives."""
+
+_QUOTED = 80  # characters
+
+
+class Check:
+    """Finds copies of some passages, apart from the association's standard phrases and its own names."""
+
+    def __init__(self, session: Session, passages: Iterable[Passage]) -> None:
+        self.session = session
+        self.index = Index(passages)
+        self._is_standard: dict[str, bool] = {}
+
+    def list_matches(self, text: str) -> list[Match]:
+        matches = self.index.search(text)
+        self._note_standard_phrases(match.passage for match in matches)
+        return [match for match in matches if not self._is_harmless(match)]
+
+    def _note_standard_phrases(self, passages: Iterable[Passage]) -> None:
+        """A sentence that recurs in one field, such as the items' headings, is standard in the others too."""
+        first_by_field: dict[tuple[str, str], Passage] = {}
+        for passage in sorted(passages, key=lambda passage: passage.row_id):
+            if passage.field and passage.text not in self._is_standard:
+                first_by_field.setdefault((passage.field, passage.text), passage)
+        for passage in first_by_field.values():
+            if not self._is_standard.get(passage.text):
+                self._is_standard[passage.text] = fields.is_recurring(self.session, passage)
+
+    def _is_harmless(self, match: Match) -> bool:
+        if match.has_context or match.passage.kind is PassageKind.NAME:
+            return False
+        if match.passage.field and self._is_standard[match.passage.text]:
+            return True
+        words = set(filter(is_distinctive, list_keys(match.text)))
+        return bool(words) and words <= self._own_name_words
+
+    @cached_property
+    def _own_name_words(self) -> set[str]:
+        return fields.list_own_name_words(self.session)
+
+
+def load_check(session: Session) -> Check:
+    """Return the check against all that is confidential now."""
+
+    def load() -> Check:
+        session.flush()
+        passages = list(fields.iter_secret_passages(session))
+        for answer in other_passages(session):
+            passages += answer
+        return Check(session, passages)
+
+    return db.memoize_in_batch(session, "secret text", load)
+
+
+def list_marks(session: Session, passage: Passage) -> list[secrecy.Ground]:
+    """Return the marks on a passage's row. A mask does not count: the rest of its § is published."""
+    grounds = secrecy.list_grounds_of(session, passage.table, passage.row_id)
+    return [ground for ground in grounds if ground.table != "masking"]
+
+
+def describe_source(session: Session, passage: Passage) -> str:
+    """Say in Swedish where the words come from, as the end of a sentence about them."""
+    if passage.kind is PassageKind.NAME:
+        return "är namnet på en ansökan eller insats med sekretess"
+    number = "".join(case_numbers(session, passage.table, passage.row_id))
+    case = f" i ärende {number}" if number else ""
+    if passage.kind is PassageKind.MASK:
+        return f"har maskats i protokollet{case}"
+    return f"står också i en sekretessmarkerad text{case}"
+
+
+def list_text_findings(
+    check: Check, data: Any, *, place: str, where: str, about: HasIdentity | None = None
+) -> list[SensitiveFinding]:
+    """Check a text, or every string in a document's data. All matches make one finding, and so one question.
+
+    The finding's key depends on the matching words, so an answer lasts until others match. There is no finding if
+    the text is ``about`` a secret row, since its mark withholds the text.
+    """
+    matches = [match for text in iter_strings(data) for match in check.list_matches(text)]
+    if not matches or (about and secrecy.list_grounds(check.session, about)):
+        return []
+    longest = max(matches, key=lambda match: len(match.text))
+    quote = shorten(mask_personal_numbers(longest.text), _QUOTED, placeholder=" …")
+    description = f"”{quote}” {describe_source(check.session, longest.passage)}"
+    others = dict.fromkeys(match.text for match in matches if match.text not in longest.text)
+    if others:
+        quotes = shorten(mask_personal_numbers("; ".join(others)), 3 * _QUOTED, placeholder=" …")
+        description += f". Pröva också: {quotes}"
+    wordings = sorted({" ".join(list_keys(match.text)) for match in matches})
+    return [SensitiveFinding(SensitiveKind.SECRECY, place, where, description, "\n".join(wordings))]

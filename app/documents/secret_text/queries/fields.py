@@ -1,0 +1,122 @@
+"""The confidential fields, and which of their sentences the association uses all the time.
+
+The tables belong to the areas above this one, so they are named and not imported.
+"""
+
+import json
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from sqlalchemy import JSON, ColumnElement, Select, Text, cast, func, literal, select, union_all
+from sqlalchemy.orm import Session
+
+from app.documents.secret_text.domain import Passage, PassageKind
+from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences
+from app.kernel.database import db, erasure_log, secrecy
+
+_EARLIER_USES, _ANY_USES = 2, 4
+_SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and names of costs
+
+
+class Fields(NamedTuple):
+    """Columns that are confidential while the row of ``kind`` that ``key`` points at is."""
+
+    kind: str
+    key: str
+    columns: tuple[str, ...]
+
+
+FIELDS: Mapping[str, Fields] = {
+    "case_file": Fields("case_file", "id", ("heading", "counterpart")),
+    "record": Fields("record", "id", ("content", "counterpart")),
+    "agenda_item": Fields("agenda_item", "id", ("heading", "background")),
+    "proposal_clause": Fields("agenda_item", "agenda_item_id", ("text",)),
+    "annex": Fields("annex", "id", ("title",)),
+    "waiting_matter": Fields("waiting_matter", "id", ("heading", "background", "clauses")),
+    "paragraph": Fields("paragraph", "id", ("heading", "background", "notes", "outcome_reason")),
+    "decision_clause": Fields("paragraph", "paragraph_id", ("text",)),
+    "motion": Fields("paragraph", "paragraph_id", ("text",)),
+    "dissent": Fields("paragraph", "paragraph_id", ("motivation",)),
+    "statement": Fields("paragraph", "paragraph_id", ("text",)),
+    "commission": Fields("commission", "id", ("what", "report")),
+    "correction": Fields("correction", "id", ("should_be", "reason")),
+    "delegated_decision": Fields("delegated_decision", "id", ("heading", "background", "clauses")),
+    "per_capsulam_decision": Fields("per_capsulam_decision", "id", ("heading", "background", "clauses")),
+    "own_duty": Fields("own_duty", "id", ("heading", "note", "proposal")),
+    "application_section": Fields("application", "application_id", ("content",)),
+    "application_decision": Fields("application", "application_id", ("conditions", "reasons")),
+    "group_point": Fields("group_meeting", "meeting_id", ("heading", "note")),
+    "office_message": Fields("office_message", "id", ("subject", "text")),
+}
+_MOST_COLUMNS = max(len(fields.columns) for fields in FIELDS.values())
+
+
+def _get_column(table: str, name: str) -> ColumnElement[Any]:
+    return db.Base.metadata.tables[table].c[name]
+
+
+def _select_fields(table: str) -> Select[*tuple[Any, ...]]:
+    """Select the table's name, the key and the texts, padded to the same width for all tables."""
+    fields = FIELDS[table]
+    texts: list[ColumnElement[str]] = [cast(_get_column(table, name), Text) for name in fields.columns]
+    texts += [literal("") for _ in range(_MOST_COLUMNS - len(texts))]
+    return select(literal(table), _get_column(table, fields.key), *texts)
+
+
+@db.prepared
+def _select_secret_fields() -> db.Statement:
+    selects = []
+    for table, fields in FIELDS.items():
+        selects.append(_select_fields(table).where(secrecy.is_secret(_get_column(table, fields.key), fields.kind)))
+    return union_all(*selects)
+
+
+def iter_secret_passages(session: Session) -> Iterator[Passage]:
+    for row in db.fetch_rows(session, _select_secret_fields()).all():
+        yield from _split_row(*row)
+
+
+def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
+    """Yield the passages of some rows, given as ``secrecy.trace`` returns them, whether they are secret yet or not."""
+    for table, fields in FIELDS.items():
+        if ids := rows.get(fields.kind):
+            for row in session.execute(_select_fields(table).where(_get_column(table, fields.key).in_(ids))).all():
+                yield from _split_row(*row)
+
+
+def _split_row(table: str, row_id: int, *values: str | None) -> Iterator[Passage]:
+    fields = FIELDS[table]
+    for name, value in zip(fields.columns, values, strict=False):
+        kind = PassageKind.COUNTERPART if name == "counterpart" else PassageKind.SENTENCE
+        is_json = isinstance(_get_column(table, name).type, JSON)
+        for text in iter_strings(json.loads(value) if is_json and value else value):
+            for sentence in split_sentences(text.replace(erasure_log.ERASED_TEXT, "\n")):
+                if table != "application_section" or sentence.count(" ") >= _SHORT_ANSWER:
+                    yield Passage(kind, sentence, fields.kind, row_id, f"{table}.{name}")
+
+
+def is_recurring(session: Session, passage: Passage) -> bool:
+    """Say whether a sentence is a standard phrase of this association: open rows have it in the same field.
+
+    A later row may be a copy, which is what the check is for. So it takes two earlier rows, or four in all.
+    """
+    table, name = passage.field.split(".")
+    key = _get_column(table, FIELDS[table].key)
+    text = cast(_get_column(table, name), Text)
+    as_json = json.dumps(passage.text)[1:-1]
+    has_sentence = text.contains(passage.text, autoescape=True) | text.contains(as_json, autoescape=True)
+    matter = _get_column(table, "case_id") if table == "record" else key  # an e-mail and its answers count as one
+    statement = select(func.min(key)).where(has_sentence, ~secrecy.is_secret(key, passage.table), key != passage.row_id)
+    ids = session.scalars(statement.group_by(matter)).all()
+    return len(ids) >= _ANY_USES or sum(row_id < passage.row_id for row_id in ids) >= _EARLIER_USES
+
+
+def list_own_name_words(session: Session) -> set[str]:
+    """Return the words in the names of the association, its members, its bodies and all who have had a seat."""
+    person = db.Base.metadata.tables["person"].c
+    has_seat = person.id.in_(select(_get_column("seat", "person_id")))
+    statement = union_all(
+        select(person.given_name + " " + person.family_name).where(has_seat),
+        *(select(_get_column(table, "name")) for table in ("association", "member_organisation", "body")),
+    )
+    return set(list_keys(" ".join(session.scalars(statement))))

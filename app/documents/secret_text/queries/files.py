@@ -1,0 +1,108 @@
+"""The check of outgoing words, applied to stored files."""
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from sqlalchemy import Text, select
+from sqlalchemy.orm import Session, aliased
+
+from app.documents.files.domain import ERASED_SHA256
+from app.documents.files.models import FileVersion
+from app.documents.sealing.models import PdfExport
+from app.documents.secret_text.domain.words import iter_strings
+from app.documents.secret_text.queries import list_text_findings, load_check
+from app.kernel.core.app_state import get_state
+from app.kernel.core.hooks import Hook
+from app.kernel.database import db, secrecy
+from app.kernel.database.storage import get_storage
+from app.kernel.text.sensitive import SensitiveFinding
+
+indexed_texts: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
+"""Answers with the text of those files (SHA-256) that the search has finished reading, scanned pages included."""
+
+printed_marks: Hook[[Session, Collection[str]], Mapping[str, Collection[SensitiveFinding]]] = Hook()
+"""Answers with the marks in the summonses, minutes and extracts among some files (SHA-256), by item or §."""
+
+_MOST_REMEMBERED = 10_000
+
+
+class FileWords(NamedTuple):
+    media_type: str
+    data: Any  # a text, or what Klubba has made the file from; None if the file has not been read yet
+
+
+def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, FileWords]:
+    """Return what the database knows of some files' words. A PDF that Klubba has made is read as its source."""
+    source = aliased(FileVersion)
+    rows = session.execute(
+        select(FileVersion.sha256, FileVersion.media_type, FileVersion.data, source.data.label("source_data"))
+        .outerjoin(PdfExport, PdfExport.file_version_id == FileVersion.id)
+        .outerjoin(source, source.id == PdfExport.source_id)
+        .where(FileVersion.sha256.in_(checksums), FileVersion.sha256 != ERASED_SHA256)
+        .order_by(FileVersion.id.desc())
+    )
+    words = {row.sha256: FileWords(row.media_type, row.data or row.source_data or None) for row in rows}
+    if uploads := [sha256 for sha256, file in words.items() if file.data is None]:
+        for answer in indexed_texts(session, uploads):
+            words |= {sha256: words[sha256]._replace(data=text) for sha256, text in answer.items()}
+    return words
+
+
+def read_text(content: bytes, media_type: str) -> str:
+    from app.documents.file_text.documents.pages import extract_text  # noqa: PLC0415 -- the parsers are large
+
+    return "\n".join(page.text for page in extract_text(content, media_type).pages)
+
+
+def read_stored_text(sha256: str, media_type: str) -> str | None:
+    """Return None for a file that is missing or damaged, and so cannot be sent either."""
+    try:
+        return read_text(get_storage().get(sha256), media_type)
+    except (OSError, ValueError):
+        return None
+
+
+def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, SensitiveFinding]:
+    """Check files, given as {SHA-256: display name}. One that is marked itself is left out: the mark is asked about.
+
+    A personal link asks for every page of every annex, so the process remembers which files had no match. That entry
+    has the fingerprint of the confidential passages and none of their words, so a new mark makes it useless.
+    """
+    if not files or not (check := load_check(session)).index.passages:
+        return {}
+    clean: set[tuple[str, int, bool]] = get_state(map_copy_findings, set)
+    if len(clean) > _MOST_REMEMBERED:
+        clean.clear()
+    unchecked = [sha256 for sha256 in files if (sha256, check.index.fingerprint, True) not in clean]
+    findings = {}
+    for sha256, file in map_stored_words(session, unchecked).items() if unchecked else ():
+        is_final = file.data is not None  # otherwise its scanned pages are still to be read
+        entry = (sha256, check.index.fingerprint, is_final)
+        if entry in clean:
+            continue
+        data = file.data if is_final else read_stored_text(sha256, file.media_type)
+        if any(map(check.index.search, iter_strings(data))):
+            for finding in list_text_findings(check, data, place=f"file:{sha256}:", where=files[sha256]):
+                findings[sha256] = finding
+        elif data is not None:
+            clean.add(entry)
+    marked = list_marked_files(session, findings)
+    return {sha256: finding for sha256, finding in findings.items() if sha256 not in marked}
+
+
+def list_marked_files(session: Session, checksums: Collection[str]) -> set[str]:
+    """Return the files that a link leads to from a mark, or that print one. One statement, if all are uploads."""
+    rows = db.fetch_rows(session, _select_files(checksums=sorted(checksums))).all() if checksums else []
+    marked = {row.sha256 for row in rows if row.is_secret}
+    if own := {row.sha256 for row in rows if row.is_own} - marked:
+        for answer in printed_marks(session, own):
+            marked.update(sha256 for sha256, findings in answer.items() if findings)
+    return marked
+
+
+@db.prepared
+def _select_files(*, checksums: Sequence[str]) -> db.Statement:
+    is_export = select(PdfExport.id).where(PdfExport.file_version_id == FileVersion.id).exists()
+    is_own = (FileVersion.data.cast(Text) != "null") | is_export
+    columns = (FileVersion.sha256, secrecy.is_secret(FileVersion.id).label("is_secret"), is_own.label("is_own"))
+    return select(*columns).where(FileVersion.sha256.in_(checksums))

@@ -1,0 +1,40 @@
+"""The question about typed text that matches something confidential, and the sender's answer (rule O3).
+
+A service raises ``UnreviewedTextError``. Any form then shows the findings with a box to tick, and passes it on with
+the database session, so that the services between the form and the check need no argument for it.
+"""
+
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.text.sensitive import SensitiveFinding
+
+_KEY = "reviewed text"
+
+
+class UnreviewedTextError(DomainError):
+    """``findings`` are by their keys."""
+
+    def __init__(self, findings: Mapping[str, SensitiveFinding]) -> None:
+        super().__init__("outgoing.needs_review")
+        self.findings = findings
+
+
+class Answer(NamedTuple):
+    """Who has reviewed the findings with these keys."""
+
+    actor: Actor | None = None
+    keys: Collection[str] = ()
+
+
+def set_answer(session: Session, answer: Answer) -> None:
+    session.info[_KEY] = answer
+
+
+def get_answer(session: Session) -> Answer:
+    answer: Answer = session.info.get(_KEY, Answer())
+    return answer

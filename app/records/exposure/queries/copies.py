@@ -1,0 +1,99 @@
+"""Where copies of confidential text have been published or e-mailed. No link leads to a copy, so words are compared."""
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import cache
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.outgoing.queries import MAY_ARRIVE
+from app.decisions.public_minutes import domain as minutes
+from app.decisions.public_minutes.models import Masking, PublishedVersion, ShownParagraph
+from app.documents.secret_text import queries as secret_text
+from app.documents.secret_text.domain import Passage, PassageKind
+from app.documents.secret_text.domain.words import iter_strings
+from app.documents.secret_text.queries.files import map_stored_words
+from app.kernel.database import secrecy
+from app.kernel.mail.attachments import list_checksums
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.domain.reported import is_citation
+from app.meetings.agenda.models import Annex
+from app.meetings.minutes.models import Paragraph
+
+
+class PublishedCopy(NamedTuple):
+    path: str
+    text: str
+    source: Passage
+
+
+class SentCopy(NamedTuple):
+    message_id: int
+    sha256: str  # of the attachment; empty for the e-mail's own text
+    source: Passage
+
+
+def map_published_copies(
+    session: Session, passages: Collection[Passage]
+) -> dict[PublishedVersion, list[PublishedCopy]]:
+    """Find the passages in all minutes that have been published, except those that a link makes secret."""
+    check = secret_text.Check(session, [passage for passage in passages if passage.is_unmistakable])
+    if not check.index.passages:
+        return {}
+    annex_ids = {passage.row_id for passage in passages if passage.table == Annex.__tablename__}
+    annexes = session.scalars(select(Annex).where(Annex.id.in_(annex_ids))).all()
+    versions = select(PublishedVersion).where(~secrecy.is_secret(PublishedVersion.id)).order_by(PublishedVersion.id)
+    by_version = {}
+    for version in session.scalars(versions).all():
+        own_annexes = [annex for annex in annexes if annex.meeting_id == version.minutes_version.meeting_id]
+        copies = list(_iter_annex_titles(version, own_annexes))
+        for path, text in minutes.iter_texts(version.data):
+            copies += [PublishedCopy(path, match.text, match.passage) for match in check.list_matches(text)]
+        if copies:
+            by_version[version] = copies
+    return by_version
+
+
+def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> Iterator[PublishedCopy]:
+    """The minutes print the titles of their own annexes, so there a title counts however short it is."""
+    for annex in annexes:
+        if is_citation(annex.title):
+            continue
+        source = Passage(PassageKind.NAME, annex.title, Annex.__tablename__, annex.id)
+        for path, text in minutes.iter_texts(version.data):
+            if ".bilagor." in path and text == f"Bilaga {annex.number}, {annex.title}":
+                yield PublishedCopy(path, annex.title, source)
+
+
+def has_unreviewed_ground(session: Session, version: PublishedVersion, source: Passage) -> bool:
+    """Say whether a passage has a mark that nobody has weighed against showing these minutes."""
+    if source.kind is PassageKind.MASK:  # a mask in the same minutes takes effect when they are published again
+        return session.get_one(Masking, source.row_id).minutes_version_id != version.minutes_version_id
+    statement = select(ShownParagraph.mark_table, ShownParagraph.mark_id).join(Paragraph)
+    shown = session.execute(statement.where(Paragraph.meeting_id == version.minutes_version.meeting_id)).all()
+    return any((ground.table, ground.row_id) not in shown for ground in secret_text.list_marks(session, source))
+
+
+def list_sent_copies(session: Session, passages: Collection[Passage]) -> list[SentCopy]:
+    """Find the passages in the outbox. An upload is compared once the search has read it."""
+    if not passages:
+        return []
+    check = secret_text.Check(session, passages)
+    statement = select(OutboxMessage.id, OutboxMessage.heading, OutboxMessage.body, OutboxMessage.attachments)
+    messages = session.execute(statement.where(MAY_ARRIVE)).all()
+    checksums = {sha256 for message in messages for sha256 in list_checksums(message.attachments)}
+    files = map_stored_words(session, checksums)
+
+    @cache  # the recipients of a sending get the same paragraphs
+    def search(text: str) -> list[Passage]:
+        return [match.passage for match in check.list_matches(text)]
+
+    copies = []
+    for message in messages:
+        parts: dict[str, object] = {"": [message.heading, *message.body.split("\n\n")]}
+        parts |= {sha256: files[sha256].data for sha256 in list_checksums(message.attachments) if sha256 in files}
+        for sha256, data in parts.items():
+            sources = dict.fromkeys(source for text in iter_strings(data) for source in search(text))
+            copies += [SentCopy(message.id, sha256, source) for source in sources]
+    return copies

@@ -1,0 +1,1 @@
+"""Finding and storing disclosures of confidential data."""

@@ -1,0 +1,62 @@
+"""Which words count as a copy of a confidential passage (rule O3)."""
+
+import unicodedata
+
+import pytest
+
+from app.documents.secret_text.domain import Index, Passage, PassageKind
+
+SENTENCE = "Tyra Holmkvist är sjukskriven för utmattning och går i terapi på vårdcentralen."
+
+
+def search(text, secret=SENTENCE, kind=PassageKind.SENTENCE, **around):
+    return [match.text for match in Index([Passage(kind, secret, **around)]).search(text)]
+
+
+@pytest.mark.parametrize(
+    "copy",
+    [
+        SENTENCE[:-1],
+        SENTENCE[:-1].upper(),
+        unicodedata.normalize("NFD", SENTENCE[:-1]),
+        "Tyra\u00a0Holmkvist är sjuk-\r\nskriven för ut\u00admattning",
+        "Tyra Holmkvist har varit sjukskriven sedan den 3 maj för utmattning",
+        "sjukskriven för utmattning och går i terapi på vårdcentralen",
+    ],
+)
+def test_a_sentence_or_a_part_of_it_is_found_as_one_span(copy):
+    assert search(f"Obs! {copy}. Lunch ingår.") == [copy]
+
+
+@pytest.mark.parametrize(
+    ("secret", "text"),
+    [
+        (SENTENCE, "Många är sjukskrivna för utmattning, och vårdcentralen erbjuder terapi."),
+        ("lägga informationen till handlingarna", "att lägga informationen till handlingarna"),
+        ("bevilja 300 000 kr för 2027 enligt förslaget", "att bevilja 300 000 kr för 2027 enligt förslaget"),
+        ("Intern kontroll", "Intern kontroll"),
+        ("Hyra av lokal för föräldrakurs", "Vi betalar hyra. En föräldrakurs börjar i maj."),
+    ],
+)
+def test_standard_phrases_and_shared_words_are_not(secret, text):
+    assert search(text, secret) == []
+
+
+def test_a_masked_name_is_found_anywhere_and_a_masked_word_only_among_its_neighbours():
+    around = {"kind": PassageKind.MASK, "before": "Orsaken är ", "after": " hos ledaren."}
+
+    assert search("Om tyra\nholmkvists resa", "Tyra Holmkvist", **around) == ["tyra\nholmkvists"]
+    assert search("Berg bor vid ett berg", "Berg", **around) == ["Berg"]
+    assert search("Sjukdom och ledighet anmäls. Vid sjukdom ringer du.", "sjukdom", **around) == []
+    assert search("Orsaken är sjukdom hos ledaren", "sjukdom", **around) == ["sjukdom"]
+
+
+def test_a_name_of_everyday_words_needs_its_capital():
+    assert search("Vi tar nästa steg med Nästa steg", "Nästa steg", PassageKind.NAME) == ["Nästa steg"]
+    assert search("Om växthuset", "Växthuset", PassageKind.NAME) == ["växthuset"]
+
+
+def test_a_counterpart_counts_unless_it_is_an_organisation():
+    names = ["Tyra Holmkvist", "Norrsele kommun", "Skatteverket"]
+
+    assert [search(name, name, PassageKind.COUNTERPART) for name in names] == [["Tyra Holmkvist"], [], []]
