@@ -83,6 +83,14 @@ class AccountForm(StepForm):
         self.early_reason.flags.optional = False
 
 
+class ReconfirmForm(AccountForm):
+    """The conditions that came after the approval."""
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        return {"version": self.expected_version, "review": super().service_kwargs["review"]}
+
+
 class ApprovalForm(AccountForm, ReauthForm):
     """The second person's approval, confirmed with a second factor."""
 

@@ -35,6 +35,7 @@ class RequestEvent(StrEnum):
     SEND = "send"
     CHECK = "check"
     APPROVE = "approve"
+    RECONFIRM = "reconfirm"
     PAY = "pay"
     RETURN = "return"
     REFUSE = "refuse"
@@ -59,6 +60,7 @@ OPEN = WITH_OWNER | WITH_ASSOCIATION
 PRESIDIUM = (Role.CHAIR, Role.VICE_CHAIR)
 TIME_TO_REPAY = timedelta(days=30)
 NEXT_STEP = {_S.SENT: _E.CHECK, _S.CHECKED: _E.APPROVE}
+REVIEW_STEP = NEXT_STEP | {_S.APPROVED: _E.RECONFIRM}  # the last only after a new condition
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +103,8 @@ def _guard_second_person(participants: RequestParticipants) -> str | None:
     return "payment.same_person" if is_same_person else None
 
 
+_APPROVER_GUARDS = (_guard_not_owner, _guard_not_recused, _guard_confirmed_login, _guard_second_person)
+
 REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] = StateMachine(
     "payment_request",
     _S.DRAFT,
@@ -108,12 +112,8 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] =
         Transition(_S.DRAFT, _E.SEND, _S.SENT),
         Transition(_S.RETURNED, _E.SEND, _S.SENT),
         Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_guard_not_owner, _guard_not_recused, _guard_confirmed_login)),
-        Transition(
-            _S.CHECKED,
-            _E.APPROVE,
-            _S.APPROVED,
-            (_guard_not_owner, _guard_not_recused, _guard_confirmed_login, _guard_second_person),
-        ),
+        Transition(_S.CHECKED, _E.APPROVE, _S.APPROVED, _APPROVER_GUARDS),
+        Transition(_S.APPROVED, _E.RECONFIRM, _S.APPROVED, _APPROVER_GUARDS),
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
         Transition(_S.PAID, _E.UNPAY, _S.APPROVED),

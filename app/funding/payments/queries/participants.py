@@ -19,7 +19,7 @@ from app.kernel.core import clock
 def load_participants(session: Session, payment_request: PaymentRequest, person_id: int) -> RequestParticipants:
     """Load the facts about who has handled a request, for the state machine's guards."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
-    unconfirmed = find_unconfirmed(session) if payment_request.state in domain.NEXT_STEP else {}
+    unconfirmed = find_unconfirmed(session) if payment_request.state in domain.REVIEW_STEP else {}
     writers = _get_writer_ids(session, payment_request)
     handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
     helpers = frozenset[int]().union(*handlers.values())
@@ -31,7 +31,7 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
 
 def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
     """Return who is recused in the case of the initiative, or of a change to it, while a step awaits."""
-    if payment_request.state not in domain.NEXT_STEP:
+    if payment_request.state not in domain.REVIEW_STEP:
         return frozenset()
     initiative = payment_request.initiative
     case_ids = [initiative.case_id, *(extension.application.case_id for extension in initiative.extensions)]
@@ -40,7 +40,7 @@ def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> froze
 
 def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
     """Return the ids of everyone who saved or sent a request that awaits the association."""
-    if payment_request.state not in domain.WITH_ASSOCIATION:
+    if payment_request.state not in domain.REVIEW_STEP:
         return frozenset()
     writers = select(models.RequestWriter.person_id).filter_by(request_id=payment_request.id)
     return frozenset({payment_request.written_by_id, *session.scalars(writers)})
@@ -56,9 +56,9 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
     """List who should check or approve next: the office, or else the chairs."""
     owner_side_ids, step = (
         initiatives.load_access(session, payment_request.initiative).owner_side,
-        domain.NEXT_STEP[payment_request.state],
+        domain.REVIEW_STEP[payment_request.state],
     )
-    writers = _get_writer_ids(session, payment_request) if step is domain.RequestEvent.APPROVE else frozenset()
+    writers = _get_writer_ids(session, payment_request) if step is not domain.RequestEvent.CHECK else frozenset()
 
     recused = _get_recused_ids(session, payment_request)
 

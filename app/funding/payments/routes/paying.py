@@ -16,7 +16,6 @@ from app.funding.payments.policies import withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import requesting, reviewing
-from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound, format_error
 from app.kernel.core.hooks import PanelLink
@@ -60,11 +59,9 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     ):
         kind, label = "late", "Ryms inte längre"
     reasons = [format_error(error) for error in blockers[:1]]
-    if payment_request.state is RequestState.APPROVED and not blockers:
-        conditions = list_conditions_in_effect(session, payment_request.initiative.application_ids)
-        if sentence := reviewing.describe_unconfirmed(session, payment_request, conditions):
-            kind, label = "warning", "Läs villkoren"
-            reasons.append(sentence)
+    if not blockers and reviewing.needs_reconfirmation(session, payment_request):
+        kind, label = "warning", "Villkor att bekräfta"
+        reasons.append("Beslutet har villkor som inte bekräftades vid attesten.")
     is_unpaid = payment_request.state in {*WITH_ASSOCIATION, RequestState.APPROVED}
     doubts = list_doubts(session, payment_request.initiative.application_ids) if is_unpaid else []
     if any(doubt.holds for doubt in doubts):

@@ -40,7 +40,7 @@ from app.funding.payments.services import (
     raise_first,
     register_outgoing_text,
 )
-from app.funding.payments.services.reviewing import accept_review
+from app.funding.payments.services.reviewing import accept_review, needs_reconfirmation
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -424,10 +424,12 @@ def _require_payment(payment_request: PaymentRequest) -> Payment:
 
 
 def can_be_listed(session: Session, payment_request: PaymentRequest) -> bool:
-    """Return whether a request is approved, unlisted, within the grant and not held by a doubt (rule PAY)."""
+    """Return whether a request is approved, unlisted, within the grant and held by no doubt or condition (rule PAY)."""
     is_unlisted = payment_request.state is RequestState.APPROVED and _require_payment(payment_request).list_id is None
     return is_unlisted and not (
-        queries.check_request(session, payment_request) or is_in_doubt(session, payment_request)
+        queries.check_request(session, payment_request)
+        or is_in_doubt(session, payment_request)
+        or needs_reconfirmation(session, payment_request)
     )
 
 

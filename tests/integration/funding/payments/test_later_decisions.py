@@ -90,14 +90,23 @@ def test_nobody_is_asked_to_approve_what_no_longer_fits(desk):
     assert "Skicka tillbaka eller avslå rekvisition 1 för Vägen vidare: beloppet ryms inte längre" in shown
 
 
-def test_those_who_list_and_pay_see_conditions_that_the_approver_did_not(desk):
-    sentence = "Villkoren bekräftades inte vid attesten."
-    desk.approved()
-    assert sentence not in desk.clerk.get("/utbetalningar").words
-
-    revise(desk.session, get_application(desk), Ruling(DecisionKind.GRANT, conditions=("Rapport i maj",)))
+def set_conditions(desk, *conditions):
+    revise(desk.session, get_application(desk), Ruling(DecisionKind.GRANT, conditions=conditions))
     desk.session.commit()
 
-    assert sentence in desk.clerk.get("/utbetalningar").words
-    assert sentence in desk.make_list().words
-    assert desk.row.payment.listed.number == 1
+
+def test_a_condition_that_came_after_the_approval_is_confirmed_before_the_list(desk):
+    desk.approved()
+    set_conditions(desk, "Rapport i maj", "Avtal om lokal")
+    shown = {"conditions_shown": desk.director.get(desk.row.place).value("reconfirm-conditions_shown")}
+    assert "Bekräfta nya villkor för rekvisition 1" in desk.director.get("/oversikt").words
+
+    desk.step(desk.clerk, "reconfirm", conditions_confirmed="y", **shown)  # the checker may not
+    desk.step(desk.director, "reconfirm", **shown)  # without the tick
+    desk.make_list()
+    assert desk.row.payment.listed is None
+
+    desk.step(desk.director, "reconfirm", conditions_confirmed="y", **shown)
+    set_conditions(desk, "Rapport i maj")
+    desk.make_list()
+    assert (desk.row.payment.listed.number, desk.row.approved_conditions) == (1, None)

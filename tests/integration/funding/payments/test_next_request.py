@@ -1,5 +1,7 @@
 """The owner is told why she cannot request money now, and when she can."""
 
+from datetime import date
+
 from app.funding.initiatives.queries import list_planned_payments
 from app.funding.payments.domain import RequestState
 from app.kernel.core.errors import DomainError, format_error
@@ -60,3 +62,12 @@ def test_the_button_waits_with_the_form_for_a_coming_year(desk):
 
     assert read_pages("2016-12-30") == {(False, False, True)}
     assert read_pages("2017-01-02") == {(True, True, False)}
+
+
+def test_the_form_and_the_reviewers_page_say_that_the_initiative_ended_early(desk):
+    desk.found.agreed_ends_on, desk.found.ends_on = desk.found.ends_on, date(2017, 10, 31)
+    desk.session.commit()
+    notice = "avslutades i förtid, med 31 oktober 2017 som sista dag"
+
+    assert notice in desk.owner.get(f"{desk.home}/rekvirera").words
+    assert notice in desk.director.get(desk.checked(staff=100, rent=0).place).words
