@@ -39,8 +39,8 @@ RAPPORT = DocumentKind(
         "underskrifter": Rows(
             "De som undertecknar.",
             {
-                "namn": expected("För- och efternamn."),
-                "funktion": expected("Till exempel ”ordförande”."),
+                "namn": handwritten("För- och efternamn."),
+                "funktion": handwritten("Till exempel ”ordförande”."),
                 "undertecknat": handwritten("När och hur, eller plats för en namnteckning."),
             },
         ),

@@ -14,6 +14,23 @@ from app.kernel.database import db
 
 def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str]:
     """Map each scan to a sentence on what was compared. For one that has been replaced, it is of the newest file."""
+    unchecked = describe_outcome(Outcome.NOT_COMPARED)
+    checks = _map_latest_checks(session, scan_ids)
+    return {scan_id: unchecked if check is None else check.sentence for scan_id, check in checks.items()}
+
+
+def describe_confirmed_differences(session: Session, scan_ids: Collection[int]) -> list[str]:
+    """List a sentence for each scan that differs from the locked text, and that a person has accepted."""
+    sentences = []
+    for latest in _map_latest_checks(session, scan_ids).values():
+        # The worker's finding is unconfirmed until it is settled. A difference at the upload is always confirmed.
+        check = latest.check if isinstance(latest, PaperRecheck) and not latest.settled_by else latest
+        if check and check.outcome is Outcome.DIFFERS:
+            sentences.append(check.sentence)
+    return list(dict.fromkeys(sentences))
+
+
+def _map_latest_checks(session: Session, scan_ids: Collection[int]) -> dict[int, PaperRecheck | PaperCheck | None]:
     if not scan_ids:
         return {}
     version = aliased(FileVersion)
@@ -25,9 +42,7 @@ def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str
         .where(FileVersion.id.in_(scan_ids))
         .order_by(FileVersion.id, version.number)
     )
-    checks: dict[int, PaperRecheck | PaperCheck | None] = {row.id: row.PaperRecheck or row.PaperCheck for row in rows}
-    unchecked = describe_outcome(Outcome.NOT_COMPARED)
-    return {scan_id: unchecked if check is None else check.sentence for scan_id, check in checks.items()}
+    return {row.id: row.PaperRecheck or row.PaperCheck for row in rows}
 
 
 def get_recheck(session: Session, recheck_id: int) -> PaperRecheck:

@@ -383,7 +383,7 @@ MEETINGS: tuple[Rule, ...] = (
     Rule(
         "F22",
         "Årsredovisningen undertecknas av de ordinarie ledamöterna, med funktion i styrelsen. Den "
-        "vars uppdrag har upphört väntas inte in.",
+        "vars uppdrag har upphört väntas inte in. En tjänstgörande ersättare kan underteckna på papper.",
         "praxis",
         (E,),
         "reporting.annual_report.services",

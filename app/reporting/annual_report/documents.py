@@ -1,11 +1,12 @@
 """Build the printable form of a year document: draft, frozen proposal or final version."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date
 
 from app.association.accounts.domain import describe_assurance
 from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
+from app.kernel.database import db
 from app.kernel.text.swedish import capfirst
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import KIND_LABELS, PaperKind, Signatory, SignatureAnswer
@@ -20,7 +21,8 @@ ATTESTATION = (
 # The layout's edition. Edition 1 printed the goals three times and a table per survey question.
 # Edition 2 lacked the grants for later years, and a plan had its initiatives in two tables.
 EDITION = 3
-_TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
+_SPARE_LINES = 1  # for a seat that is filled after the lock
+TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 
 
 def build_paper(
@@ -32,8 +34,11 @@ def build_paper(
     *,
     members: tuple[str, ...],
 ) -> WholeDocument:
-    """Build the printable document with blank signature lines; a frozen one has no state."""
-    signers = board if document.kind is PaperKind.ANNUAL else ()
+    """Build the printable document with blank signature lines; a frozen one has no state.
+
+    The lines have no names, since the board may change and substitutes may serve after the document is locked.
+    """
+    line_count = len(board) + _SPARE_LINES if document.kind is PaperKind.ANNUAL else 0
     return WholeDocument(
         KIND_LABELS[document.kind],
         document.title,
@@ -43,8 +48,8 @@ def build_paper(
         subtitle=_format_subtitle(document, draft),
         state=_format_state(state, document),
         case_number=document.case.number if document.case else "",
-        signers=tuple(DocumentSigner(signer.name, _format_function(signer)) for signer in signers),
-        attestation=ATTESTATION if signers else "",
+        signers=(DocumentSigner("", ""),) * line_count,
+        attestation=ATTESTATION if line_count else "",
         cover=draft.cover,
         members=members,
         edition=EDITION,
@@ -66,26 +71,30 @@ def _format_subtitle(document: YearDocument, draft: Draft) -> str:
     return f"Räkenskapsåret 1 januari–31 december {document.year}"
 
 
-def build_final_paper(document: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str) -> WholeDocument:
-    """Add the adoption decision and each signature's details to the frozen document."""
+def build_final_paper(
+    document: YearDocument, frozen: WholeDocument, regulars: Sequence[Signatory], answered_ids: Collection[int]
+) -> WholeDocument:
+    """Add the adoption decision and each signature's details to the frozen document.
+
+    ``regulars`` are those of the day of the decision. Nobody is awaited now, so one without an answer has left.
+    """
+    adopted_on, sha256 = db.require(document.adopted_on), db.require(document.frozen).sha256
     decision_text = domain.format_decision_reference(document.paragraph_label, adopted_on)
     state = _format_state(f"Fastställd av styrelsen, {decision_text}", document)
-    signer_order = {signer.name: position for position, signer in enumerate(frozen.signers)}  # the chair first
+    signer_order = {signer.person_id: position for position, signer in enumerate(regulars)}  # the chair first
     signatures = sorted(
         document.signatures,
         key=lambda signature: (
             signature.way is SignatureAnswer.EXCUSED,
-            signer_order.get(signature.name, len(signer_order)),
+            signer_order.get(signature.person_id, len(signer_order)),
         ),
     )
     signers = tuple(
         DocumentSigner(signature.name, _format_function(signature), describe_signature(signature))
         for signature in signatures
     )
-    answered_names = {signer.name for signer in signers}
-    signers += tuple(
-        replace(signer, signed=_TERM_ENDED_TEXT) for signer in frozen.signers if signer.name not in answered_names
-    )
+    departed = [regular for regular in regulars if regular.person_id not in answered_ids]
+    signers += tuple(DocumentSigner(regular.name, _format_function(regular), TERM_ENDED_TEXT) for regular in departed)
     return replace(frozen, state=state, signers=signers, signing=_format_signing_note(sha256) if signers else "")
 
 
@@ -93,7 +102,7 @@ def build_final_stand_in(document: YearDocument, frozen: WholeDocument) -> Whole
     """Return a paper that takes as much room as the final one will, for measuring its pages. Nobody reads it."""
     state = _format_state(f"Fastställd av styrelsen, {domain.format_decision_reference('§ 00', frozen.day)}", document)
     signed = f"Skrev under {frozen.day.isoformat()} digitalt {describe_assurance('password_totp')}"
-    signers = tuple(replace(signer, signed=signed) for signer in frozen.signers)
+    signers = (DocumentSigner("Förnamn Efternamn", "Ledamot", signed),) * len(frozen.signers[_SPARE_LINES:])
     return replace(frozen, state=state, signers=signers, signing=_format_signing_note("0" * 64) if signers else "")
 
 

@@ -162,12 +162,13 @@ class SignatureAnswer(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Signatory:
-    """A regular board member, as listed under the årsredovisning."""
+    """A regular board member or a serving substitute, as listed under the årsredovisning."""
 
     person_id: int
     name: str
     function: str
     member: str = ""
+    replaces_id: int | None = None  # the person whom a substitute served for
 
 
 def list_awaited_signers(

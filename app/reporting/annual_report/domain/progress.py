@@ -36,6 +36,7 @@ class DocumentProgress:
     without_audit: int = 0  # members that have neither got the revisionsberättelse nor answered
     unanswered: tuple[str, ...] = ()
     denied: tuple[str, ...] = ()
+    has_outdated_paragraph: bool = False  # an open § is about an earlier version
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +72,12 @@ def _next_step_before_adoption(status: DocumentProgress) -> NextStep:
     if status.unread:
         text = f"{status.unread} är justerad, men det framgår inte att den fastställer just detta."
         return NextStep(Stage.DECIDE, text, "Ange vad styrelsen beslutade", "beslut")
+    if status.has_outdated_paragraph:
+        text = (
+            "Dokumentet är ändrat efter att sammanträdet öppnades. Gäller beslutet den här versionen sparar du "
+            "paragrafen igen och uppdaterar bilagan."
+        )
+        return NextStep(Stage.DECIDE, text, "Öppna paragrafen", "beslut")
     if status.meeting_on is None:
         text = "Ärendet får ett färdigt förslag till beslut och dokumentet som bilaga."
         return NextStep(Stage.AGENDA, text, "Lägg på dagordningen", "dagordning")

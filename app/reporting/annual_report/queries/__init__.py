@@ -12,6 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import Verdict
 from app.association.register.models import Record
 from app.association.register.queries import may_have_row
 from app.documents.files.models import FileVersion
@@ -26,8 +27,10 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db, editing
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory, SignatureAnswer, progress
+from app.reporting.annual_report.domain import DocumentState, PaperKind, progress
 from app.reporting.annual_report.models import (
     AuditReport,
     Discharge,
@@ -36,6 +39,7 @@ from app.reporting.annual_report.models import (
     YearSending,
     YearSignature,
 )
+from app.reporting.annual_report.queries.signers import list_awaited_signers as list_awaited_signers
 
 
 def _select_current() -> Select[YearDocument]:
@@ -109,31 +113,6 @@ def list_documents_in_state(session: Session, state: DocumentState) -> Sequence[
     return session.scalars(statement).all()
 
 
-def list_board_regulars(session: Session, day: date) -> list[Signatory]:
-    """Return the board's regulars on a day, the chair first (rule F22)."""
-    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
-    regular_seats = sorted((seat for seat in seats if seat.role in domain.REGULARS), key=_role_rank)
-    return [
-        Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "") for seat in regular_seats
-    ]
-
-
-def _role_rank(seat: organisation.SeatRow) -> int:
-    return domain.REGULARS.index(seat.role)
-
-
-def list_awaited_signers(session: Session, document: YearDocument) -> list[Signatory]:
-    """List the regulars who have yet to sign an adopted årsredovisning (rule F22)."""
-    if document.kind is not PaperKind.ANNUAL or document.adopted_on is None or document.signed_on:
-        return []
-    return domain.list_awaited_signers(
-        list_board_regulars(session, document.adopted_on),
-        list_board_regulars(session, clock.today()),
-        {signature.person_id for signature in document.signatures},
-        sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
-    )
-
-
 @dataclass(frozen=True, slots=True)
 class DischargeRow:
     """A member, when it was last sent the revisionsberättelse, and its answer if it has come."""
@@ -181,15 +160,33 @@ def list_member_answers(session: Session, document: YearDocument) -> list[Discha
     return [row for row in rows if row.decided_on or document.state is not DocumentState.CLOSED]
 
 
+def find_paragraph_after_relock(session: Session, document: YearDocument) -> minutes.Treatment | None:
+    """Return the board's unsigned § on a document that was locked again after the meeting had opened."""
+    if document.state is not DocumentState.PROPOSED or document.meeting_on or document.record_id:
+        return None
+    for treatment in minutes.list_open_treatments(session, db.require(document.case_id)):
+        may_adopt = treatment.ruling is None or treatment.ruling.verdict is Verdict.ADOPT
+        is_usable = treatment.meeting.state in WRITING_STATES or _rules_on_frozen_file(treatment, document)
+        if treatment.paragraph and may_adopt and is_usable and treatment.meeting.body.kind is BodyKind.BOARD:
+            return treatment
+    return None
+
+
+def _rules_on_frozen_file(treatment: minutes.Treatment, document: YearDocument) -> bool:
+    return treatment.ruling is not None and treatment.ruling.version == db.require(document.frozen).sha256
+
+
 def load_progress(session: Session, document: YearDocument) -> progress.DocumentProgress:
     """Load the facts that determine a document's stage."""
     rows = list_discharge_rows(session, document.year) if document.audit_id else []
     unanswered = [row for row in rows if row.decided_on is None]
+    treatment = find_paragraph_after_relock(session, document)
     return progress.DocumentProgress(
         document.kind,
         document.state,
-        meeting_on=document.meeting_on,
+        meeting_on=treatment.meeting.held_on if treatment else document.meeting_on,
         unread=document.paragraph_label if document.adopted_on is None else "",
+        has_outdated_paragraph=treatment is not None and not _rules_on_frozen_file(treatment, document),
         unsigned=tuple(signer.name for signer in list_awaited_signers(session, document)),
         sent=document.final_id is not None and bool(document.sendings),
         without_audit=sum(row.sent_on is None for row in unanswered),

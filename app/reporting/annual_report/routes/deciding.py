@@ -20,6 +20,7 @@ from app.reporting.annual_report import domain, forms, queries, routes, services
 from app.reporting.annual_report.domain import SIGN_DOCUMENT, WRITE_DOCUMENT, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
+from app.reporting.annual_report.queries.signers import list_paper_signers
 from app.reporting.annual_report.routes import (
     DOCUMENT_PATH,
     build_flaw_rows,
@@ -132,9 +133,8 @@ def sign(year: int, name: str) -> ViewResponse:
     )
 
 
-def _build_signer_choices(document: YearDocument) -> dict[str, str]:
-    awaited = queries.list_awaited_signers(db.session(), document)
-    return {str(signer.person_id): f"{signer.name}, {signer.function}" for signer in awaited}
+def _build_signer_choices(signers: list[domain.Signatory]) -> dict[str, str]:
+    return {str(signer.person_id): f"{signer.name}, {signer.function}" for signer in signers}
 
 
 @pages.route(f"{DOCUMENT_PATH}/pa-papper", methods=GET_POST)
@@ -143,7 +143,7 @@ def on_paper(year: int, name: str) -> ViewResponse:
     """Record signatures that were made on paper."""
     document = _get_document_in_state(year, name, DocumentState.ADOPTED)
     form = forms.PaperForm(version=document.frozen_id)
-    form.person_ids.choices = _build_signer_choices(document)
+    form.person_ids.choices = _build_signer_choices(list_paper_signers(db.session(), document))
     check = (
         form.run_unlocked(compare_upload, form.file.data, request.form, locked=db.require(document.frozen))
         if form.validate_on_submit()
@@ -173,7 +173,7 @@ def print_pdf(year: int, name: str) -> ViewResponse:
 def excuse(year: int, name: str) -> ViewResponse:
     """Record that a regular board member does not sign, and why."""
     document, form = _get_document_in_state(year, name, DocumentState.ADOPTED), forms.ExcuseForm()
-    form.person_id.choices = _build_signer_choices(document)
+    form.person_id.choices = _build_signer_choices(queries.list_awaited_signers(db.session(), document))
     if form.run_on_submit(signing.excuse_signer, document_id=document.id):
         return _redirect_after_signing(document, "Anteckningen är sparad.")
     return form.render("reporting/annual_report/excuse.html", document=document)

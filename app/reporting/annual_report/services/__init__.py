@@ -29,6 +29,7 @@ from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, 
 from app.reporting.annual_report.domain.outline import ANNEXES, AnnexKind, Draft, DraftSection
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
+from app.reporting.annual_report.queries.signers import list_board_regulars
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
 from app.reporting.goals import queries as goal_queries
 
@@ -113,6 +114,10 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
         session, document.year, results=document.kind is not PaperKind.PLAN, as_of=computed.as_of
     )
     last_day = computed.as_of or date(document.year, 12, 31)
+    if goals is None and document.kind is PaperKind.ANNUAL:
+        text = f"Inga mål är registrerade för {document.year}, så dokumentet får ingen tabell över förbundets mål."
+        no_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
+        computed = replace(computed, lacks=(*computed.lacks, no_goals))
     has_annual_goals = goals and document.kind is PaperKind.ANNUAL
     if has_annual_goals and (text := _describe_goals_problem(session, document, check_outdated=annexes)):
         open_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
@@ -173,7 +178,7 @@ def build_paper(session: Session, document: YearDocument, draft: Draft, state: s
     """Build the printable form of a draft, dated today."""
     today = clock.today()
     members = content_queries.list_member_names(session, document.year)
-    board = queries.list_board_regulars(session, today)
+    board = list_board_regulars(session, today)
     return documents.build_paper(document, draft, board, today, state, members=members)
 
 

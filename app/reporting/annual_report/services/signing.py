@@ -13,7 +13,7 @@ from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.domain import SCAN_TYPES
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
-from app.documents.signed_papers.queries import describe_scans
+from app.documents.signed_papers.queries import describe_confirmed_differences
 from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.funding.figures.services import store_final_word
 from app.kernel.core import clock
@@ -25,8 +25,9 @@ from app.kernel.text.swedish import join_words
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
 from app.reporting.annual_report import documents, domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Signatory, SignatureAnswer
+from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
+from app.reporting.annual_report.queries.signers import collect_answered_ids, list_board_regulars, list_paper_signers
 from app.reporting.annual_report.services import (
     Upload,
     record_audit,
@@ -36,12 +37,13 @@ from app.reporting.annual_report.services import (
 )
 
 
-def _lock_with_awaited_signers(
-    session: Session, document_id: int, person_ids: Collection[int]
+def _lock_with_signers(
+    session: Session, document_id: int, person_ids: Collection[int], *, on_paper: bool = False
 ) -> tuple[YearDocument, list[Signatory]]:
-    """Lock a document and return it with the given signers, who must all be awaited."""
+    """Lock a document and return it with the given signers, who must be awaited or may sign ``on_paper``."""
     document = queries.get_document(session, document_id, locked=True)
-    signers = [signer for signer in queries.list_awaited_signers(session, document) if signer.person_id in person_ids]
+    allowed = list_paper_signers(session, document) if on_paper else queries.list_awaited_signers(session, document)
+    signers = [signer for signer in allowed if signer.person_id in person_ids]
     if not signers or len(signers) != len(set(person_ids)):
         raise DomainError("year_document.not_awaited")
     return document, signers
@@ -77,7 +79,7 @@ def sign_document(session: Session, /, *, actor: Actor, document_id: int, sha256
     Raises:
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
     """
-    document, (signer,) = _lock_with_awaited_signers(session, document_id, [actor.person_id])
+    document, (signer,) = _lock_with_signers(session, document_id, [actor.person_id])
     if sha256 != db.require(document.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     statement = f"Jag undertecknar årsredovisningen för {document.year}"
@@ -102,7 +104,7 @@ def sign_on_paper(
     Raises:
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
     """
-    document, signers = _lock_with_awaited_signers(session, document_id, person_ids)
+    document, signers = _lock_with_signers(session, document_id, person_ids, on_paper=True)
     require_day_in_range(day, db.require(document.adopted_on))
     if validate_upload(file.filename, file.content) not in SCAN_TYPES:
         raise DomainError("year_document.not_scan", field="file")
@@ -124,7 +126,7 @@ def excuse_signer(session: Session, *, actor: Actor, document_id: int, person_id
     Raises:
         DomainError: ``year_document.not_awaited``, ``.nobody_signs``; on ``reason``.
     """
-    document, (signer,) = _lock_with_awaited_signers(session, document_id, [person_id])
+    document, (signer,) = _lock_with_signers(session, document_id, [person_id])
     if not reason.strip():
         raise DomainError("year_document.no_reason", field="reason")
     _add_signature(document, signer, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
@@ -185,10 +187,12 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     """Render the final file with decision and signatures, register it, and request its seal."""
     frozen = db.require(document.frozen)
     adopted_on = db.require(document.adopted_on)
-    paper = documents.build_final_paper(document, queries.load_frozen_paper(document), adopted_on, frozen.sha256)
-    if scans := describe_scans(session, [row.paper_id for row in document.signatures if row.paper_id]):
-        compared = " ".join(dict.fromkeys(scans.values()))
-        paper = replace(paper, signing=f"{paper.signing}\nUnderskrifter på papper: {compared}")
+    regulars = list_board_regulars(session, adopted_on) if document.kind is PaperKind.ANNUAL else []
+    answered_ids = collect_answered_ids(session, document, regulars)
+    paper = documents.build_final_paper(document, queries.load_frozen_paper(document), regulars, answered_ids)
+    scan_ids = [signature.paper_id for signature in document.signatures if signature.paper_id]
+    if differences := describe_confirmed_differences(session, scan_ids):
+        paper = replace(paper, signing=f"{paper.signing}\nUnderskrifter på papper: {' '.join(differences)}")
     document.final = store_final_word(session, paper, actor=actor, frozen=frozen)
     register.register_record(
         session,
@@ -219,12 +223,8 @@ def _list_integrity_problems(document: YearDocument) -> Iterator[str]:
     ):
         yield "har inte den fil som fastställdes"
     if document.final is not None:
-        paper = queries.load_frozen_paper(document)
-        expected_signers = documents.build_final_paper(
-            document, paper, db.require(document.adopted_on), frozen.sha256
-        ).signers
-        printed = db.require(document.final.data)["underskrifter"]
-        if [(signer.name, signer.signed) for signer in expected_signers] != [
-            (printed_signer["namn"], printed_signer["undertecknat"]) for printed_signer in printed
-        ]:
+        stored = {(signature.name, documents.describe_signature(signature)) for signature in document.signatures}
+        printed = {(row["namn"], row["undertecknat"]) for row in db.require(document.final.data)["underskrifter"]}
+        # A member who left without signing is printed, but has no signature stored.
+        if stored - printed or any(text != documents.TERM_ENDED_TEXT for _, text in printed - stored):
             yield "har andra underskrifter än de som står i den färdiga filen"

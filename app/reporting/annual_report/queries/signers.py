@@ -1,0 +1,87 @@
+"""Who may sign an årsredovisning, and whose signature is awaited (rule F22)."""
+
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.meetings.minutes.domain.terms import Capacity
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import load_minutes
+from app.reporting.annual_report import domain
+from app.reporting.annual_report.domain import PaperKind, Signatory, SignatureAnswer
+from app.reporting.annual_report.models import YearDocument
+
+
+def list_board_regulars(session: Session, day: date) -> list[Signatory]:
+    """Return the board's regulars on a day, the chair first."""
+    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
+    regulars = [seat for seat in seats if seat.role in domain.REGULARS]
+    regulars.sort(key=lambda seat: domain.REGULARS.index(seat.role))
+    return [Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "") for seat in regulars]
+
+
+def _list_serving_substitutes(session: Session, document: YearDocument) -> list[Signatory]:
+    """List the substitutes who served at the § that adopted the document."""
+    paragraph = session.scalar(select(Paragraph).filter_by(record_id=db.require(document.record_id)))
+    if paragraph is None:  # decided without minutes in Klubba
+        return []
+    facts = load_minutes(session, paragraph.meeting_id)
+    place = next(row.place for row in facts.paragraphs if row.id == paragraph.id)
+    substitutes = []
+    for service in facts.table.serving(place):
+        person = service.person
+        if person.capacity is Capacity.SUBSTITUTE:
+            replaces_id = service.replaces.person_id if service.replaces else None
+            function = "tjänstgörande ersättare"
+            substitutes.append(
+                Signatory(person.person_id, person.name, function, person.member_organisation, replaces_id)
+            )
+    return substitutes
+
+
+def collect_answered_ids(session: Session, document: YearDocument, regulars: list[Signatory]) -> set[int]:
+    """Return those who have signed or are excused, and the regulars whose serving substitute has signed."""
+    answered = {signature.person_id for signature in document.signatures}
+    if answered <= {regular.person_id for regular in regulars}:  # spares loading the minutes
+        return answered
+    for substitute in _list_serving_substitutes(session, document):
+        if substitute.person_id in answered and substitute.replaces_id:
+            answered.add(substitute.replaces_id)
+    return answered
+
+
+def _is_being_signed(document: YearDocument) -> bool:
+    return document.kind is PaperKind.ANNUAL and document.adopted_on is not None and document.signed_on is None
+
+
+def list_awaited_signers(session: Session, document: YearDocument) -> list[Signatory]:
+    """List the regulars who have yet to sign an adopted årsredovisning."""
+    if not _is_being_signed(document):
+        return []
+    regulars = list_board_regulars(session, db.require(document.adopted_on))
+    return domain.list_awaited_signers(
+        regulars,
+        list_board_regulars(session, clock.today()),
+        collect_answered_ids(session, document, regulars),
+        sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
+    )
+
+
+def list_paper_signers(session: Session, document: YearDocument) -> list[Signatory]:
+    """List those whose signature on paper can be registered, with their function on the day of the decision.
+
+    The paper may be registered weeks after it was signed, so a term that has ended since does not matter.
+    """
+    if not _is_being_signed(document):
+        return []
+    regulars = list_board_regulars(session, db.require(document.adopted_on))
+    answered = {signature.person_id for signature in document.signatures}
+    signers: dict[int, Signatory] = {}
+    for signer in (*regulars, *_list_serving_substitutes(session, document), *list_awaited_signers(session, document)):
+        if signer.person_id not in answered:
+            signers.setdefault(signer.person_id, signer)
+    return list(signers.values())
