@@ -152,6 +152,7 @@ def document(year: int, name: str) -> ViewResponse:
         document=year_document,
         tag=state_tag(year_document),
         step=step,
+        step_url=_build_step_url(session, year_document, step),
         between=list_between_notes(session, year_document.case_id)
         if year_document.state is DocumentState.PROPOSED
         else (),
@@ -162,6 +163,13 @@ def document(year: int, name: str) -> ViewResponse:
         entries=audit_log.list_entries(session, year_document),
         **(_build_draft_context if is_draft else _build_frozen_context)(session, year_document),
     )
+
+
+def _build_step_url(session: Session, year_document: YearDocument, step: progress.NextStep) -> str:
+    if treatment := queries.find_paragraph_after_relock(session, year_document):
+        position = db.require(treatment.paragraph).position
+        return url_for("minutes.edit", day=treatment.meeting.day, oppen=position, _anchor="ruling_verdict")
+    return f"{year_document.path}/{step.page}"
 
 
 def _describe_papers(session: Session, year_document: YearDocument) -> list[str]:
@@ -362,14 +370,20 @@ def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> T
     elif year_document.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {year_document.year}"
         return Task(text, address(year_document, "audit"), mine=True)
-    if not actor.may(domain.WRITE_DOCUMENT):
-        return None
+    return _find_office_task(session, year_document) if actor.may(domain.WRITE_DOCUMENT) else None
+
+
+def _find_office_task(session: Session, year_document: YearDocument) -> Task | None:
     if year_document.state is DocumentState.DRAFTING:
         return Task(f"{year_document.title}: gör klart och lås igen", year_document.path)
+    is_undecided = year_document.state is DocumentState.PROPOSED and not year_document.record_id
+    if is_undecided and services.find_changes_since_freeze(session, year_document):
+        text = f"{year_document.title}: se över siffrorna, som har ändrats efter låsningen"
+        return Task(text, year_document.path, year_document.meeting_on)
     step = progress.next_step(queries.load_progress(session, year_document))
     if not step.page or step.stage is progress.Stage.AUDIT:
         return None
-    href = f"{year_document.path}/{step.page}"
+    href = _build_step_url(session, year_document, step)
     return Task(f"{year_document.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")
 
 

@@ -345,3 +345,30 @@ def test_a_file_that_release_4_let_in_after_the_lock_goes_to_a_new_meeting(
     decisions.state_and_confirm(db_session, world, proposal.case_id, None)
 
     assert [matter.heading for matter in adopting.list_waiting_matters(db_session)] == ["Årsredovisning 2016"]
+
+
+def list_task_links(office):
+    return office.get("/oversikt/att-gora").tree.xpath("//main//a[contains(., 'Årsredovisning 2016:')]/@href")
+
+
+def test_corrected_books_raise_one_task_until_the_adoption(office, db_session, world, proposal):
+    assert list_task_links(office) == []
+
+    make.import_books(db_session, world, costs=925_000)
+    assert list_task_links(office) == [REPORT]
+
+    make.decide(db_session, proposal)
+    assert list_task_links(office) == []
+
+
+def test_a_change_at_the_meeting_leads_to_the_open_paragraph(office, db_session, world, director, proposal):
+    meeting = hold(db_session, world, queries.find_deciding_meeting(db_session, proposal))
+    sitting = Sitting(db_session, world, office, meeting, proposal.case_id)
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
+    make.write_section(db_session, world, proposal, "events", "Ny lydelse.")
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
+    assert list_task_links(office) == [f"{sitting.opened}#ruling_verdict"]
+
+    sitting.save(ruling_verdict="adopt")
+
+    assert list_task_links(office) == []
