@@ -85,8 +85,11 @@ def _redirect_after_save(document: YearDocument, section_id: int, *, go_to_next:
     message = f"Avsnittet ”{queries.get_section(document, section_id).heading}” är sparat."
     if not go_to_next:
         return redirect_with_message(message, document, "section", section_id=section_id, _anchor="utskrift")
-    if following_ids := section_ids[section_ids.index(section_id) + 1 :]:
-        return redirect_with_message(message, document, "section", section_id=following_ids[0])
+    for following in document.sections[section_ids.index(section_id) + 1 :]:
+        template = outline.get_section_template(document.kind, following.key)
+        is_only_computed = template.exhibits and not (template.required or following.text)
+        if not is_only_computed:
+            return redirect_with_message(message, document, "section", section_id=following.id)
     return redirect_with_message(message, document)
 
 

@@ -204,3 +204,16 @@ def test_a_text_written_after_the_page_was_opened_is_not_locked(office, db_sessi
 
     assert document.state is DocumentState.DRAFTING
     assert office.post(address, data=refused.form()).status_code == 303
+
+
+def test_continuing_skips_the_sections_that_are_only_computed(office, db_session, world):
+    document = make.create_written_document(db_session, world)
+    keys = {f"{document.path}/avsnitt/{section.id}": section.key for section in document.sections}
+    address, visited = next(iter(keys)), set()
+
+    while address in keys:
+        visited.add(keys[address])
+        address = office.post(address, data=office.get(address).form() | {"do": "next"}).location
+
+    assert "events" in visited
+    assert "income_statement" in set(keys.values()) - visited
