@@ -38,6 +38,7 @@ from app.finance.statements.domain.initiatives import (
     list_incomplete_reports,
 )
 from app.finance.statements.domain.operations import Expected
+from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Stage
@@ -88,6 +89,7 @@ def build_statements(
             *(directions.list_undescribed(year_books.now, undescribed) if year_books else ()),
             *(list_incomplete_reports(participation, year_books.now.ends_on) if year_books else ()),
         ),
+        attended=participation.attended,
     )
 
 
@@ -410,8 +412,12 @@ def _load_participation(
     previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
     summary = f"{year_situation.summary} {reports.describe_reach(schedules, year, as_of)}".strip()
     unaccepted = reports.describe_unaccepted(schedules, year)
+    attended = {
+        row.initiative.id: None if is_small(row.attended, min_group_size) else row.attended
+        for row in year_situation.initiative_years
+    }
     return Participation(
-        year, initiatives, year_situation.results, summary, year_situation.outside, previous, unaccepted
+        year, initiatives, year_situation.results, summary, year_situation.outside, previous, unaccepted, attended
     )
 
 

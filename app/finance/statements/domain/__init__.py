@@ -91,6 +91,7 @@ class Statements:
     lacks: tuple[MissingInput, ...] = ()
     as_of: date | None = None  # the last day that the document is about
     balance_days: tuple[date, ...] = ()  # the days of the balansräkning's columns
+    attended: Mapping[int, int | None] = field(default_factory=dict)  # see ``Participation``
 
     @property
     def remarks(self) -> tuple[FailedCheck | MissingInput, ...]:

@@ -97,10 +97,7 @@ class ParticipantCost:
             return ""
         share = min(99, compute_percent(self.part, self.whole))
         words = f"{share}{NBSP}%" if share else f"mindre än 1{NBSP}%"
-        return (
-            f"Deltagarna hör till insatser som står för {words} av kostnaden för insatser. "
-            "För resten av kostnaden finns inga deltagare redovisade."
-        )
+        return f"Deltagarna hör till insatser som står för {words} av kostnaden för insatser."
 
 
 def find_participant_cost(booked: BookOutcome, with_participants: Collection[Activity]) -> ParticipantCost | None:

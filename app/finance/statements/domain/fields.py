@@ -108,6 +108,8 @@ def build_participation_fields(participation: Participation | None) -> Iterator[
         yield ProseField(
             name, description, format_share(part, group_size, suffix) if part is not None and group_size else None
         )
+    attended = participation.attended_total if participation else None
+    yield ProseField("deltagare.aktiviteter", "Deltagare i utbildningar och andra aktiviteter", attended)
     initiatives = participation.initiatives if participation else ()
     count = format_count(len(initiatives) + len(participation.outside)) if participation else None
     yield ProseField("insatser", "Antal insatser med överenskommelse eller beskrivning under året", count)

@@ -1,7 +1,7 @@
 """The annex on initiatives, from figures that have been through rule SMALL. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from typing import Any
 
@@ -64,6 +64,20 @@ class Participation:
     outside: Sequence[str]  # the initiatives that reported the year outside Klubba
     before: PreviousParticipation | None = None
     unaccepted_note: str = ""
+    # People at courses and other activities, by initiative id; None for a small group.
+    attended: Mapping[int, int | None] = field(default_factory=dict)
+
+    @property
+    def attended_total(self) -> str | None:
+        """The sum as text. It leaves out small groups, which a subtraction would otherwise reveal."""
+        total = sum(filter(None, self.attended.values()))
+        if not total:
+            return None
+        return f"minst {format_count(total)}" if None in self.attended.values() else format_count(total)
+
+
+def describe_attendance(count: str | None) -> str:
+    return f"Utbildningar och andra aktiviteter hade {count} deltagare under redovisningsperioden." if count else ""
 
 
 def _build_participants_table(participation: Participation) -> Table:
@@ -196,6 +210,7 @@ def build_annex(participation: Participation, about_cost: str = "") -> tuple[Exh
         participation.summary,
         participation.unaccepted_note,
         about_cost,
+        describe_attendance(participation.attended_total),
         *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
     ]
     participant_exhibits: tuple[Exhibit, ...] = (

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
 
-from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX
-from app.funding.figures.domain.display import HIDDEN
+from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX, describe_attendance
+from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
 from app.funding.ledger.domain.activities import Activity
 from app.funding.reports.domain.results import COLUMNS
@@ -107,6 +107,7 @@ class InitiativePage:
     goals: Table | None
     review: Mapping[str, Any]
     amounts: Table | None = None
+    attended: int | None = None  # at its courses and other activities
 
     @property
     def is_reviewed(self) -> bool:
@@ -153,11 +154,21 @@ class InitiativePage:
             *(_add_heading(TEXT_HEADINGS[name], text) for name, text in self.printed_texts.items()),
         ]
         if not facts.has_secret_papers:
-            if sentences := " ".join(_describe_participants(self.participants)):
+            if sentences := " ".join(_describe_participants(self.participants, self.attended)):
                 parts.append(f"# Deltagare\n{sentences} {facts.unaccepted_note}".rstrip())
             parts += [self.goals] if self.goals else []
         parts += [self.amounts] if self.amounts else []
         return Chapter(facts.name, tuple(parts), level=2, starts_page=True)
+
+
+def carry_over_edits(reviews: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Keep the office's edits of the lasting texts for the next year, where they count as not yet reviewed."""
+    carried: dict[str, Any] = {}
+    for initiative_id, review in reviews.items():
+        for part in ("edits", "blocks"):
+            if lasting := {name: text for name, text in review.get(part, {}).items() if name not in _FROM_REPORTS}:
+                carried.setdefault(initiative_id, {})[part] = lasting
+    return carried
 
 
 def _add_heading(heading: str, text: str) -> str:
@@ -166,7 +177,7 @@ def _add_heading(heading: str, text: str) -> str:
     return f"# {heading}\n{text}"
 
 
-def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
+def _describe_participants(cells: Mapping[str, Cell], attended: int | None) -> Iterator[str]:
     """Yield Swedish sentences about the participant counts, skipping hidden ones."""
     counts = {name: cell.text for name, cell in cells.items() if cell.value}
     if "participants" in counts:
@@ -180,6 +191,8 @@ def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
         yield f"Av deltagarna avslutades {counts['ended']}{breakdown}."
     if "volume" in counts:
         yield f"{counts['volume']} deltagare är redovisade bara som antal."
+    if attended:
+        yield describe_attendance(format_count(attended))
 
 
 def build_pages(
@@ -187,6 +200,7 @@ def build_pages(
     computed: Sequence[Part],
     reviews: Mapping[str, Mapping[str, Any]],
     amounts: Mapping[int, Table],
+    attended: Mapping[int, int | None] | None = None,
 ) -> list[InitiativePage]:
     """Return a page for each initiative that is not secret (rule O3)."""
     tables = {table.key: table for table in iter_tables([Chapter("", tuple(computed))])}
@@ -197,6 +211,7 @@ def build_pages(
             tables.get(f"goals-{facts.id}") or tables.get(f"{AWAITED_GOALS_PREFIX}{facts.id}"),
             reviews.get(str(facts.id), {}),
             amounts.get(facts.id),
+            attended.get(facts.id) if attended else None,
         )
         for facts in initiatives
         if not facts.is_secret

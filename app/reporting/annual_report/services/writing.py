@@ -17,7 +17,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import unmark_duty
 from app.reporting.annual_report import domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentState, PaperKind, figures, outline
+from app.reporting.annual_report.domain import DocumentState, PaperKind, figures, initiatives, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit
 
@@ -44,6 +44,7 @@ def create_document(session: Session, *, actor: Actor, kind: PaperKind, year: in
         annexes=list(previous.annexes if previous else outline.ANNEXES[kind][:1]),
         in_thousands=bool(previous and previous.in_thousands),
         explanations={},
+        initiative_reviews=initiatives.carry_over_edits(previous.initiative_reviews) if previous else {},
         clauses=[],
         sections=_copy_sections_with_text(previous, year)
         if previous

@@ -3,15 +3,17 @@
 from dataclasses import replace
 from datetime import date
 
+from app.devtools.demo.reporting import invented
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
+from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
-from app.reporting.annual_report.services import adopting
+from app.reporting.annual_report.services import adopting, writing
 from app.reporting.goals import queries as goal_queries
 from app.reporting.goals.queries import build_goals_table
 from tests.factories import year_documents as make
@@ -126,3 +128,37 @@ def test_a_document_locked_without_awaited_goals_changes_only_when_a_report_come
 
     send_report(db_session, director, initiative)
     assert "Mål för Bron" in services.find_changes_since_freeze(db_session, document).captions
+
+
+def test_people_at_courses_are_printed_without_revealing_a_small_group(db_session, world, director):
+    for name, attended in (("Kurserna", 717), ("Samtalen", 2)):
+        initiative = create_initiative(db_session, director, name, year=2016, direction="structural")
+        sheet = build_sheet(db_session, report_queries.get_schedule(db_session, initiative), 1)
+        about = {"actor": director, "initiative": initiative, "number": 1}
+        report = reports.save_report(db_session, version=0, answers=invented(sheet) | {"attended": attended}, **about)
+        reports.send_report(db_session, version=report.version_id, **about)
+
+    draft = services.build_draft(db_session, make.create_written_document(db_session, world))
+
+    assert draft.computed.fields["deltagare.aktiviteter"].value == "minst 717"
+    assert "hade minst 717 deltagare" in read_annex(db_session)[0]
+    assert [page.attended for page in draft.pages] == [717, None]
+    assert "hade 717 deltagare" in str(draft.pages[0].chapter.parts)
+
+
+def test_a_rewritten_description_follows_to_the_next_year_unreviewed(db_session, world, director):
+    initiative = create_initiative(db_session, director, "Bron", year=2016)
+    edits = {"description": "Kansliets beskrivning.", "events": "Det hände 2016."}
+    make.create_written_document(db_session, world).initiative_reviews = {str(initiative.id): {"edits": edits}}
+
+    following = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
+
+    (page,) = services.build_draft(db_session, following).pages
+    assert (page.offered_texts["description"], page.offered_texts["events"]) == (edits["description"], "")
+    assert page.needs_review
+
+
+def test_a_year_without_goals_gets_a_remark(db_session, world):
+    draft = services.build_draft(db_session, make.create_written_document(db_session, world))
+
+    assert [check.stops for check in draft.checks if check.href == "/mal/2016"] == [False]
