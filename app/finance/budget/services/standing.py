@@ -32,7 +32,7 @@ def make_standing(session: Session, *, actor: Actor, year: int, activity: Activi
         initiative = grants.hand_over_project(session, actor=actor, project=project, owner=owner, year=year)
         redirect_project(session, activity.project_id, year, build_initiative_activity(initiative))
     else:
-        initiative = initiatives.get_initiative(session, db.or_404(activity.initiative_id))
+        initiative = initiatives.get_initiative(session, db.require(activity.initiative_id))
     if initiative.budgeted_from or initiative.state in FINISHED_STATES or not is_only_registered(session, initiative):
         raise DomainError("initiative.cannot_stand")
     initiative.budgeted_from = year

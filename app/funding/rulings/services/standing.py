@@ -4,9 +4,12 @@ They have the rows of an imported grant, so reports and payments need to know no
 decision with the difference that it makes, which keeps the ledger of earlier days as it was.
 """
 
+from __future__ import annotations
+
 from collections import Counter
 from dataclasses import replace
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -20,7 +23,6 @@ from app.funding.agreements.services import replace_terms
 from app.funding.applications.domain import DecisionKind
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import NO_DAY, OwnAnswers
-from app.funding.initiatives.models import Initiative
 from app.funding.payments.queries import lock_initiative
 from app.funding.payments.services import record_account_change, revising, waivers
 from app.funding.reports.queries import get_schedule
@@ -32,6 +34,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
+
+if TYPE_CHECKING:
+    from app.funding.initiatives.models import Initiative
 
 
 def hand_over_project(session: Session, *, actor: Actor, project: Initiative, owner: str, year: int) -> Initiative:
