@@ -197,17 +197,23 @@ def make_engine(url: str, pool_size: int = 5) -> Engine:
     else:
         # Before the first query.
         event.listen(engine, "connect", _check_encoding, insert=True)
-        event.listen(engine, "connect", _configure_postgresql)
+        event.listen(engine, "connect", _turn_off_jit)
+        event.listen(engine, "rollback", _roll_back_keeping_plans)
         event.listen(engine, "checkout", _apply_time_limits)
     return engine
 
 
-def _configure_postgresql(dbapi: Any, _record: object) -> None:
-    """Let the connection plan the secrecy query only once."""
-    # Once psycopg has prepared a statement by itself, it drops all prepared statements at the next rollback.
-    dbapi.prepare_threshold = None
-    dbapi.execute("SET jit = off")  # PostgreSQL overrates the query, and would compile it anew for each run
+def _turn_off_jit(dbapi: Any, _record: object) -> None:
+    """PostgreSQL overrates the recursive query for secrecy, and would compile it anew for each run."""
+    dbapi.execute("SET jit = off")
     dbapi.commit()
+
+
+def _roll_back_keeping_plans(connection: Connection) -> None:
+    """Roll back through libpq. Psycopg's own rollback, which ends most requests, drops all prepared statements."""
+    driver: Any = None if connection.invalidated else connection.connection.driver_connection
+    if driver and driver.info.transaction_status.name == "INTRANS":
+        driver.pgconn.exec_(b"ROLLBACK")  # if it fails, psycopg's rollback follows and raises
 
 
 def _apply_time_limits(dbapi: Any, record: Any, _proxy: object) -> None:

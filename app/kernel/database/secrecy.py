@@ -1,7 +1,7 @@
 """The one query that says what is secret, and on what ground (rule O3; ADR 71).
 
 A package declares its marks and links beside its models. A link from one row to another means that the second one's
-own words or bytes may tell of the first. The query follows the links from the marks anew in each transaction, so a
+own words or bytes may tell of the first. The query follows the links from the marks anew after each change, so a
 later mark reaches back. ``secrecy_cache`` runs it.
 """
 
@@ -29,7 +29,6 @@ _FEW_LINKS = 2
 Column = ColumnElement[Any] | QueryableAttribute[Any]
 Kind = str | type[db.Base]
 """A model or its table's name, or a name for something that has no table of its own."""
-FileFilter = Callable[[ColumnElement[int]], ColumnElement[bool]]
 
 
 class Ground(NamedTuple):
@@ -51,6 +50,13 @@ class GroundColumns(NamedTuple):
 
     table: ColumnElement[str]
     row_id: ColumnElement[int]
+
+
+class FileFilter(NamedTuple):
+    """The files by which secrecy can reach a link from a file to another kind. It may admit too many, never too few."""
+
+    admits: Callable[[ColumnElement[int]], ColumnElement[bool]]  # given a file's id
+    unrelated_kinds: frozenset[str]  # they lead only to files, and to none that matters
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,11 +121,12 @@ def link(
     ``source`` and ``target`` name a kind that has no table of its own. With ``only_own_mark``, what the source
     has inherited does not pass. Index what the query has to look up.
 
-    A link from a file to another kind should give ``through_files``, a condition on an id that holds for every file by
-    which secrecy can reach the link. Otherwise a question about any kind has to follow all secret files.
+    A link from a file to another kind must give ``through_files``, so that other questions can skip most files.
     """
     source = source or _find_kind(source_id)
     target = target or _find_kind(target_id)
+    if source == FILES and target != FILES and through_files is None:
+        raise ValueError(f"the link from files to {target} needs through_files")
     ids = (source_id.expression, target_id.expression)
     LINKS.append(Link(source, target, *ids, conditions, unless, only_own_mark, through_files))
 
@@ -213,11 +220,21 @@ def _follow(
     secret = select(sa.union_all(*first).subquery()).cte("secret", recursive=True, nesting=True)
     select_next = _select_next_on_sqlite if dialect == "sqlite" else _select_next_on_postgresql
     following = select_next(secret, links)
-    filters = dict.fromkeys(step.through_files for step in links if step.source == FILES and step.target != FILES)
-    if not all_files and None not in filters:
+    if not all_files and (filters := _list_file_filters(links)):
         row = following.selected_columns
-        following = following.where(sa.or_(row.kind != FILES, *(leads_on(row.id) for leads_on in filters if leads_on)))
+        following = following.where(sa.or_(row.kind != FILES, *(each.admits(row.id) for each in filters)))
     return secret.union(following)
+
+
+def _list_file_filters(links: Sequence[Link]) -> list[FileFilter]:
+    return list(dict.fromkeys(step.through_files for step in links if step.through_files))
+
+
+def _list_file_kinds() -> set[str]:
+    """Return the kinds that no other kind depends on, except through the files that a filter admits."""
+    sources = {step.source for step in LINKS if step.target != FILES}
+    unrelated = list_kinds().intersection(*(each.unrelated_kinds for each in _list_file_filters(LINKS)))
+    return (unrelated - sources) | {FILES}
 
 
 def _get_query(kind: str, dialect_name: str) -> secrecy_cache.Query:
@@ -230,19 +247,20 @@ def _choose_kinds(kind: str, _declarations: int) -> frozenset[str]:
     """Choose the kinds to read along with this one, so that three queries serve all questions.
 
     A few kinds lie next to the marks. The others depend on each other, so one costs nearly as much as all of them.
-    Files are the most numerous, and are read only when they are asked for.
+    Files are the most numerous. They, and the kinds that only they need, are read only when they are asked for.
     """
     kinds = frozenset(list_kinds())
     nearest = frozenset(each for each in kinds if len(_list_links_to(each)) <= _FEW_LINKS)
     if kind in nearest:
         return nearest
-    return kinds if kind == FILES else kinds - {FILES}
+    return kinds if kind in _list_file_kinds() else kinds - _list_file_kinds()
 
 
 @cache  # writing it takes a hundred times as long as running it
 def _write_query(kinds: frozenset[str], dialect_name: str, _declarations: int) -> secrecy_cache.Query:
     dialect = sa.make_url("sqlite://" if dialect_name == "sqlite" else "postgresql+psycopg://").get_dialect()()
-    links = _list_links_to(*kinds)
+    skipped = _list_file_kinds() - kinds - {FILES}
+    links = [step for step in _list_links_to(*kinds) if not skipped & {step.source, step.target}]
     sources = kinds | {step.source for step in links}
     first = [
         _select_row(

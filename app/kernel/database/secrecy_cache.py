@@ -1,13 +1,14 @@
-"""Runs the secrecy query once for a transaction, and hands its result to the statements that ask (ADR 71).
+"""Runs the secrecy query, and hands its result to the statements that ask for as long as it holds (ADR 71).
 
 A statement names the secret rows by a ``Placeholder`` among its parameters, which is replaced with JSON as the
-statement is sent. The result is kept on the connection until the transaction ends or writes to a table that the query
-reads. On SQLite that is enough, since a transaction sees no later commit. On PostgreSQL it does, so the snapshot is
-compared after each such statement. If it has changed, the query runs again, and so does the statement if the result
-differs. A check beforehand would miss a secret row that is committed between the two.
+statement is sent. The result is kept on the connection, and dropped when that writes to a table that the query reads.
+
+Other connections write too. On SQLite a transaction sees no later commit, so the result lasts for one transaction.
+On PostgreSQL it lasts while the snapshot is the same, which is compared after each statement that asks. If it has
+changed, the query runs again, and so does the statement if the result differs. A check only beforehand would miss a
+secret row that is committed between the two.
 """
 
-import hashlib
 import json
 import re
 from collections.abc import Callable
@@ -22,6 +23,8 @@ MARKER = "/* secret rows */"
 """Stands in the SQL of a statement with a placeholder, so that the parameters of the others need not be searched."""
 _KEY = "secret rows"
 _serials = count()
+# With the transaction's own id, so that what it has read after a write is not taken for committed.
+_SELECT_SNAPSHOT = "SELECT concat(pg_current_snapshot(), ' ', pg_current_xact_id_if_assigned())"
 
 
 class SecretRow(NamedTuple):
@@ -38,7 +41,6 @@ class Query:
         self.sql = sql
         self.kinds = kinds
         self.words = frozenset(re.findall(r"\w+", sql))  # among them, every table that it reads
-        self.name = f"secrecy_{hashlib.sha256(sql.encode()).hexdigest()[:16]}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,17 +54,17 @@ class Placeholder:
 
 @dataclass(slots=True)
 class Cache:
-    """The secret rows by kind, as one transaction has read them since its last write that could change them."""
+    """The secret rows by kind. The ``serial`` is new for each transaction, and after each write that concerns them."""
 
     serial: int = field(default_factory=lambda: next(_serials))
     rows: dict[str, list[SecretRow]] = field(default_factory=dict)
     words: set[str] = field(default_factory=set)
-    snapshot: str | None = None
+    snapshot: str = ""
+    is_checked: bool = False  # against the snapshot, in this transaction
 
 
 def install(engine: Engine) -> None:
-    event.listen(engine, "begin", lambda connection: connection.info.pop(_KEY, None))
-    event.listen(engine, "checkin", lambda _driver, record: record.info.pop(_KEY, None))
+    event.listen(engine, "begin", _begin)
     event.listen(engine, "before_cursor_execute", _forget_at_write)
     event.listen(engine, "do_execute", _execute)
 
@@ -71,6 +73,12 @@ def get_cache(connection: Connection) -> Cache:
     """Return the connection's cache. Its rows are current only directly after a statement that has asked for them."""
     cache: Cache = connection.info.setdefault(_KEY, Cache())
     return cache
+
+
+def _begin(connection: Connection) -> None:
+    earlier = connection.info.pop(_KEY, None)
+    if earlier and earlier.snapshot:
+        connection.info[_KEY] = Cache(rows=earlier.rows, words=earlier.words, snapshot=earlier.snapshot)
 
 
 def _forget_at_write(connection: Connection, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:  # noqa: FBT001
@@ -94,29 +102,32 @@ def _execute(cursor: Any, sql: str, parameters: Any, context: Any) -> bool:
     if context.is_crud:
         raise RuntimeError("a write cannot be run again, so it may not ask about secrecy: select the ids first")
     connection = context.root_connection
-    cache = get_cache(connection)
-    if cache.snapshot is None:
-        cache.snapshot = _read_snapshot(connection)
+    if not get_cache(connection).is_checked:
+        _forget_if_outdated(connection)
     values = _fill_in(connection, parameters)
-    while True:
-        cursor.execute(sql, values)
-        snapshot = _read_snapshot(connection)
-        if snapshot == cache.snapshot:
-            return True
-        cache.snapshot = snapshot
-        cache.rows.clear()
+    cursor.execute(sql, values)
+    while _forget_if_outdated(connection):
         sent_values = values
         values = _fill_in(connection, parameters)
         if values == sent_values:
-            return True
+            break
+        cursor.execute(sql, values)
+    return True
 
 
-def _read_snapshot(connection: Connection) -> str:
-    """Return a text that changes whenever another connection's commit becomes visible."""
+def _forget_if_outdated(connection: Connection) -> bool:
+    """Drop the rows and return True if a commit has become visible since the last call."""
     if connection.dialect.name == "sqlite":
-        return ""
+        return False
     driver: Any = connection.connection.driver_connection
-    return str(driver.execute("SELECT CAST(pg_current_snapshot() AS text)").fetchone()[0])
+    (snapshot,) = driver.execute(_SELECT_SNAPSHOT).fetchone()
+    cache = get_cache(connection)
+    cache.is_checked = True
+    if snapshot == cache.snapshot:
+        return False
+    cache.snapshot = snapshot
+    cache.rows.clear()
+    return True
 
 
 def _fill_in(connection: Connection, parameters: Any) -> Any:
@@ -141,13 +152,9 @@ def _resolve(connection: Connection, value: object) -> object:
 def _run(connection: Connection, query: Query) -> dict[str, list[SecretRow]]:
     """Run the query. PostgreSQL takes far longer to plan it than to run it, so each connection prepares it once."""
     driver: Any = connection.connection.driver_connection
-    sql = query.sql
-    if connection.dialect.name == "postgresql":
-        if query.name not in connection.info:
-            driver.execute(f"PREPARE {query.name} AS {sql}", ())  # with parameters, psycopg reads %% as %
-            connection.info[query.name] = True
-        sql = f"EXECUTE {query.name}"
+    options = {"prepare": True} if connection.dialect.name == "postgresql" else {}
+    cursor = driver.execute(query.sql, (), **options)  # with parameters, psycopg reads %% as %
     rows: dict[str, list[SecretRow]] = {kind: [] for kind in query.kinds}
-    for kind, *columns in sorted(driver.execute(sql).fetchall()):  # sorted, so that equal results compare equal
+    for kind, *columns in sorted(cursor.fetchall()):  # sorted, so that equal results compare equal
         rows[kind].append(SecretRow(*columns))
     return rows

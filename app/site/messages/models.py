@@ -3,7 +3,7 @@
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, ForeignKey, exists
+from sqlalchemy import ColumnElement, ForeignKey, exists, select
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.documents.files.domain import ERASED_SHA256
@@ -39,12 +39,17 @@ def _may_lead_to_answer(file_id: ColumnElement[int]) -> ColumnElement[bool]:
     is_answered = exists().where(OfficeMessage.answered_file_id == twin.c.id)
     encloses = exists().where(AttachedFile.message_id == twin.c.id)
     is_erased = twin.c.sha256 == ERASED_SHA256  # all erased files have one checksum, so stop at the first
-    return exists().where(file.c.id == file_id, twin.c.sha256 == file.c.sha256, is_erased | is_answered | encloses)
+    twins = select(twin.c.id).where(file.c.id == file_id, twin.c.sha256 == file.c.sha256)
+    # As an EXISTS, PostgreSQL would work it out for all files.
+    first = twins.where(is_erased | is_answered | encloses).limit(1).scalar_subquery()
+    return exists().where(OfficeMessage.answered_file_id.is_not(None)) & first.is_not(None)
 
 
+# Klubba writes the files of summonses and extracts itself, so none is an e-mail.
+_TO_ANSWER = secrecy.FileFilter(_may_lead_to_answer, frozenset({"summons", "extract"}))
 secrecy.link(OfficeMessage.case_id, OfficeMessage.id)
 secrecy.link(Application.id, OfficeMessage.id, OfficeMessage.case_id == Application.case_id)
 secrecy.link(Initiative.id, OfficeMessage.id, OfficeMessage.case_id == Initiative.case_id)
 secrecy.link(OfficeMessage.record_id, OfficeMessage.id)
-secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id, through_files=_may_lead_to_answer)
-secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id, through_files=_may_lead_to_answer)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.id, through_files=_TO_ANSWER)
+secrecy.link(OfficeMessage.answered_file_id, OfficeMessage.record_id, through_files=_TO_ANSWER)

@@ -226,7 +226,7 @@ def _select_confidential_files() -> Ids:
 
 
 def _hoist(ids: Ids | CompoundSelect[int]) -> Ids:
-    """Move a select that asks about secrecy to the top of the statement. SQLite cannot parse it deeply nested."""
+    """Move a select to the top of the statement, where it is written once. SQLite cannot parse deep nesting."""
     return select(ids.cte().c[0])
 
 

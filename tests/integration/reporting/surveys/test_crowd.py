@@ -23,4 +23,4 @@ def test_postgresql_keeps_the_plan_for_secret_names_between_respondents(make_app
     if database_kind == "postgresql":
         with served.extensions["engine"].connect() as connection:
             planned = connection.exec_driver_sql("SELECT statement FROM pg_prepared_statements").scalars().all()
-        assert [sql.count("WITH latest") for sql in planned if "former_names" in sql] == [1]
+        assert [sql.count("WITH latest") for sql in planned if "RECURSIVE secret" in sql] == [1]
