@@ -1,6 +1,6 @@
 """Result and equity over five years, as a chart for Ekonomi and the årsredovisning. Pure."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import dropwhile
 
@@ -17,8 +17,10 @@ def drop_missing_equity(figures: KeyFigures) -> KeyFigures:
     return replace(figures, equity=None) if figures.booked and not (figures.assets or figures.equity) else figures
 
 
-def build_history_chart(years: Iterable[KeyFigures], forecast_years: Iterable[int] = ()) -> Chart | None:
-    """Build the chart from the first year with figures; None unless two years have any."""
+def build_history_chart(
+    years: Iterable[KeyFigures], forecast_years: Iterable[int] = (), limits: Mapping[int, int] | None = None
+) -> Chart | None:
+    """Build the chart from the first year with figures; None unless two years have any. ``limits``: of the equity."""
 
     def is_empty(figures: KeyFigures) -> bool:
         return figures.result is None and figures.equity is None
@@ -40,4 +42,9 @@ def build_history_chart(years: Iterable[KeyFigures], forecast_years: Iterable[in
     table = Table(
         "history", "Resultat och eget kapital, kronor", ("År", "Årets resultat", "Eget kapital"), rows, remark
     )
-    return Chart(table, (0, 1), "Staplar för varje års resultat och det egna kapitalet vid årets slut.")
+    description = "Staplar för varje års resultat och det egna kapitalet vid årets slut"
+    if not limits:
+        return Chart(table, (0, 1), f"{description}.")
+    rows = tuple(replace(row, cells=(*row.cells, kronor_cell(limits.get(int(row.key))))) for row in rows)
+    table = replace(table, columns=(*table.columns, "Gräns för kapitalet"), rows=rows)
+    return Chart(table, (0, 1, 2), f"{description}, och för förbundets gräns.")

@@ -21,6 +21,7 @@ from app.kernel.text.swedish import format_day, join_words
 Period = tuple[date, date]
 
 _PERCENT_OF_ROW = 10
+_PERCENT_OF_SUM = 5
 _PER_MILLE_OF_COSTS = 5
 _THOUSAND_KRONOR = 100_000
 
@@ -188,6 +189,7 @@ class Pace:
         return (
             f"Här nämns varje avvikelse på minst {_PERCENT_OF_ROW}{NBSP}% av postens budget och minst "
             f"{format_whole_kronor(self.least_deviation)}, och varje insats som har överskridit sin budget. "
+            f"För insatsernas summa räcker {_PERCENT_OF_SUM}{NBSP}%. "
             "Intäkter som släpar efter och kostnader som ligger före jämförs med den tid som har gått."
         )
 
@@ -199,6 +201,7 @@ class Pace:
         others = (row for row in self.outlook.rows if not (row.item.activity or row.is_unallocated))
         found = [
             *map(self._judge_initiative, self.initiatives),
+            self._judge_sum(),
             self._judge_unallocated(),
             *map(self._judge_line, others),
         ]
@@ -219,6 +222,30 @@ class Pace:
         if by_forecast or booked is None or initiative.elapsed is None or not allowed:
             return by_forecast
         return self._judge_time(row.item.key, row.label, booked, allowed, initiative.elapsed, against=against)
+
+    def _judge_sum(self) -> Deviation | None:
+        """Judge together the initiatives that are not named by themselves: by their forecasts, or else by time."""
+        rest = [one for one in self.initiatives if one.allowed and not self._judge_initiative(one)]
+        if len(rest) <= 1:
+            return None
+        allowed = by_forecast = by_time = 0
+        for one in rest:
+            own = one.allowed or 0
+            allowed += own
+            if (forecast := one.row.sum(Stage.FORECAST)) is not None:
+                by_forecast += forecast - own
+            if one.booked is not None and one.elapsed:
+                by_time += one.booked - own * one.elapsed.days // one.elapsed.of
+        label = "Insatserna" if len(rest) == len(self.initiatives) else "Övriga insatser"
+        budget = self.outlook.budget_name
+        for ore, verb, against in (
+            (by_forecast, "kostade" if self.outlook.closed else "väntas kosta", budget),
+            (by_time, "har kostat", f"{budget} för den tid som har gått"),
+        ):
+            if abs(ore) >= max(self.least_deviation, allowed * _PERCENT_OF_SUM // 100):
+                amount = f"{format_whole_kronor(abs(ore))} {'mer' if ore > 0 else 'mindre'}"
+                return Deviation("initiatives", abs(ore), f"{label} {verb} sammanlagt {amount} än {against}.", ore > 0)
+        return None
 
     def _judge_time(
         self, key: str, label: str, booked: int, allowed: int, elapsed: Elapsed, *, against: str, is_cost: bool = True

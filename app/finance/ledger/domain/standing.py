@@ -16,7 +16,9 @@ from app.kernel.text.swedish import capfirst, format_day
 UNKNOWN = "Okänt"
 _FAR = 10  # times the least deviation, so a twentieth of the budgeted costs
 _MUCH = 0.5  # of the opening equity
-_IN_DOUBT = "osäkert: bokföringen är sämre", "warning"
+_BOOKS_ARE_WORSE = "osäkert: bokföringen är sämre", "warning"
+_BOOKS_ARE_BETTER = "osäkert: bokföringen visar ett högre resultat", "warning"
+_MAY_EXCEED = "osäkert: kan hamna över förbundets gräns", "warning"
 
 
 def _name_result(ore: int) -> str:
@@ -111,8 +113,27 @@ class Standing:
             return 0
         return (self.booked_result - whole_year * elapsed.days // elapsed.of) / compute_least_deviation(self.outlook)
 
-    @cached_property
+    @property
     def is_in_doubt(self) -> bool:
+        return self._are_books_worse or self._are_books_better or self._may_exceed_limit
+
+    @property
+    def _are_books_better(self) -> bool:
+        return self._compute_lead(self.result) >= _FAR
+
+    @cached_property
+    def _may_exceed_limit(self) -> bool:
+        """Whether the forecast keeps the equity within its limit, but the books are heading over it."""
+        elapsed = count_year_elapsed(self.outlook)
+        if self.equity is None or self.equity_limit is None or elapsed is None:
+            return False
+        lead = self._compute_lead(self.result)
+        if lead >= 1:  # a smaller one says nothing of the rest of the year
+            lead *= elapsed.of / elapsed.days
+        return self.equity <= self.equity_limit < self.equity + lead * compute_least_deviation(self.outlook)
+
+    @cached_property
+    def _are_books_worse(self) -> bool:
         """Whether the books are far worse than the forecast, or gainsay its good news of the budget or the equity."""
         if self.result is None or self.budgeted_result is None:
             return False
@@ -133,8 +154,7 @@ class Standing:
         if self.is_in_doubt:
             return f"{self._describe_books()} {self._describe_doubt()}"
         first, *others = filter(None, [self._describe_result(), self._describe_equity(), self._describe_room()])
-        sentence = f"{first}; {', och '.join(others)}." if others else f"{first}."
-        return f"{self._describe_books()} {sentence}" if self._compute_lead(self.result) >= _FAR else sentence
+        return f"{first}; {', och '.join(others)}." if others else f"{first}."
 
     def _describe_books(self) -> str:
         booked = _name_result(self.booked_result or 0)
@@ -150,8 +170,10 @@ class Standing:
         if result < (self.budgeted_result or 0):
             text += f", vilket är {self._compare_result()[0]}"
         text += f". Den förutsätter att resten av året ger {_name_result(result - (self.booked_result or 0))}"
+        is_over_limit = self._compare_equity()[1] == "warning" and not self._are_books_worse
         bad_news = [
-            self._describe_equity() if _is_negative(self.equity) else "",
+            self._describe_equity() if _is_negative(self.equity) or is_over_limit else "",
+            "i bokföringens takt hamnar det egna kapitalet över förbundets gräns" if self._may_exceed_limit else "",
             self._describe_room() if self.frame and _is_negative(self.frame.room) else "",
         ]
         return f"{text}; {', och '.join(filter(None, bad_news))}." if any(bad_news) else f"{text}."
@@ -263,7 +285,7 @@ class Standing:
             basis += f" Bokfört till och med den {format_day(outlook.booked_to, 'd MMMM')}: {booked}."
         verdict, mark = self._compare_result()
         if self.is_in_doubt and mark != "warning":
-            verdict, mark = _IN_DOUBT
+            verdict, mark = _BOOKS_ARE_WORSE if self._are_books_worse else _BOOKS_ARE_BETTER
         label = "Årets resultat" if self.is_final else "Prognos för årets resultat"
         return HeadlineFigure("result", label, self.result, basis, capfirst(verdict), mark)
 
@@ -283,8 +305,10 @@ class Standing:
             spent = format_whole_kronor(self.equity - self._ungranted)
             basis += f" Om allt som budgeten avsätter till insatser beviljas blir kapitalet {spent}."
         verdict, mark = self._compare_equity()
-        if self.is_in_doubt and mark in {"done", "warning"}:
-            verdict, mark = _IN_DOUBT
+        if self._are_books_worse and mark in {"done", "warning"}:
+            verdict, mark = _BOOKS_ARE_WORSE
+        elif self._may_exceed_limit and mark == "done":
+            verdict, mark = _MAY_EXCEED
         return HeadlineFigure("equity", "Eget kapital vid årets slut", self.equity, basis, capfirst(verdict), mark)
 
     def _build_room_figure(self, frame: FrameYear) -> HeadlineFigure:

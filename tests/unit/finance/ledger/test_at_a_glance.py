@@ -81,7 +81,9 @@ def build_even_year(fees, team, rent):
         (850_000, 150_000, "Bokföringen visar ett underskott på 250 000 kr", ["warning"] * 2),
         (610_000, 150_000, "Bokföringen visar ett underskott på 10 000 kr", ["warning"] * 2),
         (602_000, 1_000, "Bokföringen visar ett underskott på 2 000 kr", ["warning"] * 2),
-        (500_000, 150_000, "Bokföringen visar ett överskott på 100 000 kr", ["done"] * 2),
+        (500_000, 150_000, "Bokföringen visar ett överskott på 100 000 kr", ["warning"] * 2),
+        (560_000, 150_000, "Bokföringen visar ett överskott på 40 000 kr", ["warning"] * 2),  # heading for 210 000
+        (560_000, 130_000, "År 2026 väntas ge ett nollresultat", ["done"] * 2),
     ],
 )
 def test_the_forecast_never_reassures_against_the_books(team, opening, start, marks):
@@ -238,3 +240,21 @@ def test_a_past_year_that_is_partly_booked_says_how_far_the_books_go():
     caveat = build_standing(build_year(BAD_YEAR), today=date(2027, 1, 4)).caveat
 
     assert plain(caveat).startswith("Året är slut, men bokföringen är bara inläst till och med den 31 augusti 2026.")
+
+
+@pytest.mark.parametrize(
+    ("booked", "found"), [(300_000, [(65_753, False)]), (365_000, [(64_246, True)]), (320_000, [])]
+)
+def test_the_sum_of_small_differences_is_a_deviation(booked, found):
+    other = BudgetItem.of(build_project_activity("Lotsen", 4))
+    year = build_year({item: {"budget": 500_000, "booked": booked} for item in (TEAM, other)})
+
+    assert [(one.ore // 100, one.is_worse) for one in Pace(year, {}).deviations] == found
+
+
+def test_the_history_draws_the_limit():
+    chart = build_history_chart(
+        [KeyFigures(year, result=0, equity=900_00) for year in (2025, 2026)], (), {2026: 700_00}
+    )
+
+    assert [chart.get_series_cells(row)[2].text for row in chart.table.rows] == ["–", "700"]
