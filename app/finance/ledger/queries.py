@@ -11,24 +11,24 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_charter, get_hidden_features
 from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
-from app.finance.books.domain.lines import BookLine
+from app.finance.books.domain.lines import BookLine, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, KeyFigures, find_purpose
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
-from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
+from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan, is_contribution
 from app.finance.budget.domain.sharing import EntryKind
 from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart, drop_missing_equity
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
 from app.finance.ledger.domain.pace import Pace
-from app.finance.ledger.domain.standing import Standing
+from app.finance.ledger.domain.standing import Standing, compute_equity_limit
 from app.funding.figures.domain.exhibits import Chart
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
-from app.funding.payments.queries import sum_beyond_lines
-from app.funding.payments.queries.debts import map_groundless_waivers
+from app.funding.payments.queries.costs import add_line_facts
+from app.funding.payments.queries.debts import map_possibly_owing
 from app.funding.rulings.queries.frame import load_frame_year
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
@@ -50,6 +50,7 @@ def _read_estimates(session: Session, years: Sequence[int]) -> Iterator[Entry]:
             forecast.why,
             forecast.made_on,
             line=forecast.line,
+            known_on=forecast.made_on,
         )
 
 
@@ -98,9 +99,16 @@ class Sources:
 
     @classmethod
     def read(cls, session: Session, *years: int) -> Self:
-        entries = [*funding.read_entries(session, years), *_read_estimates(session, years)]
+        periods = books.map_outcomes_by_end_date(session, years)
+
+        def decides_forecast(entry: Entry) -> bool:  # the books decide a wholly booked year
+            last_day = date(entry.year, 12, 31)
+            return last_day not in periods and (entry.covers_to or last_day) >= last_day
+
+        grants = add_line_facts(session, funding.read_entries(session, years), decides_forecast)
+        entries = [*grants, *_read_estimates(session, years)]
         entries += [entry for year in years for entry in _read_contributions(session, year)]
-        return cls(session, books.load_lines(session), entries, books.map_outcomes_by_end_date(session, years))
+        return cls(session, books.load_lines(session), entries, periods)
 
     def find_books(self, year: int, as_of: date | None) -> BookOutcome | None:
         """Return the latest books of a year that do not reach past a day."""
@@ -147,8 +155,8 @@ def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledge
     return read_outlook(session, year, as_of).ledger
 
 
-def map_project_ledgers(session: Session, project: Activity) -> dict[int, Ledger]:
-    """Map each year in which an own project has money to its ledger, in order.
+def map_project_ledgers(session: Session, project: Activity) -> dict[int, tuple[Ledger, int]]:
+    """Map each year in which an own project has money to its ledger and its booked income, in order.
 
     Grants and contributions are left out, since they change no amount of an own project.
     """
@@ -162,10 +170,12 @@ def map_project_ledgers(session: Session, project: Activity) -> dict[int, Ledger
         plan = plans.get(year)
         booked = latest_books.get(year)
         entries = [*(budget_entries(plan, year) if plan else ()), *estimates, *(booked.entries if booked else ())]
-        if any(entry.ore and entry.year == year and entry.activity == project for entry in entries):
+        own_posts = [post for post in booked.posts if post.activity == project] if booked else []
+        income = sum(post.ore for post in own_posts if post.line.section is StatementSection.INCOME)
+        if income or any(entry.ore and entry.year == year and entry.activity == project for entry in entries):
             booked_to = booked.ends_on if booked else None
             outlook = build_outlook(year, Ledger.on(entries, None), books.load_lines(session), booked_to, plan)
-            ledgers[year] = outlook.ledger
+            ledgers[year] = outlook.ledger, income
     return ledgers
 
 
@@ -179,26 +189,11 @@ def read_ledger_known_on(session: Session, year: int, as_of: date | None, known_
     return Ledger.on(funding.read_entries(session, [year]), as_of or known_on, known_on)
 
 
-def read_cost_entries(session: Session, year: int, *, all_years: bool = False) -> list[Entry]:
-    """Load the entries that a year's cost is computed from. The report that closes the year is held to its lines."""
-    entries = list(funding.read_entries(session, None if all_years else [year]))
-    for place, entry in enumerate(entries):
-        closes_year = entry.year == year and (entry.covers_to or date.min) >= date(year, 12, 31)
-        if entry.stage is Stage.USED and entry.has_several_lines and closes_year and entry.counts_on(None):
-            initiative = session.get_one(Initiative, db.require(entry.activity).initiative_id)
-            if not initiative.is_own:
-                entries[place] = entry._replace(beyond_lines=sum_beyond_lines(session, initiative, year))
-    return [*entries, *_reverse_groundless_waivers(session, entries, year)]
-
-
-def _reverse_groundless_waivers(session: Session, entries: Sequence[Entry], year: int) -> Iterator[Entry]:
-    """Yield what takes a waiver out of the cost, as far as it has been repaid or granted since."""
-    waivers = (entry for entry in entries if entry.stage is Stage.WAIVED and entry.year == year)
-    for activity, entry in {entry.activity: entry for entry in waivers if entry.counts_on(None)}.items():
-        initiative = session.get_one(Initiative, db.require(activity).initiative_id)
-        for key, ore in map_groundless_waivers(session, initiative).items():
-            if key.year == year:
-                yield entry._replace(ore=-ore)
+def read_cost_entries(session: Session, year: int) -> list[Entry]:
+    """Load a year's entries, with all that the cost of a wholly reported year depends on."""
+    last_day = date(year, 12, 31)
+    entries = funding.read_entries(session, [year])
+    return add_line_facts(session, entries, lambda entry: (entry.covers_to or last_day) >= last_day)
 
 
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
@@ -218,7 +213,15 @@ def list_possible_duplicates(
 
 
 def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
-    return list(year_end.list_accruals(year, read_cost_entries(session, year, all_years=True)))
+    """List the grants' balances at a year's end. Those that were even before it began need no accounts loaded."""
+    entries = funding.read_entries(session)
+    ids = {accrual.activity.initiative_id for accrual in year_end.list_accruals(year, entries)}
+    ids.update(initiative.id for initiative in map_possibly_owing(session))
+    for entry in entries:
+        if entry.stage is Stage.PAID and entry.activity and entry.day and entry.day.year > year:
+            ids.add(entry.activity.initiative_id)
+    entries = [entry for entry in entries if entry.activity and entry.activity.initiative_id in ids]
+    return list(year_end.list_accruals(year, add_line_facts(session, entries, lambda entry: entry.year <= year)))
 
 
 def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
@@ -300,7 +303,20 @@ def read_follow_up(session: Session, year: int) -> FollowUp:
         years[year] = replace(years[year], result=standing.result, equity=standing.equity)
         forecast_years.append(year)
     pace = Pace(standing.outlook, _map_periods(session, [*standing.outlook.labels]))
-    return FollowUp(standing, pace, build_history_chart(years.values(), forecast_years), sources)
+    history = build_history_chart(years.values(), forecast_years, _map_equity_limits(session, standing, list(years)))
+    return FollowUp(standing, pace, history, sources)
+
+
+def _map_equity_limits(session: Session, standing: Standing, years: Sequence[int]) -> dict[int, int]:
+    """Map the standing's year, and those that are wholly booked, to their limits by today's percentage."""
+    limits = {}
+    for booked in books.map_outcomes_by_end_date(session, years).values():
+        contributions = sum(ore for line, ore in booked.lines.items() if is_contribution(line))
+        if booked.whole_year and contributions > 0:
+            limits[booked.year] = compute_equity_limit(contributions, standing.equity_percent)
+    if standing.equity_limit:
+        limits[standing.outlook.year] = standing.equity_limit
+    return limits
 
 
 def _fill_with_forecasts(session: Session, figures: dict[int, KeyFigures], years: range) -> list[int]:

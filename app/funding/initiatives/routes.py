@@ -147,9 +147,11 @@ def _build_own_money_panel(session: Session, project: Initiative) -> InitiativeP
     (ledgers,) = project_ledgers(session, activity)
     measures = (Measure.BUDGET, Measure.BOOKED, Measure.FORECAST)
     amounts = {
-        year: [ledger.amount(measure, year, activity) for measure in measures] for year, ledger in ledgers.items()
+        year: [ledger.amount(measure, year, activity) for measure in measures] for year, (ledger, _) in ledgers.items()
     }
-    return InitiativePanel(20, "funding/initiatives/_own_money.html", {"measures": measures, "amounts": amounts})
+    incomes = {year: income for year, (_, income) in ledgers.items() if income}
+    values = {"measures": measures, "amounts": amounts, "incomes": incomes}
+    return InitiativePanel(20, "funding/initiatives/_own_money.html", values)
 
 
 def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> _PageValues:

@@ -46,7 +46,9 @@ def set_own_forecast(
     if not why:
         raise DomainError("forecast.why", field="why")
     require_no_personal_numbers(why=why)
-    if not previous_forecasts or (previous_forecasts[-1].ore, previous_forecasts[-1].why) != (ore, why):
+    latest = previous_forecasts[-1] if previous_forecasts else None
+    # Saving it again on a later day renews a forecast that a decision has outdated.
+    if latest is None or (latest.ore, latest.why, latest.made_on) != (ore, why, clock.today()):
         forecast_fields = {
             "year": year,
             "line": row.line.key,

@@ -35,6 +35,10 @@ class LedgerRow:
         return find_purpose(self.line, self.item.activity)
 
     @property
+    def grant(self) -> Activity | None:
+        return self.item.activity if self.item.is_granted else None
+
+    @property
     def is_unallocated(self) -> bool:
         return self.line.is_for_initiatives and self.item.activity is None
 

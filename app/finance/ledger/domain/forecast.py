@@ -1,10 +1,13 @@
 """The one formula for Prognos. ``docs/reference/ledger.md`` states it in words."""
 
 from collections.abc import Callable, Iterator, Sequence
+from datetime import date
 
-from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain import LedgerRow
-from app.funding.ledger.domain import Entry, Stage
+from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.funding.ledger.domain.activities import Activity, EarlyEnd
+from app.funding.ledger.domain.year_cost import compute_cost_so_far, compute_year_cost
+from app.funding.reports.domain.acceptance import compute_accepted
 
 OVERLAP_TEXT = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
 
@@ -17,26 +20,98 @@ def _compute_from_budget(row: LedgerRow, year: int) -> tuple[int, str]:
     return row.budget or 0, "Budgeten"
 
 
-def _compute_expected(row: LedgerRow, year: int) -> tuple[int, str]:
-    """Return a row's expected full-year öre, ignoring the books, and the reason."""
-    committed, owner_estimates = row.committed, row.entries_at(Stage.OWNER_ESTIMATE)
-    if office_estimates := row.entries_at(Stage.OFFICE_ESTIMATE):
-        return office_estimates[-1].ore, f"Kansliets bedömning {office_estimates[-1].day}: {office_estimates[-1].text}"
-    if committed is None:
+def _find_early_end(ledger: Ledger, year: int, grant: Activity) -> EarlyEnd | None:
+    """Return the grant's early end, if it shortens the year and had come by the ledger's day."""
+    end = grant.early_end
+    is_felt = end and end.last_day < date(year, 12, 31) and end.last_day <= (ledger.as_of or date.max)
+    return end if is_felt else None
+
+
+def _sum_granted_since(ledger: Ledger, grant: Activity, estimate: Entry) -> int:
+    """Sum what decisions have added to the year after the day of an estimate; negative after a cut."""
+    decisions = ledger.list_ever_at(Stage.GRANTED, grant, estimate.year)
+    then = sum(entry.ore for entry in decisions if entry.counts_on(ledger.as_of, estimate.known_on))
+    return sum(entry.ore for entry in ledger.list_at(Stage.GRANTED, grant, estimate.year)) - then
+
+
+def _is_raised_since(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
+    """Say whether an owner's estimate lacks a raise. It lacks one of the same day, such as what its report carries."""
+    for raised in ledger.list_at(Stage.GRANTED, grant, estimate.year):
+        is_after_period = raised.day and estimate.day and raised.day >= estimate.day
+        if raised.ore > 0 and is_after_period and raised.known_on and raised.known_on == estimate.known_on:
+            return True
+    return _sum_granted_since(ledger, grant, estimate) > 0
+
+
+def _is_outdated(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
+    """Say whether a decision, an early end or the year's accepted cost has come after the office's estimate."""
+    year, made_on = estimate.year, estimate.known_on or date.max
+    change = _sum_granted_since(ledger, grant, estimate)
+    if change > 0 or (change < 0 and estimate.ore > ledger.committed(year, grant)):
+        return True
+    if (end := _find_early_end(ledger, year, grant)) and made_on < end.last_day:
+        return True
+    is_reported_since = any(
+        made_on < (report.known_on or made_on) for report in ledger.list_at(Stage.USED, grant, year)
+    )
+    return is_reported_since and compute_year_cost(ledger, year, grant) is not None
+
+
+def _estimate_grant(row: LedgerRow, ledger: Ledger, year: int, grant: Activity) -> tuple[int, str]:
+    """Estimate a year whose cost is not yet accepted, as the lowest of the limits that are known."""
+    reason = "Det beviljade minus det återförda" if row.entries_at(Stage.RETURNED) else "Hela det beviljade"
+    limits = [(row.committed or 0, reason)]
+    so_far = compute_cost_so_far(ledger, year, grant)
+    is_outcome = False  # the owner has reported the whole year, so neither more money nor less time changes it
+    for estimate in row.entries_at(Stage.OWNER_ESTIMATE)[-1:]:
+        is_outcome = (estimate.covers_to or date.min) >= date(year, 12, 31)
+        if is_outcome or not _is_raised_since(ledger, grant, estimate):
+            deduction = ", minus det som inte godtas" if so_far.disallowed else ""
+            ore = compute_accepted(estimate.ore, so_far.disallowed)
+            limits.append((ore, f"Insatsägarens besked: {estimate.text}{deduction}"))
+    if not is_outcome and (end := _find_early_end(ledger, year, grant)):
+        share = end.prorate(row.sum(Stage.GRANTED) or 0) if end.last_day.year == year else 0
+        ore = max(share, so_far.ore - so_far.waived)
+        limits.append((ore, f"Det som hör till tiden fram till avslutet {end.last_day}"))
+    return min(limits, key=lambda limit: limit[0])
+
+
+def _compute_from_grant(row: LedgerRow, ledger: Ledger, year: int, grant: Activity) -> tuple[int, str]:
+    waived = ledger.waived(year, grant)
+    addition = ", plus det efterskänkta" if waived else ""
+    if cost := compute_year_cost(ledger, year, grant):
+        return cost.ore, f"Årets godtagna kostnad{addition}"
+    is_revoked = ledger.as_of is None and ledger.list_ever_at(Stage.GRANTED, grant, year)
+    if row.committed is None and not (is_revoked or _find_early_end(ledger, year, grant)):
         return _compute_from_budget(row, year)
-    if owner_estimates and owner_estimates[-1].ore < committed:
-        return owner_estimates[-1].ore, f"Insatsägarens besked: {owner_estimates[-1].text}"
-    if is_contribution(row.line.key):
-        return committed, "Hela det beslutade bidraget"
-    return committed, "Det beviljade minus det återförda" if row.entries_at(Stage.RETURNED) else "Hela det beviljade"
+    ore, reason = _estimate_grant(row, ledger, year, grant)
+    return ore + waived, reason + addition
 
 
-def _compute_forecast(row: LedgerRow, year: int, *, is_closed: bool) -> tuple[int, str]:
+def _compute_expected(row: LedgerRow, ledger: Ledger, year: int) -> tuple[int, str]:
+    """Return a row's expected full-year öre, ignoring the books, and the reason."""
+    remark = ""
+    for estimate in row.entries_at(Stage.OFFICE_ESTIMATE)[-1:]:
+        if not (row.grant and _is_outdated(ledger, row.grant, estimate)):
+            return estimate.ore, f"Kansliets bedömning {estimate.day}: {estimate.text}"
+        remark = f". Kansliets bedömning {estimate.known_on} är äldre och räknas inte"
+    if row.grant:
+        ore, reason = _compute_from_grant(row, ledger, year, row.grant)
+        return ore, reason + remark
+    if row.committed is None:
+        return _compute_from_budget(row, year)
+    return row.committed, "Hela det beslutade bidraget"
+
+
+def _compute_forecast(row: LedgerRow, ledger: Ledger, year: int, *, is_closed: bool) -> tuple[int, str]:
     """Return (öre, reason): the booked amount if closed or higher, else the expected."""
     booked = row.sum(Stage.BOOKED)
     if is_closed:
         return booked or 0, "Det bokförda: hela året är inläst"
-    ore, reason = _compute_expected(row, year)
+    ore, reason = _compute_expected(row, ledger, year)
+    paid_out = sum(payment.ore for payment in row.entries_at(Stage.PAID) if payment.ore > 0)
+    if row.grant and booked and booked <= paid_out and compute_year_cost(ledger, year, row.grant):
+        return ore, reason  # what is booked beyond the accepted cost is an advance, which the year end takes out
     if booked is not None and (booked > ore or not (ore or row.entries_at(Stage.OFFICE_ESTIMATE))):
         return booked, "Det som redan är bokfört, eftersom det är mer än väntat"
     return ore, reason
@@ -56,13 +131,13 @@ def find_overlaps(
             yield row, ore
 
 
-def add_forecast(rows: Sequence[LedgerRow], year: int, *, is_closed: bool) -> None:
+def add_forecast(rows: Sequence[LedgerRow], ledger: Ledger, year: int, *, is_closed: bool) -> None:
     """Give each row its entries at the forecast stage. ``is_closed``: the whole year is booked."""
 
     def add(row: LedgerRow, ore: int, reason: str) -> None:
         row.entries.append(Entry(Stage.FORECAST, row.purpose, year, ore, reason, line=row.line.key))
 
     for row in rows:
-        add(row, *_compute_forecast(row, year, is_closed=is_closed))
+        add(row, *_compute_forecast(row, ledger, year, is_closed=is_closed))
     for row, ore in list(find_overlaps(rows, lambda row: row.sum(Stage.FORECAST))):
         add(row, -ore, OVERLAP_TEXT)

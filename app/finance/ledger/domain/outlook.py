@@ -320,7 +320,7 @@ def build_outlook(
     is_closed, is_split = booked_to == date(year, 12, 31), is_booked_per_initiative(ledger.entries)
     # A fully booked year that is not split by initiative gets no forecast per initiative.
     forecast_rows = [row for row in rows if is_split or not (is_closed and row.item.activity)]
-    add_forecast(forecast_rows, year, is_closed=is_closed)
+    add_forecast(forecast_rows, ledger, year, is_closed=is_closed)
     forecast = (entry for row in rows for entry in row.entries_at(Stage.FORECAST))
     complete_stages = {Stage.BUDGET} if budget and budget.adopted else set()
     if booked_to and is_split:

@@ -446,6 +446,15 @@ def test_its_page_has_every_year_with_money(office):
     assert "Prognos 2016 – 300 000 kr 300 000 kr 2017 320 000 kr – 320 000 kr" in words
 
 
+def test_its_page_has_the_income_that_is_booked_on_it(office):
+    with_income = BOOKS + b"#PSALDO 0 201612 3980 {6 1} -120000\n"
+    import_sie_file(office.session, office.actor, date(2016, 12, 31), with_income)
+
+    words = office.client.get(f"/insatser/{office.team.id}").words
+
+    assert "Bokförda intäkter 2016 – 300 000 kr 300 000 kr 120 000 kr" in words
+
+
 def test_the_office_creates_a_project_that_a_budget_then_finds_by_name(office):
     [path] = office.client.get("/insatser").tree.xpath("//a[normalize-space()='Skapa eget projekt']/@href")
 

@@ -1,0 +1,58 @@
+"""A grant's forecast follows decisions, early ends and accepted costs. 184 kr is granted for 184 days."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.funding.ledger.domain import Entry, Measure, Stage
+from app.funding.ledger.domain.activities import EarlyEnd
+from tests.unit.finance.ledger.test_outlook import AUTUMN, STEPS, YEAR_END, outlook
+
+
+def entry(stage, kronor, month, **facts):
+    day = date(2026, month, 1)
+    return Entry(Stage(stage), None, 2026, 100 * kronor, day=day, known_on=day, **facts)
+
+
+def forecast(entries, early_end=None, as_of=None):
+    grant = replace(STEPS.activity, early_end=early_end)
+    entries = [one._replace(activity=grant) for one in (entry("granted", 184, 1), *entries)]
+    return outlook(entries, as_of=as_of).ledger.total(Measure.FORECAST) // 100
+
+
+OWNER, OFFICE = entry("owner_estimate", 150, 8), entry("office_estimate", 160, 8)
+OUTCOME = entry("owner_estimate", 170, 10, covers_to=YEAR_END)
+ACCEPTED = entry("used", 180, 11, covers_to=YEAR_END, disallowed=70_00)
+
+
+@pytest.mark.parametrize(
+    ("entries", "kronor"),
+    [
+        ([OWNER, entry("granted", 300, 9)], 484),
+        ([OWNER, entry("granted", 300, 8)], 484),
+        ([OWNER, entry("granted", 300, 7)], 150),
+        ([OWNER, entry("granted", -10, 9)], 150),
+        ([OUTCOME, entry("granted", 300, 11)], 170),
+        ([OFFICE, entry("granted", 300, 9)], 484),
+        ([OFFICE, entry("granted", -84, 9)], 100),
+        ([OFFICE, entry("granted", -10, 9)], 160),
+        ([OWNER, entry("used", 60, 8, covers_to=AUTUMN, disallowed=20_00)], 130),
+        ([OFFICE, ACCEPTED], 110),
+        ([ACCEPTED, entry("office_estimate", 115, 12)], 115),
+        ([ACCEPTED, entry("paid", 184, 7), entry("booked", 184, 8)], 110),
+        ([ACCEPTED, entry("paid", 184, 7), entry("booked", 200, 8)], 200),
+        ([entry("granted", -84, 9), entry("paid", 120, 7), entry("waived", 20, 10)], 120),
+    ],
+)
+def test_the_latest_knowledge_counts(entries, kronor):
+    assert forecast(entries) == kronor
+
+
+def test_an_early_end_leaves_the_days_that_were_run():
+    end = EarlyEnd(date(2026, 7, 1), AUTUMN, date(2027, 6, 30))
+
+    assert forecast([OWNER, OFFICE], end) == 62
+    assert forecast([OUTCOME], end) == 170
+    assert forecast([], end, as_of=date(2026, 8, 1)) == 184
+    assert forecast([], EarlyEnd(date(2025, 1, 1), date(2025, 10, 31), YEAR_END)) == 0
