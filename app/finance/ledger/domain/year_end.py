@@ -11,7 +11,7 @@ from app.finance.ledger.domain import is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
-from app.funding.ledger.domain.balance import compute_balance
+from app.funding.ledger.domain.balance import Balance, compute_balance
 from app.funding.ledger.domain.year_cost import YearCost, compute_year_cost, sum_undecided
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day, join_words
@@ -160,6 +160,7 @@ class Accrual:
     """One initiative at the end of a year."""
 
     activity: Activity
+    balance: Balance  # on 31 December
     used: int | None
     paid: int | None  # for the year, by 31 December
     paid_ahead: int  # Paid for later years, by 31 December.
@@ -274,10 +275,13 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
     claims = [claim for claim in ledger.list_claims(activity) if claim.year <= year]
     claimed_later = sum(claim.ore for claim in claims if claim.day and claim.day > last_day)
     cost = this_year.cost if this_year.is_complete else YearCost(0, 0, 0)
-    unused_budget = ledger.committed(year, activity) - this_year.accepted
+    has_returns = bool(ledger.list_at(Stage.RETURNED, activity, year))
+    # After a return to the frame, that is the likelier cause of an overspent line, and the remark names it instead.
+    unused_budget = 0 if has_returns else this_year.granted - this_year.accepted
     reports = ledger.list_at(Stage.USED, activity, year)
     return Accrual(
         activity,
+        balance,
         used=ledger.amount(Measure.USED, year, activity),
         paid=None if balance.unknown else this_year.paid,
         paid_ahead=paid_ahead,
@@ -299,7 +303,7 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
         disallowed=cost.disallowed,
         assumed=cost.assumed,
         undecided=sum_undecided(ledger, year, activity),
-        has_returns=bool(ledger.list_at(Stage.RETURNED, activity, year)),
+        has_returns=has_returns,
     )
 
 

@@ -25,7 +25,7 @@ from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
-from app.funding.ledger.domain.year_cost import YearCost
+from app.funding.ledger.domain.balance import Balance
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
@@ -265,17 +265,18 @@ _COST_ITEMS = (
 )
 
 
-def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity, cost: YearCost | None) -> Table:
+def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity, balance: Balance | None) -> Table:
     """Build the table of an initiative's granted, returned and used amounts; an own project's budget and cost.
 
-    Where the year's ``cost`` is less than what is used, further rows lead from the one to the other.
+    Where the year's cost is less than what is used, further rows lead from the one to the other.
     """
     measures = (
         (Measure.GRANTED, Measure.RETURNED, Measure.USED) if activity.is_funded else (Measure.BUDGET, Measure.BOOKED)
     )
     items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
     amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
-    if cost:
+    if balance and balance.get_year(year).is_complete:
+        cost = balance.get_year(year).cost
         amounts |= {
             Measure.USED.value: cost.used,
             "overspent": -cost.overspent,
@@ -288,7 +289,18 @@ def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity
     reported_to = ledger.reported_to(year, activity)
     is_partial = reported_to is not None and reported_to < date(year, 12, 31)
     remark = f"Förbrukat till och med den {format_day(reported_to)}." if reported_to and is_partial else ""
+    if balance and not remark:
+        remark = _describe_year_end_balance(balance, year)
     return build_amounts_table(f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark)
+
+
+def _describe_year_end_balance(balance: Balance, year: int) -> str:
+    """Say what was paid beyond the cost, or unpaid; nothing while a report or a payment is missing."""
+    if not balance.ore or balance.unknown or not all(row.is_complete for row in balance.years if row.year <= year):
+        return ""
+    amount = format_whole_kronor(abs(balance.ore))
+    direction = "mer" if balance.ore > 0 else "mindre"
+    return f"Vid årets slut hade förbundet betalat ut {amount} {direction} än sin kostnad sedan insatsens start."
 
 
 def describe_planned_funds(years: Mapping[int, Expected]) -> str:
