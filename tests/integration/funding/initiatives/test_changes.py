@@ -48,6 +48,7 @@ from tests.factories.applications import full_answers
 from tests.factories.changes import KR, Story, collapse_whitespace, create_pending_application
 from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for
+from tests.factories.reports import send_report
 from tests.support.effects import refused
 
 ORIGINAL_KRONOR_BY_YEAR = dict.fromkeys(range(2017, 2021), 150_000)
@@ -516,6 +517,9 @@ def test_a_change_that_payments_have_overtaken_is_cautioned_with_the_amounts(sto
     pay(100_000)
     assert matter.list_cautions(ruling) == []
     pay(20_000)
+    assert matter.list_cautions(ruling) == []  # an advance follows the move, until it is reported as used
+    story.on("2017-08-10")
+    send_report(session, story.actor, story.initiative, {("Medfinansiering", 2017): 120_000 * KR})
 
     caution = (
         "sänker Medfinansiering 2017 till 100 000 kr, men 120 000 kr är redan utbetalt, flyttat eller återfört. "

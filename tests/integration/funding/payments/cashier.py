@@ -35,6 +35,7 @@ class Cashier:
         self.session, self.clock, world = session, clock, create_world(session)
         self.initiative, owner = create_financed_initiative(session, world, last_year)
         self.owner, self.director = actor_for(owner), world.actor(world.director, Role.DIRECTOR)
+        self.world, self.owner_login = world, owner
         self.clerk = world.actor(world.administrator, Role.ADMINISTRATOR)
         clock.stop(f"{TODAY}T12:00")
 

@@ -29,7 +29,7 @@ def test_a_set_off_between_years_is_listed_and_the_claim_is_explained(db_session
         send_report(db_session, story.actor, initiative, accept=True)
     send_report(db_session, story.actor, initiative, used, accept=True, statement={FIRST: Refusal(7_000 * KR, "Resa.")})
     words = collapse_whitespace(story.office.get(f"/insatser/{initiative.id}/pengar/slutreglera").words)
-    assert "12 000 kr mer än beviljat. Ska förbundet stå för det behövs ett beslut av styrelsen." in words
+    assert "12 000 kr mer än beviljat. Ska förbundet stå för det behöver styrelsen besluta om flytt" in words
 
     adjust(adjusting.settle_initiative, claim=adjusting.Claim(18_000 * KR, date(2021, 3, 3), "Bankgiro", "670-6600"))
 

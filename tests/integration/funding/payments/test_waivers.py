@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.ledger.queries import list_accruals, read_cost_entries
+from app.finance.ledger.queries import list_accruals
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from tests.factories.economy import KR, RENT, STAFF
@@ -37,7 +37,7 @@ def test_a_move_into_a_waived_line_replaces_the_waiver_and_leaves_the_debt(db_se
 
     assert (list_waived(cashier), cashier.account.owed) == ([6_000], 5_000 * KR)
     assert cashier.account.get_line(STAFF).paid == 80_000 * KR
-    (accrual,) = list_accruals(2017, read_cost_entries(db_session, 2017))
+    (accrual,) = list_accruals(db_session, 2017)
     assert accrual.cost == 95_000 * KR
 
 

@@ -6,8 +6,9 @@ from collections import Counter
 from dataclasses import dataclass, field
 from datetime import date, timedelta
 
-YEARS = (2017, 2018)
-GRANTED = {(text, year): kronor for year in YEARS for text, kronor in (("Personal", 80_000), ("Lokal", 20_000))}
+YEARS = (2017, 2018, 2019)
+COSTS = {"Personal": 80_000, "Lokal": 20_000}
+GRANTED = {(text, year): kronor if year < 2019 else 0 for year in YEARS for text, kronor in COSTS.items()}
 LINES = list(GRANTED)
 FIRST_DAY, LAST_DAY = date(2017, 4, 3), date(2018, 12, 31)
 
@@ -41,6 +42,9 @@ class Model:
     """The counters are by line, and the lists hold (day, year, kronor)."""
 
     cut: Counter = field(default_factory=Counter)
+    added: Counter = field(default_factory=Counter)  # by changes and carry-overs
+    carried: Counter = field(default_factory=Counter)
+    carrying_years: range = range(0)
     moved: Counter = field(default_factory=Counter)
     paid: Counter = field(default_factory=Counter)
     repaid: Counter = field(default_factory=Counter)
@@ -51,6 +55,8 @@ class Model:
     repaid_claims: list = field(default_factory=list)
     report: Report | None = None
     last_day: date = LAST_DAY
+    agreed_day: date = LAST_DAY
+    is_changed: bool = False
     is_ended: bool = False
     is_settled: bool = False
 
@@ -62,13 +68,13 @@ class Model:
         return self.is_final or bool(self.report and self.report.covers_to >= date(year, 12, 31))
 
     def compute_granted(self, line):
-        return GRANTED[line] - self.cut[line] + self.moved[line]
+        return GRANTED[line] - self.cut[line] + self.added[line] + self.moved[line]
 
     def compute_budget(self, line):
         return self.compute_granted(line) - self.released[line]
 
     def compute_accepted(self, line):
-        if line[1] > self.last_day.year:
+        if not self.report or line[1] > self.last_day.year:
             return 0
         return self.report.used.get(line, 0) - self.report.refused.get(line, 0)
 
@@ -169,13 +175,42 @@ class Model:
     def unclaimed_by_year(self):
         return +Counter(sum_years(self.unclaimed_by_line))
 
+    def compute_balance(self, year, until=date.max):
+        return self.sum_paid(year, until) - self.sum_cost(year)
+
     def compute_year_end(self, year):
-        """Return the accrued cost (negative for unused money, None while unreported) and the receivable."""
+        """Return the accrued cost (negative for unused money, None while unreported), the receivable and advances."""
         last_day = date(year, 12, 31)
-        receivable = sum(self.sum_claimed(other, last_day) for other in YEARS if other <= year)
-        if not self.covers(year):
-            return None, receivable
-        return self.sum_cost(year) - self.sum_paid(year, last_day) + self.sum_claimed(year, last_day), receivable
+        so_far = [other for other in YEARS if other <= year]
+        receivable = sum(self.sum_claimed(other, last_day) for other in so_far)
+        ahead = sum(self.sum_paid(other, last_day) for other in YEARS if other > year)
+        known = [
+            other for other in so_far if self.covers(other) or not any(map(self.compute_budget, list_lines(other)))
+        ]
+        accrued = sum(self.sum_claimed(other, last_day) - self.compute_balance(other, last_day) for other in known)
+        return accrued if year in known else None, receivable, ahead
+
+    def shift(self, day, source, target, kronor):
+        """Move budget to another year, with the advance that no longer fits."""
+        self.added.update({source: -kronor, target: kronor})
+        following = min(max(self.paid[source] - self.compute_budget(source), 0), kronor)
+        self.pay(day, source, -following)
+        self.pay(day, target, following)
+
+    def carry(self, day):
+        """Let each reported year of an extension pass on what it has neither used nor been asked to repay."""
+        for year in filter(self.covers, self.carrying_years):
+            lines = list_lines(year)
+            unused = {
+                line: self.compute_budget(line) + self.carried[line] - self.report.used.get(line, 0) for line in lines
+            }
+            kept = max(self.sum_claimed(year) - sum_years(self.report.refused)[year], 0)
+            shares = spread((sum(unused.values()) - kept) * (year < self.last_day.year), unused)
+            for line in lines:
+                later = (line[0], year + 1)
+                kronor = max(shares[line] - self.carried[line], -self.compute_budget(later))
+                self.carried[line] += kronor
+                self.shift(day, *((line, later) if kronor > 0 else (later, line)), abs(kronor))
 
     def pay(self, day, line, kronor):
         self.paid[line] += kronor
@@ -199,7 +234,7 @@ class Model:
         self.paid.update({source: -following, target: following})
         self.waived = waived - Counter({target: replaced})
         self.waived = self.waived_in_effect
-        tenth = sum(GRANTED[line] - self.cut[line] for line in (source, target)) // 10
+        tenth = sum(GRANTED[line] - self.cut[line] + self.added[line] for line in (source, target)) // 10
         is_within_limits = abs(self.moved[target]) <= tenth and self.compute_budget(source) >= 0
         return is_within_limits and not (replaced and self.owed > owed.total())
 

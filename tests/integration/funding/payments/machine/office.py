@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from copy import deepcopy
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 
 from app.funding.agreements.queries import find_agreement
+from app.funding.agreements.queries.in_force import find_in_force
 from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
@@ -19,13 +20,14 @@ from app.funding.reports.domain.acceptance import Refusal
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
+from tests.factories.changes import Story
 from tests.factories.economy import KR, create_financed_initiative
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.machine.model import (
+    COSTS,
     FIRST_DAY,
     GRANTED,
-    LAST_DAY,
     LINES,
     YEARS,
     Model,
@@ -34,18 +36,19 @@ from tests.integration.funding.payments.machine.model import (
     spread,
 )
 from tests.integration.funding.payments.test_debts import regrant
+from tests.integration.funding.payments.test_payees import AGENCY, AGENCY_GIRO, OWN_GIRO
 
 WEIGHTS = {
     "pay": 6, "overpay": 2, "wait": 2, "report": 3, "restate": 2, "claim": 3, "repay": 3,
     "end": 0.7, "reopen": 1, "settle": 2, "settle_short": 1, "waive": 6, "take_back_waiver": 1,
-    "move": 3, "cut": 6,
+    "move": 3, "cut": 6, "extend": 2, "add_money": 1, "move_year": 2, "correct": 3,
 }  # fmt: skip
 
 
 class Office:
     """An action returns what it did, or None if there was nothing to do it with."""
 
-    def __init__(self, session, clock, random):
+    def __init__(self, session, clock, random, new_client, sign_in):
         self.session, self.clock, self.random = session, clock, random
         self.world = create_world(session)
         self.initiative, self.owner_login = create_financed_initiative(session, self.world, 2018)
@@ -53,6 +56,12 @@ class Office:
         self.clerk = self.world.actor(self.world.administrator, Role.ADMINISTRATOR)
         self.director = self.world.actor(self.world.director, Role.DIRECTOR)
         self.model = Model()
+        self.reports = {}  # each accepted report's row, and the kronor that it last stated
+        self.stated_by = {}  # the row whose costs apply, by year
+        self.paid_to = Counter()
+        begun = (self.world, self.owner_login, self.initiative.application)
+        self.story = Story(session, clock, new_client, sign_in, begun=lambda _: begun, day=FIRST_DAY)
+        self.story.signatories = {"our_signatory": "Maj Ek", "owner_signatory": "Gunvor Hedlund"}
         self.go_to(FIRST_DAY)
         initiatives.start_initiative(session, actor=self.director, initiative_id=self.initiative.id)
         session.commit()
@@ -80,17 +89,24 @@ class Office:
     def _pay(self, line, kronor):
         giro = queries.load_payee(self.session, self.initiative).giros[0].split()
         content = RequestContent({Key(*line): kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
+        sender, uploads = self.owner, []
+        if self.random.random() < 0.3:
+            content = replace(content, payee=AGENCY, giro=AGENCY_GIRO)
+            sender, uploads = self.clerk, [("Faktura.csv", b"88")]
         row = requesting.save_request(
-            self.session, actor=self.owner, initiative=self.initiative, version=0, content_entered=content
+            self.session, actor=sender, initiative=self.initiative, version=0, content_entered=content, uploads=uploads
         )
         self.session.flush()
-        requesting.submit_request(self.session, actor=self.owner, row=row, version=row.version_id)
+        requesting.submit_request(self.session, actor=sender, row=row, version=row.version_id)
         for step, actor in ((requesting.mark_request_checked, self.clerk), (requesting.approve_request, self.director)):
             self.session.flush()
             review = reviewing.confirm_as_shown(self.session, row, "Hyran betalas i förskott.")
-            step(self.session, actor=actor, row=row, version=row.version_id, review=review)
+            step(
+                self.session, actor=actor, row=row, version=row.version_id, review=review, confirmed=bool(content.payee)
+            )
         self.session.flush()
         requesting.mark_paid(self.session, actor=self.clerk, row=row, version=row.version_id, day=self.today)
+        self.paid_to[content.payee or self.initiative.owner, AGENCY_GIRO if content.payee else OWN_GIRO] += kronor
 
     def pay(self):
         model, period = self.model, self._period
@@ -127,22 +143,69 @@ class Office:
         self.go_to(max(self.today, period.ends_on + timedelta(days=8)))
         sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), period.number)
         lines = [(line.text, line.year) for line in sheet.lines.values()]
-        used = {line: GRANTED[line] * self.random.choice((30, 60, 90, 100, 110)) // 100 for line in lines}
+        used = {line: self._invent_cost(line) for line in lines}
         refused, statement = self._state_refusals(used)
         in_ore = {line: kronor * KR for line, kronor in used.items()}
         row = send_report(self.session, self.owner, self.initiative, in_ore)
-        return self._judge(reports.accept_report, row, statement, Report(period.ends_on, period.final, used, refused))
+        return self._judge(
+            reports.accept_report, row, statement, Report(period.ends_on, period.final, used, refused), used
+        )
 
-    def _judge(self, service, row, statement, report):
+    def _invent_cost(self, line):
+        return COSTS[line[0]] * self.random.choice((30, 60, 90, 100, 110)) // 100
+
+    def correct(self):
+        """Change one cost in a report. In an earlier report, only a finished year counts."""
+        if not self.reports or self.model.is_settled:
+            return None
+        row = self.random.choice(list(self.reports))
+        line = self.random.choice(list(self.reports[row]))
+        which = {"actor": self.owner, "initiative": self.initiative, "number": row.number}
+        reports.begin_correction(self.session, version=row.version_id, **which)
+        self.session.flush()
+        sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), row.number)
+        names = {(each.text, each.year): name for name, each in sheet.lines.items()}
+        used = {each: self.reports[row].get(each, 0) for each in names}
+        if line in used:
+            used[line] = self._invent_cost(line)
+        answers = {names[each]: kronor * KR for each, kronor in used.items()}
+        answers = row.answers | answers | {"reason": "Fel belopp.", "forecast": 200_000 * KR}
+        reports.save_report(self.session, version=row.version_id, answers=answers, **which)
+        reports.send_report(self.session, version=row.version_id, **which)
+        years = self._list_stated_years(row)
+        if row is list(self.reports)[-1]:
+            years = YEARS
+        elif used.get(line, 0) != self.reports[row][line] and date(line[1], 12, 31) <= row.ends_on:
+            years.append(line[1])
+        return self._judge(reports.accept_report, row, *self._restate_years(used, years), used)
+
+    def _list_stated_years(self, row):
+        return [year for year, stating in self.stated_by.items() if stating is row]
+
+    def _restate_years(self, used, years):
+        """Return a new statement about some years' costs, and the report that then applies."""
+        used = {line: kronor for line, kronor in used.items() if line[1] in years}
+        refused, statement = self._state_refusals({line: kronor for line, kronor in used.items() if kronor})
+        report = self.model.report
+        return statement, replace(
+            report, used=report.used | used, refused=report.refused | dict.fromkeys(used, 0) | refused
+        )
+
+    def _judge(self, service, row, statement, report, stated=None):
         """Let a report apply, unless it takes away a debt that is waived."""
         after = deepcopy(self.model)
         after.waived = after.waived_in_effect
         after.report = report
+        if stated:
+            after.carry(self.today)
         if after.waived != after.waived_in_effect:
             return self._require_refusal(lambda: self._decide(service, row, statement))
         self._decide(service, row, statement)
-        self.model, self.row = after, row
-        return report
+        self.model = after
+        if stated:
+            self.reports[row] = stated
+            self.stated_by |= {year: row for _, year in statement}
+        return row.number, report
 
     def _decide(self, service, row, statement):
         self.session.flush()
@@ -152,15 +215,78 @@ class Office:
     def restate(self):
         if not self.model.report:
             return None
-        refused, statement = self._state_refusals(self.model.report.used)
+        row = self.random.choice(list(self.stated_by.values()))
+        statement, report = self._restate_years(self.model.report.used, self._list_stated_years(row))
         if self.model.is_settled:
-            return self._require_refusal(lambda: self._decide(reports.restate_costs, self.row, statement))
-        return self._judge(reports.restate_costs, self.row, statement, replace(self.model.report, refused=refused))
+            return self._require_refusal(lambda: self._decide(reports.restate_costs, row, statement))
+        return self._judge(reports.restate_costs, row, statement, report)
+
+    @property
+    def _may_change(self):
+        model = self.model
+        is_overdrawn = any(model.paid[line] > model.compute_budget(line) for line in LINES)
+        return not (model.is_ended or model.is_final or is_overdrawn) and self.today < model.agreed_day
+
+    def _change(self, topic, differences, **answers):
+        """Take a change through the application, the board and the agreement."""
+        model, story = self.model, self.story
+        story.on(self.today)
+        texts = find_in_force(self.session, self.initiative.application_id).grant.texts
+        amounts = {
+            f"ore_{year}_{texts.index(text) + 1}": str(model.compute_granted((text, year)) + kronor)
+            for (text, year), kronor in differences.items()
+        }
+        application = story.send(story.write(topic, amounts, **answers))
+        story.decide(application)
+        story.agree(application)
+        self.session.expire_all()
+        self.go_to(story.meeting.held_on)
+        model.added.update(model.moved)
+        model.moved, model.is_changed = Counter(), True
+
+    def _follow_agreement(self):
+        self.model.carry(self.today)
+        self.model.waived = self.model.waived_in_effect
+
+    def extend(self):
+        model = self.model
+        if not self._may_change or model.carrying_years:
+            return None
+        model.carrying_years = range(self.today.year, YEARS[-1])
+        model.last_day = model.agreed_day = date(YEARS[-1], 12, 31)
+        self._change("time", {}, ends_on=str(model.last_day))
+        self._follow_agreement()
+        return model.carrying_years
+
+    def add_money(self):
+        if not self._may_change:
+            return None
+        line = self.random.choice([line for line in LINES if line[1] <= self.model.last_day.year])
+        self._change("money", {line: 15_000})
+        self.model.added[line] += 15_000
+        self._follow_agreement()
+        return line
+
+    def move_year(self):
+        """Let the board move unused money, paid or not, to the next year."""
+        model = self.model
+        source = self.random.choice(LINES[:4])
+        target = (self.random.choice(list(COSTS)), source[1] + 1)
+        used = model.report.used.get(source, 0) if model.report else 0
+        kronor = (model.compute_budget(source) - used) // self.random.choice((1, 2))
+        if not self._may_change or model.claimed or kronor <= 0 or target[1] > model.last_day.year:
+            return None
+        if not used:  # the model needs both costs to stay in the budget
+            kronor = (kronor + 1) // 2
+        self._change("years", {source: -kronor, target: kronor})
+        model.shift(self.today, source, target, kronor)
+        self._follow_agreement()
+        return source, target, kronor
 
     def cut(self):
         """Lower the first line below what it has been paid, once, and withdraw the claim that follows."""
         model, line = self.model, LINES[0]
-        is_changed = model.cut or model.moved[line] or model.released[line]
+        is_changed = model.is_changed or model.cut or model.moved[line] or model.released[line]
         if is_changed or model.claimed or model.is_settled or model.paid[line] <= 70_000:
             return None
         regrant(self.session, find_agreement(self.session, self.initiative.application_id).application, 70_000)
@@ -182,6 +308,8 @@ class Office:
         if self.model.is_settled:
             return None
         source, target = self.random.sample(list_lines(self.random.choice((YEARS[0], *YEARS))), 2)
+        if not self.model.compute_granted(target):
+            return None
         kronor = self.random.choice((1_000, 4_000, 7_000))
         move = {"source": Key(*source), "target": Key(*target), "ore": kronor * KR}
         after = deepcopy(self.model)
@@ -237,7 +365,7 @@ class Office:
         model = self.model
         if model.is_ended:
             return None
-        if self.today < LAST_DAY:
+        if self.today < model.agreed_day:
             month_end = self.today.replace(day=1) - timedelta(days=1)
             model.last_day = self.random.choice((self.today, max(month_end, FIRST_DAY)))
             self._end(model.last_day)
@@ -258,8 +386,8 @@ class Office:
         if model.is_settled:
             return self._require_refusal(self._reopen)
         self._reopen()
-        model.is_ended, model.last_day = False, LAST_DAY
-        if model.report and model.report.covers_to < LAST_DAY:
+        model.is_ended, model.last_day = False, model.agreed_day
+        if model.report and model.report.covers_to < model.agreed_day:
             model.report.is_final = False
         return model.last_day
 

@@ -5,12 +5,15 @@ from __future__ import annotations
 import os
 import re
 import secrets
+from collections import Counter
 from random import Random
 
 import pytest
 
+from app.funding.payments import queries
 from app.funding.payments.domain.account import Key, LineAccount
-from tests.integration.funding.payments.machine.model import LINES, YEARS
+from tests.factories.economy import KR
+from tests.integration.funding.payments.machine.model import LINES, YEARS, sum_years
 from tests.integration.funding.payments.machine.office import WEIGHTS, Office
 from tests.support.page_lint import text_of
 
@@ -27,20 +30,42 @@ def read_kronor(text):
     return int(re.sub(r"\D", "", text) or 0)
 
 
+def read_signed(text):
+    return -read_kronor(text) if "−" in text else read_kronor(text)
+
+
 def find_kronor(page, pattern):
     assert page.status_code == 200, page.request.path
     return [read_kronor(amount) for amount in re.findall(pattern, page.words)]
 
 
 def read_year_end(page):
-    """Return the accrued cost less the unused money, and the receivable."""
+    """Return the accrued cost less the unused money, the receivable, and the advances for later years."""
     table = page.tree.xpath("//table[contains(., 'Fordran enligt')]")
     if not table:
-        return 0, 0
+        return 0, 0, 0
     head, row, *_ = ([text_of(cell).replace("\u00ad", "") for cell in row] for row in table[0].iter("tr"))
     cells = dict(zip(head, row, strict=True))
     accrued = read_kronor(cells["Upplupen kostnad"]) - read_kronor(cells["Utbetalt men inte förbrukat"])
-    return accrued, read_kronor(cells["Fordran enligt återkrav"])
+    return accrued, read_kronor(cells["Fordran enligt återkrav"]), read_signed(cells["Förskott för senare år"])
+
+
+def check_balance(office, page):
+    model = office.model
+    rows = page.tree.xpath("//table[contains(caption, 'Saldo per år')]/tbody/tr")
+    shown = Counter({int(text_of(row[0])): read_signed(text_of(row[-1])) for row in rows})
+    assert shown == Counter({year: model.compute_balance(year) for year in YEARS})
+    granted = Counter({int(text_of(row[0])): read_kronor(text_of(row[1])) for row in rows})
+    assert granted == Counter(sum_years({line: model.compute_granted(line) for line in LINES}))
+
+    if model.is_final:  # the settlement works line by line, and must come to the same
+        lines = queries.get_account(office.session, office.initiative).lines
+        assert sum(line.owed - line.left for line in lines) == shown.total() * KR
+
+    paid_to = Counter()
+    for request in queries.list_requests(office.session, office.initiative):
+        paid_to[request.payee, request.giro.split()[1]] += request.ore // KR
+    assert paid_to == office.paid_to
 
 
 def check_pages(office, director, owner):
@@ -49,6 +74,8 @@ def check_pages(office, director, owner):
     pages = {path: director.get(path) for path in paths}
     unclaimed = {path: sum(find_kronor(page, AMOUNT + r"\skr är varken återkrävt")) for path, page in pages.items()}
     assert unclaimed == dict.fromkeys(paths, model.unclaimed)
+
+    check_balance(office, pages[f"{home}/pengar"])
 
     tasks = director.get("/oversikt")
     if model.is_final and not model.is_settled:
@@ -70,8 +97,8 @@ def check_pages(office, director, owner):
 
     for year in YEARS:
         if year <= office.today.year:
-            accrued, receivable = model.compute_year_end(year)
-            assert (year, *read_year_end(director.get(f"/aret/{year}/upplupet"))) == (year, accrued or 0, receivable)
+            accrued, *rest = model.compute_year_end(year)
+            assert (year, *read_year_end(director.get(f"/aret/{year}/upplupet"))) == (year, accrued or 0, *rest)
 
 
 def play(office, new_client, sign_in, script):
@@ -95,7 +122,7 @@ def play(office, new_client, sign_in, script):
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, seed, record_property):
-    office, script = Office(db_session, clock, Random(seed)), []
+    office, script = Office(db_session, clock, Random(seed), new_client, sign_in), []
     if seed % 2 == 0:
         office.start_with_waived_cut()
 
@@ -111,7 +138,7 @@ def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, s
 
 
 def test_a_debt_that_klubba_forgets_is_noticed(db_session, clock, new_client, sign_in, monkeypatch):
-    office = Office(db_session, clock, Random(1))
+    office = Office(db_session, clock, Random(1), new_client, sign_in)
     monkeypatch.setattr(LineAccount, "owed", 0)
     while office.pay():
         pass

@@ -1,0 +1,180 @@
+"""A grant's balance, and unspent money across New Year. Each year has 80 000 kr for staff and 20 000 kr for rent."""
+
+from datetime import date
+
+import pytest
+
+from app.finance.ledger.queries import list_accruals
+from app.finance.statements.domain.operations import build_initiative_amounts_table
+from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.queries import read_entries
+from app.funding.payments.queries.costs import read_balance
+from app.funding.payments.services import adjusting
+from app.funding.reports import services as reports
+from app.funding.reports.domain.sheet import name_used_field
+from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.sheets import build_sheet
+from app.funding.rulings.queries.invariants import list_money_violations
+from tests.factories.changes import Story, collapse_whitespace
+from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.reports import send_report
+from tests.integration.funding.payments.cashier import TODAY, Cashier, read_column
+
+NEXT_STAFF = STAFF._replace(year=2018)
+
+
+class Grant(Cashier):
+    def report(self, day, staff, rent=20_000, next_staff=0):
+        self.story.on(day)
+        used = {STAFF: staff * KR, RENT: rent * KR, NEXT_STAFF: next_staff * KR}
+        return send_report(self.session, self.director, self.initiative, used, accept=True)
+
+    def correct(self, row, staff, *, accept=True):
+        which = {"actor": self.director, "initiative": self.initiative, "number": row.number}
+        reports.begin_correction(self.session, version=row.version_id, **which)
+        self.session.flush()
+        answers = row.answers | {name_used_field(*STAFF): staff * KR, "reason": "Fel belopp.", "forecast": 99_000 * KR}
+        reports.save_report(self.session, version=row.version_id, answers=answers, **which)
+        reports.send_report(self.session, version=row.version_id, **which)
+        if accept:
+            reports.accept_report(self.session, version=row.version_id, **which)
+
+    def change(self, topic, amounts=None, **answers):
+        application = self.story.send(self.story.write(topic, amounts, **answers))
+        clauses = self.story.decide(application)
+        assert self.account.owed == 0
+        self.story.agree(application)
+        self.session.expire_all()
+        assert list_money_violations(self.session, application) == []
+        return clauses
+
+    @property
+    def years(self):
+        """Kronor granted, accepted and paid."""
+        rows = read_balance(self.session, self.initiative).years
+        return [(row.granted // KR, row.accepted // KR, row.paid // KR) for row in rows]
+
+    def read_accrued(self, year):
+        return [accrual.accrued // KR for accrual in list_accruals(self.session, year)]
+
+
+@pytest.fixture
+def paid_grant(db_session, clock, new_client, sign_in):
+    """Return a factory of a grant whose first year is paid in advance, and reported to the summer."""
+
+    def create(last_year):
+        grant = Grant(db_session, clock, last_year)
+        begun = (grant.world, grant.owner_login, grant.initiative.application)
+        grant.story = Story(db_session, clock, new_client, sign_in, begun=lambda _: begun, day=TODAY)
+        grant.story.signatories = {"our_signatory": "Maj Ek", "owner_signatory": "Gunvor Hedlund"}
+        grant.pay(80_000, 20_000)
+        grant.first_report = grant.report("2017-08-10", 10_000, 5_000)
+        return grant
+
+    return create
+
+
+def test_the_year_end_includes_the_advance_of_an_earlier_year(paid_grant, db_session):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    grant.report("2018-08-10", 50_000, next_staff=30_000)
+    grant.adjust(adjusting.record_earlier_payment, amounts={NEXT_STAFF: 62_000 * KR}, day=date(2018, 8, 10))
+    grant.report("2019-01-20", 50_000, next_staff=80_000)
+
+    assert [grant.read_accrued(year) for year in (2016, 2017, 2018, 2019)] == [[], [-30_000], [-12_000], [-12_000]]
+    days = (date(2017, 4, 2), date(2017, 4, 3), date(2017, 9, 1), date(2017, 12, 31))
+    assert [read_balance(db_session, grant.initiative, day).ore // KR for day in days] == [0, 100_000, 85_000, 30_000]
+    (row,) = list_accruals(db_session, 2018)
+    assert collapse_whitespace(row.balance.sentence) == "Insatsägaren är skyldig förbundet 12 000 kr."
+    annual = build_initiative_amounts_table(Ledger.on(read_entries(db_session), None), 2018, row.activity, row.balance)
+    assert "12 000 kr mer" in collapse_whitespace(annual.remark)
+
+
+def test_the_checker_and_those_who_change_the_owner_see_the_balance(paid_grant, db_session):
+    grant = paid_grant(2018)
+    grant.adjust(adjusting.record_repayment, amounts={STAFF: 5_000 * KR}, day=TODAY, to_frame=False)
+
+    page = grant.story.office.get(grant.send(5_000).place)
+    handover = grant.story.write("owner")
+
+    assert read_column(page, "Saldo") == [80_000, 0, 80_000]
+    assert "har fått 80 000 kr mer" in grant.story.check(handover)
+
+
+def test_the_board_moves_an_advance_as_far_as_it_is_unspent(paid_grant):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 50_000)
+    too_much = grant.story.write("years", {"ore_2017_1": "49 999", "ore_2018_1": "110 001"})
+    assert "är 50 000 kr redan utbetalt" in grant.story.check(too_much)
+
+    clauses = grant.change("years", {"ore_2017_1": "50 000", "ore_2018_1": "110 000"})
+
+    assert "räknas som förskott" in clauses[1]
+    assert grant.years == [(70_000, 70_000, 70_000), (130_000, 0, 30_000)]
+    assert (grant.account.left, grant.read_accrued(2017)) == (100_000 * KR, [-30_000])
+
+
+def test_an_extension_carries_what_the_reports_leave_unused(paid_grant, db_session):
+    grant = paid_grant(2017)
+    assert "oförbrukade den 31 december 2017 förs över till 2018" in grant.change("time", ends_on="2018-05-31")[1]
+
+    row = grant.report("2018-01-20", 50_000)
+    assert grant.years == [(70_000, 70_000, 70_000), (30_000, 0, 30_000)]
+
+    grant.change("money", {"ore_2018_1": "35 000"})
+    grant.correct(row, 60_000)
+    grant.report("2018-06-20", 60_000, next_staff=25_000)
+
+    assert grant.years == [(80_000, 80_000, 75_000), (25_000, 25_000, 25_000)]
+    assert grant.story.frame == {2017: 80_000, 2018: 25_000}
+    assert (grant.account.owed, grant.account.left) == (0, 5_000 * KR)
+    known_before = Ledger.on(read_entries(db_session), None, date(2018, 1, 19))
+    assert known_before.by_year(Measure.GRANTED) == {2017: 100_000 * KR}
+
+
+def test_an_extension_after_the_final_report_carries_when_it_is_signed(paid_grant):
+    grant = paid_grant(2017)
+    grant.report("2018-01-20", 50_000, rent=24_000)
+    application = grant.story.send(grant.story.write("time", ends_on="2018-05-31"))
+    grant.story.decide(application)
+
+    grant.story.agree(application)
+
+    grant.session.expire_all()
+    assert grant.years == [(74_000, 70_000, 74_000), (26_000, 0, 26_000)]
+
+
+def test_a_corrected_year_replaces_what_a_later_report_repeated(paid_grant, db_session):
+    grant = paid_grant(2018)
+    row = grant.report("2018-01-20", 50_000)
+    grant.report("2018-08-10", 50_000, next_staff=30_000)
+
+    grant.correct(row, 40_000, accept=False)
+    assert grant.read_accrued(2017) == [-30_000]
+    grant.correct(row, 40_000)
+
+    assert grant.years == [(100_000, 60_000, 100_000), (100_000, 30_000, 0)]
+    final = build_sheet(db_session, get_schedule(db_session, grant.initiative), 4)
+    assert final.answers[name_used_field(*STAFF)] == 40_000 * KR
+
+
+def test_other_corrections_leave_a_later_reports_costs(paid_grant):
+    grant = paid_grant(2018)
+    row = grant.report("2018-01-20", 50_000)
+    grant.report("2018-08-10", 55_000)
+
+    grant.correct(row, 50_000)
+    grant.correct(grant.first_report, 9_000)
+
+    assert grant.read_accrued(2017) == [-25_000]
+    assert "ändrar inte årets kostnad" in grant.story.office.get(f"/insatser/{grant.initiative.id}/rapporter/1").words
+
+
+def test_the_year_end_names_an_overspent_line_and_offers_the_move(paid_grant, db_session):
+    grant = paid_grant(2018)
+    grant.report("2018-01-20", 75_000, rent=27_000)
+
+    (row,) = list_accruals(db_session, 2017)
+
+    assert (row.overspent, row.movable, row.overspent_lines) == (7_000 * KR, 5_000 * KR, ["Lokal"])
+    assert grant.story.office.get("/aret/2017/upplupet").tree.xpath("//a[contains(@href, '/omfordela')]")
