@@ -113,14 +113,17 @@ def _select_placements() -> Select[AgendaItem, ApplicationDecision]:
 
 def list_placements(session: Session, meeting_id: int | None = None) -> list[Placement]:
     """List the applications that are up for a decision, at one meeting or at any."""
-    statement = _select_placements()
-    if meeting_id is not None:
-        statement = statement.where(Meeting.id == meeting_id)
+    statement = _select_placements() if meeting_id is None else _select_placements_at(meeting_id=meeting_id)
     return _fetch_placements(session, statement)
 
 
-def _fetch_placements(session: Session, statement: Select[AgendaItem, ApplicationDecision]) -> list[Placement]:
-    return [Placement(item, proposal) for item, proposal in session.execute(statement).unique()]
+@db.prepared
+def _select_placements_at(*, meeting_id: int) -> db.Statement:
+    return _select_placements().where(Meeting.id == meeting_id)
+
+
+def _fetch_placements(session: Session, statement: db.Statement | db.BoundStatement) -> list[Placement]:
+    return [Placement(item, proposal) for item, proposal in db.execute(session, statement).unique()]
 
 
 def find_placement(session: Session, application: Application) -> Placement | None:

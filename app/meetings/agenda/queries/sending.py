@@ -129,11 +129,11 @@ def list_invitee_entities(session: Session, meeting_id: int) -> Sequence[Invitee
     return session.scalars(select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)).all()
 
 
-def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
-    """Return a meeting's summonses with recipients and delivery status, newest first."""
+@db.prepared
+def _select_summonses(*, meeting_id: int) -> db.Statement:
     newest_first = (Summons.version.desc(), SummonsRecipient.id)
     is_first_row = func.row_number().over(order_by=newest_first) == 1  # it is large, and each row has a recipient
-    rows = session.execute(
+    return (
         select(
             Summons.id,
             Summons.version,
@@ -152,7 +152,12 @@ def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
         .outerjoin(OutboxMessage, OutboxMessage.id == SummonsRecipient.outbox_message_id)
         .where(Summons.meeting_id == meeting_id)
         .order_by(*newest_first)
-    ).all()
+    )
+
+
+def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
+    """Return a meeting's summonses with recipients and delivery status, newest first."""
+    rows = db.fetch_tuples(session, _select_summonses(meeting_id=meeting_id))
     summons_rows = []
     for _, group in groupby(rows, key=lambda row: row.id):
         first_row, *other_rows = group
