@@ -110,7 +110,8 @@ def _list_paragraph_grounds(provision: str, review: publishing.MaskingReview, in
 def _iter_grounds(review: publishing.MaskingReview, index: int | None) -> Iterator[str]:
     """Yield the reasons for secrecy that the review before publication finds, or that the office has added there."""
     for finding in review.findings:
-        if finding.kind in {Kind.CONFIDENTIALITY, Kind.PERSONAL_DATA} and finding.passage.place == index:
+        is_copy = finding.kind is Kind.PERSONAL_DATA and not finding.key.startswith(attendees.KEY_PREFIX)
+        if (finding.kind is Kind.CONFIDENTIALITY or is_copy) and finding.passage.place == index:
             yield from [finding.provision] if finding.provision else finding.grounds
     for decision in review.decisions.values():
         if decision.key.startswith(attendees.KEY_PREFIX):
