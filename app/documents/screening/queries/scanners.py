@@ -171,7 +171,7 @@ def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Found]:
     tags = [etree.QName(element).localname for element in elements]
     if count := sum(tag in _COMMENT_TAGS for tag in tags):
         yield Found(SensitiveKind.COMMENT, "", f"{count} st.")
-    if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith("xl/"):
+    if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith(("xl/", "ppt/")):
         yield Found(SensitiveKind.TRACKED, "", "")
     yield from _scan_hidden(name, root, elements)
     for element in elements:
