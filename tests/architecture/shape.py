@@ -22,7 +22,7 @@ MODULES = {
 }  # fmt: skip
 ALSO = {"records/archive": {"schemas"}}
 # These have no pages or tables, and name their modules freely.
-LIBRARIES = {"documents/file_text", "documents/kinds", "documents/letterhead", "documents/pdf", "documents/word"}
+LIBRARIES = {f"documents/{name}" for name in ("file_text", "kinds", "letterhead", "pdf", "secret_text", "word")}
 PRIVATE = {"models", "forms", "routes"}
 MAY_SEE_MODELS = {"models", "queries", "exchange"}  # exchange moves whole rows as they are
 # The parts of an application may use the models, forms and routes of their common base.

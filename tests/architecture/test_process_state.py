@@ -36,6 +36,7 @@ SHARED = {
         records/archive/services/__init__:_load_schema imports/existing_data/queries:_map_models_by_table
         records/personal_data/queries:find_naming_table records/personal_data/queries:find_join_path
         documents/pdf/libreoffice:_read_template_fonts kernel/ops/schema:_read_check_values
+        documents/secret_text/domain/words:_load_standard_words documents/secrecy/models:PUBLISHED_FILES
     """,
     "a pure function: the result follows from the arguments": """
         association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in

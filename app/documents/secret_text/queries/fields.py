@@ -7,7 +7,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from sqlalchemy import JSON, ColumnElement, Select, Text, cast, func, literal, select, union_all
+from sqlalchemy import JSON, ColumnElement, Row, Select, Text, cast, func, literal, select, union_all
 from sqlalchemy.orm import Session
 
 from app.documents.secret_text.domain import Passage, PassageKind
@@ -73,7 +73,7 @@ def _select_secret_fields() -> db.Statement:
 
 def iter_secret_passages(session: Session) -> Iterator[Passage]:
     for row in db.fetch_rows(session, _select_secret_fields()).all():
-        yield from _split_row(*row)
+        yield from _split_row(row)
 
 
 def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
@@ -81,10 +81,11 @@ def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> I
     for table, fields in FIELDS.items():
         if ids := rows.get(fields.kind):
             for row in session.execute(_select_fields(table).where(_get_column(table, fields.key).in_(ids))).all():
-                yield from _split_row(*row)
+                yield from _split_row(row)
 
 
-def _split_row(table: str, row_id: int, *values: str | None) -> Iterator[Passage]:
+def _split_row(row: Row[Any]) -> Iterator[Passage]:
+    table, row_id, *values = row
     fields = FIELDS[table]
     for name, value in zip(fields.columns, values, strict=False):
         kind = PassageKind.COUNTERPART if name == "counterpart" else PassageKind.SENTENCE

@@ -49,7 +49,7 @@ def map_stored_words(session: Session, checksums: Collection[str]) -> dict[str, 
 
 
 def read_text(content: bytes, media_type: str) -> str:
-    from app.documents.file_text.documents.pages import extract_text  # noqa: PLC0415 -- the parsers are large
+    from app.documents.file_text.queries import extract_text  # noqa: PLC0415 -- the parsers are large
 
     return "\n".join(page.text for page in extract_text(content, media_type).pages)
 

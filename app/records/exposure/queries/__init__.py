@@ -87,6 +87,10 @@ def _select_mark_summary() -> db.Statement:
     return select(*(part.scalar_subquery() for part in parts))
 
 
+def lock_versions(session: Session, version_ids: Sequence[int]) -> Sequence[PublishedVersion]:
+    return session.scalars(select(PublishedVersion).where(PublishedVersion.id.in_(version_ids)).with_for_update()).all()
+
+
 def lock_exposure(session: Session, exposure_id: int) -> Exposure:
     return db.or_404(session.get(Exposure, exposure_id, with_for_update=True))
 

@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.config import COMMAND
-from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.services import unpublish_as_secret
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -53,7 +52,7 @@ def run_check() -> None:
     if findings:
         with db.new_transaction() as session:
             store_findings(session, findings)
-            unpublish_as_secret(session, [session.get_one(PublishedVersion, version_id) for version_id in version_ids])
+            unpublish_as_secret(session, queries.lock_versions(session, version_ids))
 
 
 def run_check_if_due() -> None:

@@ -1,7 +1,10 @@
 """Rechecking published minutes and sent e-mail against text that has become confidential (rule O3)."""
 
+from __future__ import annotations
+
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -9,7 +12,6 @@ from app.association.outgoing.queries import Receipt, find_case_number, list_rec
 from app.association.register.services.readers import COPIED_TO_WEB, Rows
 from app.decisions.public_minutes import domain as minutes
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
@@ -17,11 +19,12 @@ from app.documents.secret_text.queries.fields import iter_passages_of
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import Clearance, OutboxMessage
 from app.kernel.text.swedish import format_day, join_words
-from app.meetings.minutes.models import MinutesVersion
 from app.records.exposure.domain import Finding
 from app.records.exposure.queries import copies, list_exposures, reasons, web
 from app.records.exposure.queries.copies import PublishedCopy, SentCopy
-from app.site.messages.models import OfficeMessage
+
+if TYPE_CHECKING:
+    from app.decisions.public_minutes.models import PublishedVersion
 
 _IN_MINUTES = "copy:minutes_version:"
 
@@ -31,7 +34,7 @@ def map_rows_with_copies(session: Session, rows: Rows) -> Rows:
     passages = [passage for passage in iter_passages_of(session, rows) if passage.kind is PassageKind.SENTENCE]
     published = copies.map_published_copies(session, passages)
     titles = [copy.source for of_version in published.values() for copy in of_version]
-    linked_ids = rows.get(PublishedVersion.__tablename__, ())
+    linked_ids = rows.get("published_version", ())
     return {
         COPIED_TO_WEB: {version.id for version in published if version.id not in linked_ids},
         OutboxMessage.__tablename__: {copy.message_id for copy in copies.list_sent_copies(session, passages + titles)},
@@ -75,7 +78,7 @@ def _describe_version(
     sent = copies.list_sent_copies(session, [copy.source for copy in found])
     rows = {
         OutboxMessage.__tablename__: {copy.message_id for copy in sent},
-        MinutesVersion.__tablename__: {version.minutes_version_id},  # for e-mail that has been blanked
+        "minutes_version": {version.minutes_version_id},  # for e-mail that has been blanked
     }
     places = dict.fromkeys(minutes.describe_path(version.data, copy.path).partition(",")[0] for copy in found)
     return Finding(
@@ -118,4 +121,4 @@ def _is_explained(session: Session, receipt: Receipt, copy: SentCopy) -> bool:
         return True
     if copy.sha256:
         return bool(screening.list_copy_approvals(session, copy.sha256))
-    return receipt.subject[0] != OfficeMessage.__tablename__
+    return receipt.subject[0] != "office_message"

@@ -12,7 +12,7 @@ from pypdfium2 import PdfiumError
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.documents.file_text.documents import pages as page_text
+from app.documents.file_text import queries as page_text
 from app.documents.files.domain import COPIED_TYPES, PDF
 from app.documents.files.services import copies
 from app.documents.pdf import ConversionError, ocr

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality, RecordDirection
-from app.documents.file_text.documents import pages as page_text
+from app.documents.file_text import queries as page_text
 from app.documents.files import services as files
 from app.documents.files.domain import DOC, HEIC, PDF
 from app.documents.pdf import ocr

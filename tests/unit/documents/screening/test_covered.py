@@ -15,7 +15,7 @@ from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
 from app.documents.file_text.documents import read_file
-from app.documents.file_text.documents.pages import extract_text
+from app.documents.file_text.queries import extract_text
 from app.documents.files.domain import DOCX, PDF, XLSX
 from app.documents.screening.queries.scanners import scan_file
 from app.imports.existing_data.documents.pdf import read_pdf
