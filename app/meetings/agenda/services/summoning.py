@@ -267,10 +267,11 @@ def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Mee
 
 def enclose(session: Session, mailing: notifications.Mailing, summons: Summons) -> notifications.Mailing:
     """Attach the summons to its e-mail, or close the e-mail if something in it needs a login (rules O3, GDPR)."""
+    file = db.require(summons.file_version)
+    grounds = secrecy.map_file_grounds(session, [file.sha256])  # first, since that run answers for all other kinds too
     findings = list_summons_findings(session, summons.data)
     approval = secret_files.find_approval(session, findings)
-    file = db.require(summons.file_version)
-    is_secret = approval is None and secrecy.map_file_grounds(session, [file.sha256])
+    is_secret = approval is None and grounds
     closed = bool(is_secret or screening_queries.list_unapproved_findings(session, findings))
     return replace(mailing, context=summons.data, closed=closed, file=None if closed else file, approval=approval)
 
