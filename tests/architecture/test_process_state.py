@@ -25,7 +25,8 @@ SHARED = {
         kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
         kernel/database/append_only:ERASABLE_ONCE_SET records/erasure/queries/links:_map_links
         records/erasure/queries/scanning:map_typed_columns
-        kernel/database/secrecy:MARKS kernel/database/secrecy:LINKS kernel/database/secrecy:_write_sql
+        kernel/database/secrecy:MARKS kernel/database/secrecy:LINKS kernel/database/secrecy:_write_query
+        kernel/database/secrecy:_choose_kinds association/personal_links/domain:_compile_paths
         kernel/database/secrecy:_select_covered decisions/own_duties/queries:_select_duties
         kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision

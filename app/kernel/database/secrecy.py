@@ -339,8 +339,9 @@ def is_secret(key: Column, kind: Kind = "") -> ColumnElement[bool]:
 
 
 @db.prepared
-def _select_any(kind: str) -> db.Statement:
-    return select(1).select_from(_build_secret_rows(kind, "ids").table_valued("id")).limit(1)
+def _select_to_refresh(kind: str) -> db.Statement:
+    """Ask about an id that no row has, only to bring the cache up to date."""
+    return select(is_secret(sa.literal_column("0"), kind))
 
 
 def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None) -> dict[int, list[Ground]]:
@@ -354,7 +355,7 @@ def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None
 
 
 def _load_grounds(session: Session, kind: str) -> dict[int, list[Ground]]:
-    db.fetch_rows(session, _select_any(kind)).close()  # brings the cache up to date
+    db.fetch_rows(session, _select_to_refresh(kind)).close()
     grounds: dict[int, list[Ground]] = {}
     for row_id, *ground in secrecy_cache.get_cache(session.connection()).rows[kind]:
         grounds.setdefault(row_id, []).append(Ground(*ground))
