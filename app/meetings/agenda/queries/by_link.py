@@ -152,10 +152,12 @@ def _select_summons_marks(*, meeting_id: int) -> db.Statement:
 
 
 def map_frozen_marks(session: Session, checksums: Collection[str]) -> dict[str, list[SensitiveFinding]]:
-    """Return the marks that the summonses among these files print, also those of items that are gone since."""
+    """Return the marks and copied text in the summonses among these files, also of items that are gone since."""
     files = select(FileVersion.sha256, FileVersion.data).join(Summons).where(FileVersion.sha256.in_(checksums))
     return {
-        sha256: [finding for finding in scan_summons(data or {}) if finding.what is SensitiveKind.SECRECY]
+        sha256: [
+            finding for finding in list_summons_findings(session, data or {}) if finding.what is SensitiveKind.SECRECY
+        ]
         for sha256, data in session.execute(files)
     }
 

@@ -22,7 +22,7 @@ from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import secrecy
+from app.kernel.database import db, secrecy
 from app.kernel.text import sensitive
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
@@ -53,16 +53,19 @@ def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
     """List why a record or its files are secret, and the sensitive content in the files. This is the release's door."""
     place = f"record:{record.id}"
     where = f"Handling {record.number}"
-    names = {file.sha256: where for file in list_files(record)}
-    findings = [
-        *sensitive.secrecy_findings(secrecy.find_provision(session, record), place=place, where=where),
-        *secret_files.list_findings(session, names, place=place, where=where),
-        *screening_queries.list_file_findings(session, names, scan_all=True),
-    ]
+    own_provision = secrecy.find_provision(session, record)
+    findings = list(sensitive.secrecy_findings(own_provision, place=place, where=where))
+    held = list_files(record)
     withdrawn_ids = set(session.scalars(select_withdrawn_file_ids(record.case_id)))
-    for number, file in enumerate(list_files(record), start=1):
+    names = {}
+    for number, file in enumerate(held, start=1):
+        name = names[file.sha256] = f"{where}, fil {number}" if len(held) > 1 else where
+        # One file at a time, so that two with the same provision are both named.
+        marks = secret_files.list_findings(session, [file.sha256], place=place, where=name)
+        findings += [mark for mark in marks if (mark.place, mark.text) != (place, own_provision)]
         if file.id in withdrawn_ids:
-            findings.append(_WithdrawnAnnex(SensitiveKind.HIDDEN, f"withdrawn:{file.id}", f"{where}, fil {number}"))
+            findings.append(_WithdrawnAnnex(SensitiveKind.HIDDEN, f"withdrawn:{file.id}", name))
+    findings += screening_queries.list_file_findings(session, names, scan_all=True)
     return list(dict.fromkeys(findings))
 
 
@@ -103,7 +106,8 @@ def answer_request(
     findings: list[SensitiveFinding] = []
     if answer.delivery is Delivery.EMAIL:
         _require_sendable_attachments(released_records, uploads)
-        findings = list(_scan_email(session, request, answer, released_records, uploads))
+        with db.memoizing(session):
+            findings = list(_scan_email(session, request, answer, released_records, uploads))
         screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
         if unapproved := screening_queries.list_unapproved_findings(session, findings):
             names = "; ".join(finding.description for finding in unapproved)
