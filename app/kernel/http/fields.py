@@ -126,9 +126,9 @@ class PrintedTextField(LongTextField):
 class ApprovalReasonField(LongTextField):
     """The reason for sending out something that ``sensitive`` has flagged."""
 
-    def __init__(self, **kwargs: Any) -> None:
+    def __init__(self, label: str = "Skäl för att ändå skicka", **kwargs: Any) -> None:
         help_text = "Gäller allt som räknas upp här och sparas i loggen. Lämna tomt annars."
-        super().__init__("Skäl för att ändå skicka", plain="reason", limit=500, description=help_text, **kwargs)
+        super().__init__(label, plain="reason", limit=500, description=help_text, **kwargs)
 
 
 class OwnLinesField(LongTextField):

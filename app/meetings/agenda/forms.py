@@ -375,7 +375,7 @@ class SendForm(forms.ConfirmForm):
         ),
     )
     own_lines = forms.OwnLinesField()
-    release_reason = forms.ApprovalReasonField()
+    release_reason = forms.ApprovalReasonField("Skäl för att ändå skicka hela kallelsen")
     unseen_files = HiddenField()  # the SHA-256 of each annex that the page showed as unscreened
 
 
