@@ -125,6 +125,8 @@ def find_case_number(session: Session, table_name: str, row_id: int) -> str:
 
 def _find_case_id(session: Session, key: Column[int], row_id: int) -> int | None:
     """Return the row's own case, or else that of a row which it cannot exist without."""
+    if key.table is Case.__table__:
+        return row_id
     parents = [
         (column, foreign_key.column)
         for column in key.table.c

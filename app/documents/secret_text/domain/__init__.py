@@ -6,6 +6,7 @@ in between. A sentence with three must have all three, and one with two must sta
 standard phrase. Names and masked passages are often shorter than that, and are looked for as they are written.
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -17,6 +18,7 @@ from app.kernel.text.sensitive import compile_names
 _RUN = 4  # distinctive words
 _SHORTEST_RUN = 2
 _CONTEXT = 2  # words on each side of a masked passage
+_TWO_CAPITALS = re.compile(r"\b([A-ZÅÄÖ]\w+) ([A-ZÅÄÖ]\w+)")
 
 
 class PassageKind(Enum):
@@ -71,7 +73,7 @@ class Index:
             elif passage.text.strip():
                 self._literals.setdefault(max(passage.text.casefold().split(), key=len), []).append(passage)
         for sentence in self._sentences:
-            for run in _list_runs(sentence):
+            for run in _list_runs(sentence) + _list_shortened_runs(sentence):
                 self._runs.setdefault(run, []).append(sentence)
 
     def search(self, text: str) -> list[Match]:
@@ -81,10 +83,10 @@ class Index:
 
     def _search_sentences(self, text: str) -> Iterator[Match]:
         spans: dict[str, list[tuple[int, int]]] = {}
-        for sentence, start, end in self._search_runs(text) if self._runs else ():
+        for sentence, start, end in sorted(self._search_runs(text)) if self._runs else ():
             earlier = spans.setdefault(sentence, [])
             if earlier and start < earlier[-1][1]:
-                earlier[-1] = (earlier[-1][0], end)
+                earlier[-1] = (earlier[-1][0], max(earlier[-1][1], end))
             else:
                 earlier.append((start, end))
         for sentence, of_sentence in spans.items():
@@ -119,6 +121,14 @@ def _list_runs(sentence: str) -> list[tuple[str, ...]]:
         return []  # such as "Intern kontroll"
     length = min(len(keys), _RUN)
     return [keys[first : first + length] for first in range(len(keys) - length + 1)]
+
+
+def _list_shortened_runs(sentence: str) -> list[tuple[str, ...]]:
+    """List the runs of the sentence as a colleague would repeat it, with only a given name or a family name."""
+    if not _TWO_CAPITALS.search(sentence):
+        return []
+    runs = _list_runs(_TWO_CAPITALS.sub(r"\1", sentence)) + _list_runs(_TWO_CAPITALS.sub(r"\2", sentence))
+    return [run for run in runs if len(run) > _SHORTEST_RUN]
 
 
 def _has_context(passage: Passage, text: str, start: int, end: int) -> bool:

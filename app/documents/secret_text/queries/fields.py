@@ -5,14 +5,18 @@ The tables belong to the areas above this one, so they are named and not importe
 
 import json
 from collections.abc import Collection, Iterator, Mapping
+from itertools import groupby
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from sqlalchemy import JSON, ColumnElement, Row, Select, Text, cast, func, literal, select, union_all
 from sqlalchemy.orm import Session
 
 from app.documents.secret_text.domain import Passage, PassageKind
+from app.documents.secret_text.domain.letters import list_own_sentences
 from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences
 from app.kernel.database import db, erasure_log, secrecy
+from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4
 _SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and names of costs
@@ -72,8 +76,9 @@ def _select_secret_fields() -> db.Statement:
 
 
 def iter_secret_passages(session: Session) -> Iterator[Passage]:
-    for row in db.fetch_rows(session, _select_secret_fields()).all():
-        yield from _split_row(row)
+    passages = [passage for row in db.fetch_rows(session, _select_secret_fields()) for passage in _split_row(row)]
+    yield from passages
+    yield from _iter_letters(session, {passage.row_id for passage in passages if passage.table == "record"})
 
 
 def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> Iterator[Passage]:
@@ -82,6 +87,23 @@ def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> I
         if ids := rows.get(fields.kind):
             for row in session.execute(_select_fields(table).where(_get_column(table, fields.key).in_(ids))).all():
                 yield from _split_row(row)
+    yield from _iter_letters(session, rows.get("record", ()))
+
+
+def _iter_letters(session: Session, record_ids: Collection[int]) -> Iterator[Passage]:
+    """Yield the text of the e-mails among some records, as far as the search has read them."""
+    if not record_ids:
+        return
+    link, file, part = (db.Base.metadata.tables[name].c for name in ("record_file", "file_version", "search_passage"))
+    rows = session.execute(
+        select(link.record_id, part.file_id, part.text)
+        .where(link.record_id.in_(record_ids), file.id == link.file_version_id, part.file_id == file.id)
+        .where(file.media_type.in_(emails.MEDIA_TYPES))
+        .order_by(link.id, part.id)
+    )
+    for (record_id, _), parts in groupby(rows.all(), attrgetter("record_id", "file_id")):
+        for sentence in list_own_sentences("\n".join(row.text for row in parts)):
+            yield Passage(PassageKind.SENTENCE, sentence, "record", record_id)
 
 
 def _split_row(row: Row[Any]) -> Iterator[Passage]:

@@ -94,9 +94,8 @@ def _describe_version(
 def _iter_email_findings(session: Session, reported_ids: Collection[int]) -> Iterator[Finding]:
     """Yield one finding for each mark whose text has been e-mailed in a copy, without a person's reason."""
     passages = secret_text.load_check(session).index.passages
-    sent = copies.list_sent_copies(
-        session, [passage for passage in passages if passage.field and passage.is_unmistakable]
-    )
+    sentences = [passage for passage in passages if passage.kind is PassageKind.SENTENCE and passage.is_unmistakable]
+    sent = copies.list_sent_copies(session, sentences)
     message_ids = {copy.message_id for copy in sent}.difference(reported_ids)
     receipts = list_receipts(session, {OutboxMessage.__tablename__: message_ids}) if message_ids else []
     receipt_by_id = {receipt.message_id: receipt for receipt in receipts}

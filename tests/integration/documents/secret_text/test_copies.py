@@ -29,8 +29,10 @@ from app.records.erasure.services import erase_record
 from app.records.exposure import queries as exposures
 from app.records.exposure.services.checking import run_check, run_check_if_due
 from app.records.record_requests.services import answering
-from tests.factories import cycle, meetings, office_files
+from tests.factories import cycle, meetings, office_files, saved_mail
 from tests.integration.after_the_meeting import world
+from tests.integration.site.search.test_files import run_worker
+from tests.support.emails import build_eml
 from tests.support.html_client import form_values
 
 __all__ = ["world"]
@@ -242,3 +244,26 @@ def test_a_name_that_was_masked_is_asked_about_at_the_next_meeting(desk, outbox)
     assert not [mail for mail in outbox()[sent_count:] if mail.attachments or "Rundqvist" in mail.body]
     assert [(row.kind, row.text) for row in desk.review(second).left] == [(Kind.PERSONAL_DATA, "Folke Rundqvists")]
     assert len(list_sensitive_findings(desk.session, version)) == 1
+
+
+@pytest.mark.both_databases
+def test_the_text_of_a_marked_email_is_found_in_an_indexed_file(desk, world):
+    case = desk.run(register.open_case, heading="Brev")
+    message = build_eml(f"Hej!\n{SECRET}.", subject="Fråga", date="10 Nov 2016 10:00 +0100")
+    desk.mark(saved_mail.register(desk.session, cycle.office(world), message, case.id))
+    copy = desk.register("Brev", file_version_ids=[desk.store("a.txt").id])
+
+    run_worker(desk.session)
+
+    (finding,) = answering.list_findings(desk.session, copy)
+    assert case.number in finding.text
+
+
+def test_a_release_names_each_secret_file(desk):
+    file_ids = [desk.store(name).id for name in ("a.txt", "a.pdf")]
+    desk.mark(desk.register("Brev", file_version_ids=file_ids))
+    record = desk.register("Kopior", file_version_ids=file_ids)
+
+    places = [finding.where for finding in answering.list_findings(desk.session, record)]
+
+    assert places == [f"Handling {record.number}, fil {number}" for number in (1, 2)]

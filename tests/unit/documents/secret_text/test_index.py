@@ -5,6 +5,7 @@ import unicodedata
 import pytest
 
 from app.documents.secret_text.domain import Index, Passage, PassageKind
+from app.documents.secret_text.domain.letters import list_own_sentences
 
 SENTENCE = "Tyra Holmkvist är sjukskriven för utmattning och går i terapi på vårdcentralen."
 
@@ -60,3 +61,18 @@ def test_a_counterpart_counts_unless_it_is_an_organisation():
     names = ["Tyra Holmkvist", "Norrsele kommun", "Skatteverket"]
 
     assert [search(name, name, PassageKind.COUNTERPART) for name in names] == [["Tyra Holmkvist"], [], []]
+
+
+@pytest.mark.parametrize("name", ["Tyra", "Holmkvist", "Tyra Holmkvist"])
+def test_half_a_name_is_enough(name):
+    copy = f"{name} är sjukskriven för utmattning"
+
+    assert search(copy, "Tyra Holmkvist är sjukskriven för utmattning sedan i maj.") == [copy]
+
+
+@pytest.mark.parametrize(("subject", "count"), [("Sv: Kallelse", 1), ("VB: Klagomål", 2)])
+def test_a_letter_counts_without_its_signature_and_what_it_answers(subject, count):
+    earlier = "Folke Rundqvist utreds för dyslexi."
+    lines = ["Från: Tyra", f"Ämne: {subject}", "Hej!", SENTENCE, "Med vänlig hälsning", "Tyra, Storgatan, Älvby"]
+
+    assert list_own_sentences("\n".join([*lines, "Från: Maj", "Ämne: Brev", earlier])) == [SENTENCE, earlier][:count]
