@@ -23,8 +23,10 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions, withhold_notes
 from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
+from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.queries.entries import check_rare_work
 from app.funding.payments.queries.payees import list_doubtful_accounts
+from app.funding.payments.services.reviewing import needs_reconfirmation
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
@@ -69,7 +71,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
     if not actor.may(APPROVE_REQUEST):
         return
     handles = actor.may(HANDLE_MONEY)
-    states = domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
+    states = domain.WITH_ASSOCIATION | {RequestState.APPROVED}
     work = check_rare_work(session)
     for payment_request in queries.list_requests_in_states(session, states) if work.requests else ():
         if task := _build_request_task(session, actor, payment_request):
@@ -157,7 +159,7 @@ def _build_request_task(session: Session, actor: Actor, payment_request: Payment
     """A request whose decision is in doubt has a task only if the accounting firm may already have it."""
     if not list_doubt_errors(session, payment_request.initiative.application_ids):
         return _build_next_step_task(session, actor, payment_request)
-    if not (payment_request.payment and payment_request.payment.listed):
+    if not (actor.may(HANDLE_MONEY) and payment_request.payment and payment_request.payment.listed):
         return None
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     text = f"Be ekonomibyrån vänta med {name}, eller registrera att den redan är betald"
@@ -169,9 +171,24 @@ def _build_next_step_task(session: Session, actor: Actor, payment_request: Payme
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     if payment_request.payment is None:
         return _build_review_task(session, actor, payment_request, name)
+    if needs_reconfirmation(session, payment_request) and not queries.check_request(session, payment_request):
+        return _build_conditions_task(session, actor, payment_request, name)
+    return _build_paying_task(session, payment_request, name) if actor.may(HANDLE_MONEY) else None
+
+
+def _build_conditions_task(session: Session, actor: Actor, payment_request: PaymentRequest, name: str) -> Task | None:
+    due = clock.today() if db.require(payment_request.payment).listed else None  # it may be paid any day
+    if any(seat.person_id == actor.person_id for seat in queries.list_next_approvers(session, payment_request)):
+        return Task(f"Bekräfta nya villkor för {name}", payment_request.place, due, mine=True)
+    if actor.may(HANDLE_MONEY):
+        return Task(f"Be en attestant bekräfta nya villkor för {name}", payment_request.place, due)
+    return None
+
+
+def _build_paying_task(session: Session, payment_request: PaymentRequest, name: str) -> Task:
     if queries.check_request(session, payment_request):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", payment_request.place, mine=True)
-    if payment_list := payment_request.payment.listed:
+    if payment_list := db.require(payment_request.payment).listed:
         href = url_for("payments.show_list", number=payment_list.number)
         return Task(f"Registrera när utbetalningslista {payment_list.number} är betald", href)
     return Task("Skapa en utbetalningslista till ekonomibyrån", url_for("payments.index"))
@@ -246,6 +263,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     why_no_request = _explain_no_request(session, initiative, open_request, debt) if can_write else ""
     return {
         "money": account,
+        "balance": read_balance(session, initiative),
         "conditions": withhold_conditions(session, actor, initiative, conditions),
         "debt": debt,
         "has_outdated_claim": debts.has_outdated_claim(session, initiative),

@@ -22,6 +22,7 @@ from app.funding.payments.domain.review import describe_early_money, is_same_inv
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
 from app.funding.payments.queries import debts, plans
+from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.queries.payees import resolve_payee_name
 from app.funding.payments.services import requesting, reviewing
 from app.funding.rulings.queries.conditions import DecidedConditions, list_conditions_in_effect, list_conditions_of
@@ -58,6 +59,7 @@ _STEPS = {
     _E.SEND: _Step(forms.SendForm, requesting.submit_request, "Skicka in rekvisitionen på {}", "inskickad"),
     _E.CHECK: _Step(forms.CheckForm, requesting.mark_request_checked, "Lämna {} till attest", "granskad"),
     _E.APPROVE: _Step(forms.ApprovalForm, requesting.approve_strongly, "Attestera {}", "attesterad"),
+    _E.RECONFIRM: _Step(forms.ReconfirmForm, reviewing.reconfirm_conditions, "Bekräfta villkoren", "bekräftad"),
     _E.PAY: _Step(forms.PaidForm, requesting.mark_paid, "Registrera som betald", "utbetald", "Beloppet har betalats"),
     _E.RETURN: _Step(
         forms.NoteForm,
@@ -102,7 +104,10 @@ def _is_former_payee(payment_request: PaymentRequest) -> bool:
 def _is_text_withheld(payment_request: PaymentRequest) -> bool:
     """Return whether a confidential request's texts are hidden from the user (rule O3)."""
     session, actor = db.session(), require_actor()
-    is_approver = payment_request.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
+    awaits_review = payment_request.state in domain.NEXT_STEP or reviewing.needs_reconfirmation(
+        session, payment_request
+    )
+    is_approver = awaits_review and actor.may(domain.APPROVE_REQUEST)
     is_on_owner_side = routes.can_write_request(session, actor, payment_request.initiative) or _is_former_payee(
         payment_request
     )
@@ -167,6 +172,7 @@ def write(initiative_id: int) -> ViewResponse:
         has_plan=plans.has_agreed_plan(session, initiative),
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
+        balance=read_balance(session, initiative),
         debt=debt,
         conditions=withhold_conditions(session, actor, initiative, conditions),
         holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
@@ -282,7 +288,7 @@ def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]
     if routes.can_write_request(session, actor, payment_request.initiative):
         events |= {_E.SEND, _E.WITHDRAW}
     if actor.may(domain.APPROVE_REQUEST):
-        events |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
+        events |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP, _E.RECONFIRM}
     if actor.may(domain.HANDLE_MONEY):
         events |= {_E.PAY, _E.UNPAY}
     return events
@@ -318,6 +324,9 @@ def _render_request_page(
         and (payment_request.is_other_party or actor.person_id not in participants.owner_side)
     ):
         errors += [DomainError("payment.no_original")] if _E.SEND in reasons else []
+    needs_reconfirmation = reviewing.needs_reconfirmation(session, payment_request)
+    if not needs_reconfirmation or errors:
+        reasons.pop(_E.RECONFIRM, None)
     hindrances = [error for error in errors + holds if error.code != IN_DOUBT]  # a doubt has its own notice
     blockers_by_event = {_E.SEND: errors, _E.CHECK: errors + holds, _E.APPROVE: errors + holds}
     initial = {"version": payment_request.version_id, "day": clock.today()}
@@ -356,8 +365,10 @@ def _render_request_page(
         cautions=list_approver_warnings(session, actor, payment_request, account) if is_reviewing else [],
         why_not=list(dict.fromkeys(format_error(DomainError(codes[0])) for codes in reasons.values() if codes)),
         in_turn=queries.list_next_approvers(session, payment_request)
-        if payment_request.state in domain.NEXT_STEP
+        if payment_request.state in domain.NEXT_STEP or needs_reconfirmation
         else [],
+        reserved=sum(queries.map_reserved(session, initiative, payment_request).values()) if is_open else 0,
+        needs_reconfirmation=needs_reconfirmation,
         conditions=withhold_conditions(session, actor, initiative, conditions),
         conditions_note=_describe_confirmation(session, payment_request, conditions) if can_read_money else "",
         asks_early_reason=is_reviewing and reviewing.needs_early_reason(payment_request),
@@ -366,6 +377,7 @@ def _render_request_page(
         reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
         or _is_former_payee(payment_request),
         inside=can_read_money,
+        balance=read_balance(session, initiative) if can_read_money and is_unpaid else None,
         closed=_is_text_withheld(payment_request),
         events=audit_log.list_entries(session, payment_request),
     )
@@ -375,7 +387,9 @@ def _list_conditions(session: Session, payment_request: PaymentRequest) -> list[
     """List the conditions in effect while a request can be paid, and afterwards those that its approver confirmed."""
     if payment_request.state in {*domain.OPEN, RequestState.APPROVED}:
         return list_conditions_in_effect(session, payment_request.initiative.application_ids)
-    return list_conditions_of(session, payment_request.approved_conditions or ())
+    return list_conditions_of(
+        session, payment_request.reconfirmed_conditions or payment_request.approved_conditions or ()
+    )
 
 
 def _describe_confirmation(
@@ -386,6 +400,8 @@ def _describe_confirmation(
     if reviewer is None or not conditions:
         return ""
     confirmed = f"{reviewer.name} bekräftade villkoren vid {reviewing.name_latest_review(payment_request)}."
+    if payment_request.reconfirmed_conditions:
+        confirmed = "Villkoren är bekräftade på nytt efter attesten."
     return reviewing.describe_unconfirmed(session, payment_request, conditions) or confirmed
 
 
