@@ -6,11 +6,11 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
-from app.finance.ledger.queries import read_cost_entries, read_ledger
+from app.finance.ledger.queries import list_accruals, read_ledger
 from app.finance.statements.domain import Statements, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
-from app.funding.ledger.domain.year_cost import compute_year_cost
+from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import PaperKind, initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind
 from app.reporting.annual_report.models import YearDocument
@@ -26,9 +26,10 @@ def build_initiative_pages(
 ) -> list[initiatives.InitiativePage]:
     """Build a page per public initiative, with its amounts unless its papers are secret."""
     initiative_facts = contents.list_initiatives(session, last_day)
-    entries, amounts = read_cost_entries(session, document.year), {}
-    ledger = Ledger.on(entries, last_day)
-    present = Ledger.on(entries, None)  # a claim that is made after the year lowers its cost
+    ledger = Ledger.on(read_entries(session, [document.year]), last_day)
+    accruals = list_accruals(session, document.year) if document.kind is PaperKind.ANNUAL else []
+    balances = {accrual.activity: accrual.balance for accrual in accruals}
+    amounts = {}
     own_projects = {
         facts.id: facts.activity for facts in initiative_facts if facts.activity and not facts.activity.is_funded
     }
@@ -37,12 +38,14 @@ def build_initiative_pages(
     for facts in initiative_facts:
         # A masked § could be read back from its amount.
         if (activity := own_projects.get(facts.id) or ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
-            has_cost = activity.is_funded and document.kind is PaperKind.ANNUAL
-            cost = compute_year_cost(present, document.year, activity) if has_cost else None
-            table = operations.build_initiative_amounts_table(ledger, document.year, activity, cost)
+            table = operations.build_initiative_amounts_table(ledger, document.year, activity, balances.get(activity))
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
-        initiative_facts, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
+        initiative_facts,
+        computed.exhibits.get("initiatives", ()),
+        document.initiative_reviews,
+        amounts,
+        computed.attended,
     )
 
 
