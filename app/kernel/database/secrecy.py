@@ -357,8 +357,8 @@ def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None
 def _load_grounds(session: Session, kind: str) -> dict[int, list[Ground]]:
     db.fetch_rows(session, _select_to_refresh(kind)).close()
     grounds: dict[int, list[Ground]] = {}
-    for row_id, *ground in secrecy_cache.get_cache(session.connection()).rows[kind]:
-        grounds.setdefault(row_id, []).append(Ground(*ground))
+    for row in secrecy_cache.get_cache(session.connection()).rows[kind]:
+        grounds.setdefault(row.id, []).append(Ground(row.provision, row.mark_table, row.mark_id))
     for row_id, own in grounds.items():
         if len(own) > 1:
             own.sort(key=lambda ground: (ground[1:] != (kind, row_id), ground.table != "case_file", ground[1:]))
@@ -395,8 +395,8 @@ def map_file_grounds(session: Session, checksums: Collection[str]) -> dict[str, 
     checksum_by_id = {file.id: file.sha256 for file in files}
     rows = [row for row in secrecy_cache.get_cache(session.connection()).rows[FILES] if row.id in checksum_by_id]
     grounds: dict[str, list[Ground]] = {}
-    for file_id, *ground in sorted(rows, key=lambda row: (row.mark_table, row.mark_id)):
-        grounds.setdefault(checksum_by_id[file_id], []).append(Ground(*ground))
+    for row in sorted(rows, key=lambda row: (row.mark_table, row.mark_id)):
+        grounds.setdefault(checksum_by_id[row.id], []).append(Ground(row.provision, row.mark_table, row.mark_id))
     return {sha256: list(dict.fromkeys(of_file)) for sha256, of_file in grounds.items()}
 
 

@@ -106,7 +106,7 @@ def _iter_letters(session: Session, record_ids: Collection[int]) -> Iterator[Pas
             yield Passage(PassageKind.SENTENCE, sentence, "record", record_id)
 
 
-def _split_row(row: Row[Any]) -> Iterator[Passage]:
+def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
     table, row_id, *values = row
     fields = FIELDS[table]
     for name, value in zip(fields.columns, values, strict=False):

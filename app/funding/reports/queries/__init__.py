@@ -84,7 +84,7 @@ class Schedule:
     ) -> dict[int, ReportVersion]:
         """Map years to the corrections of earlier reports whose costs replace those in a version of this report."""
         versions = [other for row in self.rows.values() if row.number < number for other in row.versions]
-        corrections = {}
+        corrections: dict[int, ReportVersion] = {}
         for other in sorted(versions, key=lambda other: other.id):
             if other.id > version.id and (other.accepted_at or with_unaccepted):
                 corrections |= {corrected.year: other for corrected in other.corrected_years}
@@ -268,7 +268,7 @@ def map_costs(session: Session, schedule: Schedule, number: int, version: Report
 
 
 def map_corrected_costs(session: Session, corrections: Mapping[int, ReportVersion]) -> dict[tuple[str, int], int]:
-    costs = {}
+    costs: dict[tuple[str, int], int] = {}
     for year, version in corrections.items():
         costs |= {line: ore for line, ore in map_stated_costs(session, version).items() if line[1] == year}
     return costs
