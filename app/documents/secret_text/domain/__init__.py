@@ -8,7 +8,6 @@ standard phrase. Names and masked passages are often shorter than that, and are 
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -28,8 +27,7 @@ class PassageKind(Enum):
     COUNTERPART = auto()  # of a confidential case or record
 
 
-@dataclass(frozen=True, slots=True)
-class Passage:
+class Passage(NamedTuple):
     """Confidential words, and the row that has them. ``before`` and ``after`` is the text around a mask."""
 
     kind: PassageKind

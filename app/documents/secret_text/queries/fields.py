@@ -110,9 +110,11 @@ def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:
     table, row_id, *values = row
     fields = FIELDS[table]
     for name, value in zip(fields.columns, values, strict=False):
+        if not value:
+            continue
         kind = PassageKind.COUNTERPART if name == "counterpart" else PassageKind.SENTENCE
         is_json = isinstance(_get_column(table, name).type, JSON)
-        for text in iter_strings(json.loads(value) if is_json and value else value):
+        for text in iter_strings(json.loads(value) if is_json else value):
             for sentence in split_sentences(text.replace(erasure_log.ERASED_TEXT, "\n")):
                 if table != "application_section" or sentence.count(" ") >= _SHORT_ANSWER:
                     yield Passage(kind, sentence, fields.kind, row_id, f"{table}.{name}")
