@@ -208,7 +208,8 @@ def write(year: int, number: int) -> ViewResponse:
         action = "paste"
     plan, granted = (queries.load_plan(session, budget), ledger_queries.map_committed_by_item(session, year))
     lines = rules.filter_budget_lines(plan.lines)
-    amounts = rules.add_empty_rows(plan.amounts, granted, lines)
+    standing = [rules.BudgetItem.of(build_initiative_activity(team)) for team in list_standing(session, year)]
+    amounts = rules.add_empty_rows(plan.amounts, [*granted, *standing], lines)
 
     def build_form(formdata: forms.FormData, new_row_count: int) -> forms.BudgetForm:
         initial_values = {"version": _get_year_version_id(year), "comment": budget.comment, "owner_id": budget.id}

@@ -79,3 +79,5 @@ def follow_budget(session: Session, actor: Actor | None, year: int, day: date) -
             ore = plan.sum_for(build_initiative_activity(initiative))
             cited = f"{plan.kind} {year}, {plan.reference}, {plan.decided_on}"
         grants.set_granted(session, actor, initiative, year=year, ore=ore, cited=cited, day=day)
+        is_dropped = queries.find_adopted_version(session, initiative.ends_on.year + 1) is not None
+        grants.plan_reports(session, initiative, is_dropped=is_dropped)

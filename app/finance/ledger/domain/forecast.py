@@ -43,6 +43,19 @@ def _is_raised_since(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
     return _sum_granted_since(ledger, grant, estimate) > 0
 
 
+def find_owner_estimate(ledger: Ledger, year: int, grant: Activity) -> Entry | None:
+    """Return the owner's latest estimate, unless it was made before both the year's end and a raise."""
+    for estimate in ledger.list_at(Stage.OWNER_ESTIMATE, grant, year)[-1:]:
+        if _is_outcome(estimate) or not _is_raised_since(ledger, grant, estimate):
+            return estimate
+    return None
+
+
+def _is_outcome(estimate: Entry) -> bool:
+    """Say whether the owner has reported the whole year, so that neither more money nor less time changes it."""
+    return (estimate.covers_to or date.min) >= date(estimate.year, 12, 31)
+
+
 def _is_outdated(ledger: Ledger, grant: Activity, estimate: Entry) -> bool:
     """Say whether a decision, an early end or the year's accepted cost has come after the office's estimate."""
     year, made_on = estimate.year, estimate.known_on or date.max
@@ -62,14 +75,11 @@ def _estimate_grant(row: LedgerRow, ledger: Ledger, year: int, grant: Activity) 
     reason = "Det beviljade minus det återförda" if row.entries_at(Stage.RETURNED) else "Hela det beviljade"
     limits = [(row.committed or 0, reason)]
     so_far = compute_cost_so_far(ledger, year, grant)
-    is_outcome = False  # the owner has reported the whole year, so neither more money nor less time changes it
-    for estimate in row.entries_at(Stage.OWNER_ESTIMATE)[-1:]:
-        is_outcome = (estimate.covers_to or date.min) >= date(year, 12, 31)
-        if is_outcome or not _is_raised_since(ledger, grant, estimate):
-            deduction = ", minus det som inte godtas" if so_far.disallowed else ""
-            ore = compute_accepted(estimate.ore, so_far.disallowed)
-            limits.append((ore, f"Insatsägarens besked: {estimate.text}{deduction}"))
-    if not is_outcome and (end := _find_early_end(ledger, year, grant)):
+    if estimate := find_owner_estimate(ledger, year, grant):
+        deduction = ", minus det som inte godtas" if so_far.disallowed else ""
+        ore = compute_accepted(estimate.ore, so_far.disallowed)
+        limits.append((ore, f"Insatsägarens besked: {estimate.text}{deduction}"))
+    if not (estimate and _is_outcome(estimate)) and (end := _find_early_end(ledger, year, grant)):
         share = end.prorate(row.sum(Stage.GRANTED) or 0) if end.last_day.year == year else 0
         ore = max(share, so_far.ore - so_far.waived)
         limits.append((ore, f"Det som hör till tiden fram till avslutet {end.last_day}"))

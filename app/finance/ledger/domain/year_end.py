@@ -8,6 +8,7 @@ from datetime import date
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.outcome import BookOutcome, accounts_path, format_whole_kronor
 from app.finance.ledger.domain import is_booked_per_initiative
+from app.finance.ledger.domain.forecast import find_owner_estimate
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
@@ -279,6 +280,7 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
     # After a return to the frame, that is the likelier cause of an overspent line, and the remark names it instead.
     unused_budget = 0 if has_returns else this_year.granted - this_year.accepted
     reports = ledger.list_at(Stage.USED, activity, year)
+    estimate = find_owner_estimate(ledger, year, activity)
     return Accrual(
         activity,
         balance,
@@ -299,7 +301,7 @@ def _build_accrual(ledger: Ledger, activity: Activity, year: int) -> Accrual | N
         claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
         requested=ledger.unpaid(year, activity, last_day),
         waived=cost.waived,
-        estimate=ledger.owner_estimate(year, activity),
+        estimate=estimate.ore if estimate else None,
         disallowed=cost.disallowed,
         assumed=cost.assumed,
         undecided=sum_undecided(ledger, year, activity),

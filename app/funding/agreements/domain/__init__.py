@@ -463,12 +463,15 @@ def build_changed_payments(
     *,
     today: date,
     rhythm: PaymentRhythm = PaymentRhythm.YEAR_IN_ADVANCE,
+    moved_advances: Mapping[int, int] | None = None,
 ) -> tuple[PlannedPayment, ...]:
     """Replan the payments after a change, so that they add up to the new total.
 
     A year's decrease comes off its own last payments first; an increase is planned like a new grant.
+    ``moved_advances`` is the part of each year's change that is already paid, and so keeps its day.
     """
-    change_by_year = sum_by_year(compute_difference(before, after))
+    change_by_year = Counter(sum_by_year(compute_difference(before, after)))
+    change_by_year.subtract(moved_advances or {})
     reduced_payments = cut_payments(payments, {year: -ore for year, ore in change_by_year.items() if ore < 0})
     plan = sum_by_key((payment.due_on, payment.ore) for payment in reduced_payments)
     increases = {year: ore for year, ore in change_by_year.items() if ore > 0}

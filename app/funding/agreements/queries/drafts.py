@@ -105,9 +105,10 @@ def _map_payment_plans(
     if current is None:
         return {}
     after = ruling_queries.get_grant_after_change(session, application, change)
+    advances = current.sum_moved_advances(change, after)
     return {
         rhythm: domain.build_changed_payments(
-            current.terms.payments, change.before, after, today=clock.today(), rhythm=rhythm
+            current.terms.payments, change.before, after, today=clock.today(), rhythm=rhythm, moved_advances=advances
         )
         for rhythm in PaymentRhythm
     }
@@ -193,6 +194,8 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     early_reason = old_terms.early_reason
     if change.carried and not early_reason:  # the plan keeps the days on which the carried money was due
         early_reason = "Oförbrukade medel har förts över till nästa år enligt beslutet om förlängning."
+    if not early_reason and any(current.sum_moved_advances(change, after).values()):
+        early_reason = "Medel som redan är utbetalda har flyttats till ett annat år enligt beslutet."
     return Terms(
         budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),

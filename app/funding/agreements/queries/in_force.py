@@ -72,6 +72,15 @@ class InForce:
         minimums.subtract(late_moves)
         return minimums
 
+    def sum_moved_advances(self, change: Change, after: Grant) -> dict[int, int]:
+        """Sum the paid öre that a change brings to each year; negative for a year that they leave."""
+        late_moves = self.moved_since(change)
+        before = change.before.plus(late_moves)
+        advances = (Counter(self.paid) - Counter(self.released)) & Counter(before.amounts)
+        moved = Counter(changes.reallocate_advances(advances, before, after.plus(late_moves), self.used))
+        moved.subtract(advances)
+        return changes.sum_by_year(moved)
+
     def list_shortfalls(self, change: Change, after: Grant) -> list[dict[str, Any]]:
         """List the details of each line that a change would leave below what it must keep."""
         minimums = self.compute_minimum_amounts(change, after)

@@ -78,12 +78,12 @@ class Balance:
         if self.reported_to is None:
             return f"Insatsägaren har fått {amount} som ännu inte är redovisade i en godkänd rapport."
         day = format_day(self.reported_to)
-        text = f"Insatsägaren har fått {amount} mer än de godtagna kostnaderna till och med den {day}"
+        text = f"Insatsägaren har fått {amount} mer än de godtagna kostnaderna"
         finished = [row for row in self.years if row.is_complete and row.ore]
         left_over = sum(row.ore for row in finished)
         if 0 < left_over < self.ore:
             text += f", varav {format_kronor(left_over)} för {join_words(str(row.year) for row in finished)}"
-        return f"{text}."
+        return f"{text}. Alla utbetalningar hittills är medräknade, men kostnader bara till och med den {day}."
 
     @property
     def handover_sentence(self) -> str:

@@ -46,7 +46,7 @@ class LineAccount:
     used: int | None = None  # the accepted cost, once the final report is accepted
     reported: int = 0  # by the accepted report that applies, where that limits what is paid
     disallowed: int = 0  # of what is reported
-    accepted_for_year: int | None = None  # where something is disallowed and the whole year is reported
+    accepted_for_year: int | None = None  # of a wholly reported year that is standing or has something disallowed
     waived: int = 0  # owed, and not claimed back
     ceiling: int | None = None  # the most that may be paid in all, since the initiative was ended early
     unknown: bool = False  # it may have been paid before the association had payments here
@@ -181,6 +181,15 @@ class Account:
         unused = sum_by_key((line.key.year, line.in_force - (line.used or 0)) for line in self.lines)
         return unused[year] < 0 < max(unused.values())
 
+    @property
+    def years_moved_from(self) -> set[int]:
+        """The years that a decision has lowered while it raised another."""
+        net = sum_by_key(((decision, key.year), ore) for (decision, key), ore in self.raised.items())
+        for (decision, key), ore in self.lowered.items():
+            net[decision, key.year] -= ore
+        raising = {decision for (decision, _), ore in net.items() if ore > 0}
+        return {year for (decision, year), ore in net.items() if ore < 0 and decision in raising}
+
     def compute_room(self, year: int) -> int:
         """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
         decided = sum(ore for (_, grant_year), ore in self.grants.items() if grant_year == year)
@@ -203,6 +212,10 @@ class Account:
     def left(self) -> int:
         """The total öre that can be requested."""
         return sum(map(self.compute_requestable, self.years))
+
+    def compute_left_after(self, amounts: Mapping[Key, int]) -> int:
+        """Return the öre that can still be requested once these amounts are approved."""
+        return max(self.left - sum(amounts.values()), 0)
 
     @property
     def paid(self) -> int:
@@ -340,7 +353,7 @@ def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainEr
         or check_within_grant(account, amounts)
         or [
             _build_over_limit_error("payment.over_accepted", key, ore, line.left, line.accepted_for_year or 0)
-            if line.disallowed
+            if line.disallowed or line.used is None
             else _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
             for key, ore in amounts.items()
             if ore > (line := account.get_line(key)).left

@@ -71,7 +71,9 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     for waiver in list_waivers(session, initiative) if parts else ():
         sums[waiver.key]["waived"] += 0 if waiver.struck_on else waiver.ore
     _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
-    costs = acceptance.load_reported_costs(session, initiative, always=has_claimed_costs)
+    costs = acceptance.load_reported_costs(
+        session, initiative, always=has_claimed_costs or bool(initiative.budgeted_from)
+    )
     claimed: list[ClaimedCost] = []
     if has_claimed_costs:
         paid = {key: amounts["paid"] for key, amounts in sums.items()}
@@ -80,7 +82,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         sums[Key(*line_key)]["reported"] = ore
     last_unknown = clock.today().year if initiative.payments_missing else 0
     lines = [
-        _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs)
+        _apply_costs(LineAccount(key, unknown=key.year <= last_unknown, **sums[key]), costs, initiative.budgeted_from)
         for key in sorted(sums, key=lambda key: key.year)
         if any(ore for name, ore in sums[key].items() if name != "repaid")
     ]
@@ -90,14 +92,15 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     return Account(lines, grants, parts, raised=+decided, lowered=-decided, claimed_costs=claimed)
 
 
-def _apply_costs(line: LineAccount, costs: ReportedCosts) -> LineAccount:
+def _apply_costs(line: LineAccount, costs: ReportedCosts, budgeted_from: int | None) -> LineAccount:
     accepted = costs.get_accepted(line.key)
     disallowed = costs.disallowed.get(line.key, 0)
+    is_standing = budgeted_from is not None and budgeted_from <= line.key.year  # no final report will close the year
     return replace(
         line,
         disallowed=disallowed,
         used=accepted if costs.is_final else None,
-        accepted_for_year=accepted if disallowed and costs.covers(line.key.year) else None,
+        accepted_for_year=accepted if (disallowed or is_standing) and costs.covers(line.key.year) else None,
     )
 
 
@@ -118,9 +121,9 @@ def _find_ceiling(initiative: Initiative, line: LineAccount) -> int | None:
 
 def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> list[int]:
     """Return the changes that the board has granted and that wait for their agreement."""
-    return [
-        change.id for change in agreement_queries.list_changes_under_way(session, signed_ids) if change.awaits_agreement
-    ]
+    changes = agreement_queries.list_changes_under_way(session, signed_ids)
+    # While an agreement is being signed, its change is in the budget before the application has its new state.
+    return [change.id for change in changes if change.awaits_agreement and change.id not in signed_ids]
 
 
 def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[tuple[int, Key]]:

@@ -173,7 +173,8 @@ def release(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.release_to_frame, initiative, amounts=form.amounts
     ):
-        return flash_and_redirect("Medlen är återförda till ramen.", ".show", initiative_id=initiative.id)
+        message = "Medlen är återförda." if initiative.budgeted_from else "Medlen är återförda till ramen."
+        return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="release")
 
 

@@ -137,7 +137,9 @@ def write(initiative_id: int) -> ViewResponse:
     due = queries.compute_due_now(session, initiative, expected_account)
     debt = debts.get_debt_before_set_off(session, initiative) if account.owed else Debt(account, [])
     due = Due() if account.unknown or is_other_party else due._replace(ore=min(due.ore, debt.net_left))
-    form = _build_request_form(open_request, unreserved, spread_over_lines(expected_account, due.ore), payee)
+    has_plan = plans.has_agreed_plan(session, initiative)
+    due_by_line = spread_over_lines(expected_account, due.ore)
+    form = _build_request_form(open_request, unreserved, due_by_line, payee, has_plan=has_plan)
     form.file.flags.optional = not (is_other_party or actor.may(domain.HANDLE_MONEY))
     entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))
     may_check = actor.may(domain.HANDLE_MONEY) and actor.may(domain.APPROVE_REQUEST)
@@ -169,7 +171,7 @@ def write(initiative_id: int) -> ViewResponse:
         is_other_party=is_other_party,
         reserved=sum(queries.map_reserved(session, initiative).values()),
         due=due,
-        has_plan=plans.has_agreed_plan(session, initiative),
+        has_plan=has_plan,
         next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
         balance=read_balance(session, initiative),
@@ -224,9 +226,15 @@ def _list_new_uploads(form: forms.RequestForm, payment_request: PaymentRequest |
 
 
 def _build_request_form(
-    payment_request: PaymentRequest | None, account: Account, due: dict[Key, int], payee: queries.Payee
+    payment_request: PaymentRequest | None,
+    account: Account,
+    due: dict[Key, int],
+    payee: queries.Payee,
+    *,
+    has_plan: bool,
 ) -> forms.RequestForm:
-    amounts = payment_request.amounts if payment_request else due
+    proposed = due if has_plan else {}
+    amounts = payment_request.amounts if payment_request else proposed
     # A coming year's money is offered once the plan has reached it.
     last_year = max([clock.today().year, *(key.year for key in (*amounts, *due))])
     lines = [
@@ -540,7 +548,7 @@ def _iter_plan_warnings(session: Session, payment_request: PaymentRequest, accou
 def _iter_earlier_payment_warnings(session: Session, initiative: "Initiative", account: Account) -> Iterator[str]:
     if unclaimed := Debt(account, debts.list_open_claims(session, initiative)).unclaimed:
         yield (f"{format_kronor(unclaimed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
-    if account.parts:
+    if account.parts or initiative.payments_missing is False:  # the office has answered
         return
     due = queries.compute_due_now(session, initiative, account)
     if due.day and clock.today() - due.day > _OVERDUE:

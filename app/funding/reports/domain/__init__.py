@@ -161,7 +161,10 @@ def compute_periods(
     final_on = max((day.due_on for day in days if day.final), default=None)
     for day in days:
         period_end = _compute_period_end(day.due_on, covered_until + _DAY)
-        if last_settled_due < day.due_on < (final_on or date.max) and covered_until < period_end < ends_on:
+        if final_on and period_end >= ends_on:
+            continue
+        period_end = min(period_end, ends_on)  # a standing initiative has no final report to cover its last days
+        if last_settled_due < day.due_on < (final_on or date.max) and covered_until < period_end:
             all_periods.append(Period(len(all_periods) + 1, covered_until + _DAY, period_end, day.due_on, final=False))
             covered_until = period_end
     if final_on:

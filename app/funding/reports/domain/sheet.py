@@ -107,6 +107,8 @@ class Sheet:
     last_year: int = date.max.year  # of an initiative that was ended early
     years: Sequence[int] = ()  # that a cost can be stated for, with or without money of their own
     carrying_years: Collection[int] = ()  # whose unused money follows into the next
+    carried: Mapping[tuple[str, int], int] = field(default_factory=dict)  # what that has added to ``granted`` so far
+    years_moved_from: Collection[int] = ()
     corrected: Mapping[tuple[str, int], int] = field(default_factory=dict)  # costs, since the previous report
 
     @property
@@ -452,11 +454,16 @@ def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
     to_be_carried: dict[tuple[str, int], int] = {}
     for name, line in sheet.lines.items():
         previous_ore = sheet.used_before.get((line.text, line.year), 0)
-        excess = sheet.count(name) - line.ore - to_be_carried.get((line.text, line.year), 0)
+        carried = sheet.carried.get((line.text, line.year), 0)  # computed anew when this report is accepted
+        excess = sheet.count(name) - (line.ore - carried) - to_be_carried.get((line.text, line.year), 0)
         if line.year in sheet.carrying_years:
             to_be_carried[line.text, line.year + 1] = max(-excess, 0)
         if excess > 0:
             yield f"{line.text} {line.year}: {format_kronor(excess)} mer än beviljat är använt."
+            if line.year in sheet.years_moved_from:
+                yield f"Medel har flyttats från {line.year}. Styrelsen kan flytta tillbaka dem efter en ansökan."
+        elif carried < 0 and sheet.count(name) > line.ore:
+            yield f"{line.text} {line.year}: överföringen till {line.year + 1} minskar när rapporten godkänns."
         if sheet.answers.get(name, previous_ore) < previous_ore:
             yield (
                 f"{line.text} {line.year}: beloppet är lägre än förra "

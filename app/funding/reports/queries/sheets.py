@@ -9,7 +9,7 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import GrantedLine
-from app.funding.agreements.queries.carrying import map_carrying_years
+from app.funding.agreements.queries.carrying import map_carrying_years, sum_carried_by_line
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
@@ -39,7 +39,10 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=schedule.rows[number].answers if number in schedule.rows else {},
         carrying_years=list(map_carrying_years(session, schedule.initiative)),
+        carried=sum_carried_by_line(session, schedule.initiative),
     )
+    if schedule.initiative.extensions:
+        sheet = replace(sheet, years_moved_from=payments.get_account(session, schedule.initiative).years_moved_from)
     if sheet.granted:
         first_year = schedule.initiative.starts_on.year
         if has_earlier_time:  # an imported grant may have been entered without its first years

@@ -16,8 +16,9 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.funding.agreements import exchange as imported_grants
 from app.funding.agreements import queries as agreements
-from app.funding.agreements.domain import build_default_reports
+from app.funding.agreements.domain import PlannedReport, build_default_reports
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.agreements.queries.report_plans import get_rules
 from app.funding.agreements.services import replace_terms
 from app.funding.applications.domain import DecisionKind
@@ -110,7 +111,7 @@ def set_granted(
 
 
 def _update_terms(session: Session, initiative: Initiative) -> None:
-    """Let the period, the amounts and the report dates run to the end of the last year that has money."""
+    """Let the period and the amounts run to the end of the last year that has money."""
     application = initiative.first_application
     granted = queries.sum_granted_by_year(session, [application.id])
     starts_on = initiative.starts_on
@@ -118,6 +119,16 @@ def _update_terms(session: Session, initiative: Initiative) -> None:
     application.applied_ore = application.granted_ore = sum(granted.values())
     application.ends_on = initiative.ends_on = ends_on
     terms = EarlierGrant(initiative.name, initiative.owner, granted, starts_on, ends_on).terms
-    reports = build_default_reports(starts_on, ends_on, rules=get_rules(session))
-    agreement = db.require(agreements.find_agreement(session, application.id))
-    replace_terms(session, agreement, replace(terms, reports=reports))
+    replace_terms(session, db.require(agreements.find_agreement(session, application.id)), terms)
+
+
+def plan_reports(session: Session, initiative: Initiative, *, is_dropped: bool) -> None:
+    """Plan the reports on the time that has money. The last is final only if the next budget has dropped the team."""
+    starts_on, ends_on, rules = initiative.starts_on, initiative.ends_on, get_rules(session)
+    reports = build_default_reports(starts_on, ends_on, rules=rules)
+    if not is_dropped:
+        continued = build_default_reports(starts_on, date(ends_on.year + 1, 12, 31), rules=rules)
+        next_day = min(report.due_on for report in continued if report.due_on > ends_on)
+        reports = (*reports[:-1], PlannedReport(next_day))
+    agreement = db.require(agreements.find_agreement(session, initiative.first_application.id))
+    replace_terms(session, agreement, replace(read_terms(agreement), reports=reports))

@@ -15,8 +15,10 @@ from app.funding.ledger.queries import read_initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.queries.citations import map_citations
 from app.funding.reports.queries import get_schedule
+from app.funding.rulings.domain import WHOLE_AMOUNT
 from app.funding.rulings.queries.frame import load_frame_year
 from app.funding.rulings.queries.invariants import list_money_violations
+from tests.factories.reports import send_report
 
 NAME, OWNER = "Lotsteamet", "Norrsele kommun"
 
@@ -79,7 +81,7 @@ def test_rule_frame_each_adopted_budget_grants_its_own_year_outside_the_frame(de
 
     assert (granted(desk, team), room(desk, 2018)) == ({2017: 900_000, 2018: 950_000}, 200_000)
     assert [amounts[2] for item, amounts in desk.plan().amounts.items() if item.name] == [900_000_00]
-    assert [period.final for period in get_schedule(desk.session, team).periods] == [False, False, False, True]
+    assert [period.final for period in get_schedule(desk.session, team).periods] == [False] * 4
     assert [line.agreed for line in payments.get_account(desk.session, team).lines] == [900_000_00, 950_000_00]
     assert list_money_violations(desk.session, team.application) == []
     current = find_in_force(desk.session, team.application_id)
@@ -88,6 +90,57 @@ def test_rule_frame_each_adopted_budget_grants_its_own_year_outside_the_frame(de
     desk.press("ta-tillbaka")
 
     assert (granted(desk, team), team.ends_on) == ({2017: 900_000}, date(2017, 12, 31))
+
+
+def test_a_request_without_a_plan_starts_empty(desk, team):
+    desk.send(f"/insatser/{team.id}/pengar/tidigare", {"do": "nothing", "version": team.account_version})
+    desk.session.expire_all()
+    assert not team.payments_missing
+
+    form = desk.client.get(f"/insatser/{team.id}/rekvirera").form()
+
+    assert [value for name, value in form.items() if name.startswith("line-")] == [""]
+
+
+def test_an_accepted_year_is_capped_at_its_cost_and_ends_nothing(desk, team, clock):
+    clock.stop("2018-01-10T12:00")
+    for kronor, left in ((300_000, 900_000), (700_000, 700_000)):
+        send_report(desk.session, desk.actor, team, {(WHOLE_AMOUNT, 2017): kronor * 100}, accept=True)
+        assert payments.get_account(desk.session, team).left == left * 100
+    assert payments.map_unsettled_initiatives(desk.session) == {}
+
+    initiatives.end_initiative(desk.session, actor=desk.actor, initiative_id=team.id)
+
+    assert list_finals(desk, team) == [False, False, True]
+
+
+def list_finals(desk, team):
+    desk.session.commit()
+    desk.session.expire_all()
+    return [period.final for period in get_schedule(desk.session, team).periods]
+
+
+def test_a_budget_that_drops_the_team_makes_its_last_report_final(desk, team):
+    adopt(desk, 2018, "0")
+    assert list_finals(desk, team) == [False, True]
+
+    desk.press("ta-tillbaka")
+
+    assert list_finals(desk, team) == [False, False]
+
+
+def test_a_draft_that_was_begun_earlier_has_a_row_for_the_team(desk):
+    path = desk.send("/budget/2018", {}).request.path
+    adopt_first_budget(desk)
+    desk.send(f"{row_path(desk)}/staende", {"owner": OWNER})
+    team = list_all_initiatives(desk.session)[-1]
+    field = f"individual-{team.id}-0"
+    assert field in desk.client.get(path).form()
+
+    desk.fill(path, {field: "950 000", "individual-0": "200 000"})
+    desk.enter(2018, reference="9")
+
+    assert (granted(desk, team)[2018], room(desk, 2018)) == (950_000, 200_000)
 
 
 def test_a_revised_budget_counts_from_its_day_and_replaces_a_release(desk, team):
