@@ -6,12 +6,13 @@ import pytest
 
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.operations import build_initiative_amounts_table
+from app.funding.initiatives.queries import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
-from app.funding.reports.domain.sheet import name_used_field
+from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field
 from app.funding.reports.queries import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations
@@ -104,6 +105,7 @@ def test_the_checker_and_those_who_change_the_owner_see_the_balance(paid_grant, 
 def test_the_board_moves_an_advance_as_far_as_it_is_unspent(paid_grant):
     grant = paid_grant(2018)
     grant.report("2018-01-20", 50_000)
+    plan = [payment.ore // KR for payment in list_planned_payments(grant.session, grant.initiative)]
     too_much = grant.story.write("years", {"ore_2017_1": "49 999", "ore_2018_1": "110 001"})
     assert "är 50 000 kr redan utbetalt" in grant.story.check(too_much)
 
@@ -112,6 +114,47 @@ def test_the_board_moves_an_advance_as_far_as_it_is_unspent(paid_grant):
     assert "räknas som förskott" in clauses[1]
     assert grant.years == [(70_000, 70_000, 70_000), (130_000, 0, 30_000)]
     assert (grant.account.left, grant.read_accrued(2017)) == (100_000 * KR, [-30_000])
+    assert [payment.ore // KR for payment in list_planned_payments(grant.session, grant.initiative)] == plan
+
+
+def test_the_board_can_move_money_back_after_a_correction(paid_grant):
+    grant = paid_grant(2018)
+    row = grant.report("2018-01-20", 50_000)
+    grant.change("years", {"ore_2017_1": "50 000", "ore_2018_1": "110 000"})
+
+    grant.correct(row, 60_000)
+
+    for page in ("pengar", "rapporter/2"):
+        assert "kan flytta tillbaka" in grant.story.office.get(f"/insatser/{grant.initiative.id}/{page}").words
+    grant.change("years", {"ore_2017_1": "60 000", "ore_2018_1": "100 000"})
+    assert grant.years == [(80_000, 80_000, 70_000), (120_000, 0, 30_000)]
+
+
+def test_a_correction_within_what_was_carried_is_not_overspending(paid_grant):
+    grant = paid_grant(2017)
+    grant.change("time", ends_on="2018-05-31")
+
+    grant.correct(grant.report("2018-01-20", 50_000), 80_000, accept=False)
+
+    sheet = build_sheet(grant.session, get_schedule(grant.session, grant.initiative), 2)
+    assert list(iter_money_warnings(sheet)) == [f"{STAFF}: överföringen till 2018 minskar när rapporten godkänns."]
+
+
+def test_the_checker_sees_what_can_be_requested_when_the_budget_has_more(paid_grant):
+    grant = paid_grant(2017)
+    grant.adjust(adjusting.record_repayment, amounts={STAFF: 50_000 * KR}, day=TODAY, to_frame=False)
+    grant.report("2018-01-20", 50_000)
+
+    assert "kan högst 15 000 kr rekvireras" in grant.story.office.get(grant.send(5_000).place).words
+
+
+def test_the_year_end_drops_an_estimate_from_before_a_raise(paid_grant):
+    grant = paid_grant(2017)
+    grant.story.on("2017-09-01")
+
+    grant.change("money", {"ore_2017_1": "95 000"})
+
+    assert [row.estimate for row in list_accruals(grant.session, 2017)] == [None]
 
 
 def test_an_extension_carries_what_the_reports_leave_unused(paid_grant, db_session):
