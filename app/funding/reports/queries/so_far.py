@@ -8,6 +8,7 @@ from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.figures.domain.goals import VERDICT_WORDS
 from app.funding.initiatives import queries as initiatives
+from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain.balance import Balance
 from app.funding.payments.queries.costs import read_balance
 from app.funding.reports.queries import InitiativeResults, compute_public_results, get_schedule
@@ -36,15 +37,15 @@ def describe_results_so_far(session: Session, application: Application) -> list[
         return ["Insatsens rapporter har en sekretessmarkering och återges inte här."]
     return [
         f"De godkända rapporterna avser tiden från {format_day(totals.since)} till {format_day(totals.until)}.",
-        _describe_costs(balance),
+        _describe_costs(session, initiative, balance),
         *handover,
         *_describe_results(totals),
     ]
 
 
-def _describe_costs(balance: Balance) -> str:
+def _describe_costs(session: Session, initiative: Initiative, balance: Balance) -> str:
     used = sum(row.used for row in balance.years)
-    granted = sum(row.granted for row in balance.years)
+    granted = sum(line.ore for line in initiatives.list_granted_lines(session, initiative))
     text = f"Insatsen har använt {format_kronor(used)} av beviljade {format_kronor(granted)}."
     if disallowed := sum(row.cost.disallowed for row in balance.years):
         text += f" Av det använda godtar förbundet inte {format_kronor(disallowed)}."
