@@ -67,6 +67,7 @@ ELSEWHERE = {
         "initiative_extension": "followed up where the money is paid",
         "opinion_link": "opens the round in this installation only",
         "payment_part": "followed up where the money is paid",
+        "carry_over": "followed up where the money is paid",
     },
 }
 forms = pytest.mark.parametrize("form", [MEETING, APPLICATION], ids=["meeting", "application"])

@@ -12,7 +12,8 @@ def compute_unused(
 
     A line offers its budget less what is reported, so money for a cost that is not accepted stays and is owed.
     The year also keeps what other lines have overspent, which the office may still move, and an advance that is
-    ``claimed`` back. The lines fill the rest in their order.
+    ``claimed`` back. Neither takes back what is carried, which could undo a move by the board. The lines fill
+    the rest in their order.
     """
     lines = account.list_year_lines(year)
     unused = {}
@@ -20,7 +21,7 @@ def compute_unused(
         line = account.get_line(key)
         unused[key] = line.in_force + carried.get(key, 0) - max(reported.get(key, 0), line.approved)
     claimed_advance = max(claimed - sum(line.disallowed for line in lines), 0)
-    remaining = sum(unused.values()) - claimed_advance
+    remaining = max(sum(unused.values()) - claimed_advance, sum(carried.values()))
     shares = {}
     for key, ore in unused.items():
         shares[key] = max(min(ore, remaining), 0)

@@ -187,6 +187,17 @@ def test_an_extension_after_the_final_report_carries_when_it_is_signed(paid_gran
     assert grant.years == [(74_000, 70_000, 74_000), (26_000, 0, 26_000)]
 
 
+def test_the_boards_move_of_what_a_year_kept_is_not_carried_back(paid_grant):
+    grant = paid_grant(2017)
+    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    grant.change("time", ends_on="2018-05-31")
+    grant.report("2018-01-20", 50_000, rent=24_000)
+
+    grant.change("years", {"ore_2017_1": "50 000", "ore_2018_1": "30 000"})
+
+    assert grant.years == [(70_000, 70_000, 60_000), (30_000, 0, 0)]
+
+
 def test_a_corrected_year_replaces_what_a_later_report_repeated(paid_grant, db_session):
     grant = paid_grant(2018)
     row = grant.report("2018-01-20", 50_000)

@@ -205,7 +205,8 @@ class Model:
                 line: self.compute_budget(line) + self.carried[line] - self.report.used.get(line, 0) for line in lines
             }
             kept = max(self.sum_claimed(year) - sum_years(self.report.refused)[year], 0)
-            shares = spread((sum(unused.values()) - kept) * (year < self.last_day.year), unused)
+            total = max(sum(unused.values()) - kept, sum_years(self.carried)[year])
+            shares = spread(total * (year < self.last_day.year), unused)
             for line in lines:
                 later = (line[0], year + 1)
                 kronor = max(shares[line] - self.carried[line], -self.compute_budget(later))

@@ -41,7 +41,7 @@ from tests.integration.funding.payments.test_payees import AGENCY, AGENCY_GIRO, 
 WEIGHTS = {
     "pay": 6, "overpay": 2, "wait": 2, "report": 3, "restate": 2, "claim": 3, "repay": 3,
     "end": 0.7, "reopen": 1, "settle": 2, "settle_short": 1, "waive": 6, "take_back_waiver": 1,
-    "move": 3, "cut": 6, "extend": 2, "add_money": 1, "move_year": 2, "correct": 3,
+    "move": 3, "cut": 6, "extend": 2, "add_money": 0.6, "move_year": 3, "correct": 3,
 }  # fmt: skip
 
 
@@ -303,6 +303,12 @@ class Office:
         self.cut()
         self.waive()
         self.session.commit()
+
+    def start_with_extension(self):
+        """Begin with advances that an extension has carried over the first New Year."""
+        for step in (self.pay, self.pay, self.report, self.extend, self.report):
+            step()
+            self.session.commit()
 
     def move(self):
         if self.model.is_settled:

@@ -125,6 +125,8 @@ def test_every_page_shows_what_is_owed(db_session, clock, new_client, sign_in, s
     office, script = Office(db_session, clock, Random(seed), new_client, sign_in), []
     if seed % 2 == 0:
         office.start_with_waived_cut()
+    elif seed % 4 == 1:
+        office.start_with_extension()
 
     try:
         play(office, new_client, sign_in, script)
