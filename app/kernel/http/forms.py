@@ -226,7 +226,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         An ``EditConflict`` is re-raised for the conflict page, extended with the other stored
         values that this form would overwrite.
         """
-        if keys := request.form.getlist("reviewed_text"):
+        if self.is_submitted() and (keys := request.form.getlist("reviewed_text")):
             review.set_answer(db.session(), review.Answer(current_actor(), keys))
         try:
             with self.keeping_wordings():
