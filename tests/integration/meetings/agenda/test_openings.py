@@ -133,7 +133,7 @@ class TestDelivery:
         with counting() as statements:
             office.get(f"{DAY}/kallelse")
 
-        assert len(statements) <= 30  # three of them ask whether the packet may go by mail
+        assert len(statements) <= 33  # three ask whether the packet may go by mail, and four read the secret text
 
 
 class TestMissing:
