@@ -22,6 +22,7 @@ _TWO_CAPITALS = re.compile(r"\b([A-ZÅÄÖ]\w+) ([A-ZÅÄÖ]\w+)")
 
 class PassageKind(Enum):
     SENTENCE = auto()  # of a confidential field
+    ENCLOSED = auto()  # a sentence in a file that has come in. Other files share its template, so they are not compared
     MASK = auto()  # masked by hand in minutes
     NAME = auto()  # of a confidential application or initiative
     COUNTERPART = auto()  # of a confidential case or record
@@ -66,7 +67,7 @@ class Index:
         self._literals: dict[str, list[Passage]] = {}  # by their longest word
         self._runs: dict[tuple[str, ...], list[str]] = {}
         for passage in self.passages:
-            if passage.kind is PassageKind.SENTENCE:
+            if passage.kind in {PassageKind.SENTENCE, PassageKind.ENCLOSED}:
                 self._sentences.setdefault(passage.text, []).append(passage)
             elif passage.text.strip():
                 self._literals.setdefault(max(passage.text.casefold().split(), key=len), []).append(passage)

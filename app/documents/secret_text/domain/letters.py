@@ -28,5 +28,9 @@ def list_own_sentences(full_text: str) -> list[str]:
             is_own = False
         elif is_own and not header:
             lines.append(line)
-    sentences = split_sentences(" ".join(lines))
+    return list_long_sentences(" ".join(lines))
+
+
+def list_long_sentences(text: str) -> list[str]:
+    sentences = split_sentences(text)
     return [sentence for sentence in sentences if sum(map(is_distinctive, list_keys(sentence))) >= _FEWEST_WORDS]

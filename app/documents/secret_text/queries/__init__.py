@@ -92,7 +92,7 @@ def describe_source(session: Session, passage: Passage) -> str:
 
 
 def list_text_findings(
-    check: Check, data: Any, *, place: str, where: str, about: HasIdentity | None = None
+    check: Check, data: Any, *, place: str, where: str, about: HasIdentity | None = None, is_file: bool = False
 ) -> list[SensitiveFinding]:
     """Check a text, or every string in a document's data. All matches make one finding, and so one question.
 
@@ -100,6 +100,8 @@ def list_text_findings(
     the text is ``about`` a secret row, since its mark withholds the text.
     """
     matches = [match for text in iter_strings(data) for match in check.list_matches(text)]
+    if is_file:
+        matches = [match for match in matches if match.passage.kind is not PassageKind.ENCLOSED]
     if not matches or (about and secrecy.list_grounds(check.session, about)):
         return []
     longest = max(matches, key=lambda match: len(match.text))

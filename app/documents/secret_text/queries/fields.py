@@ -12,13 +12,16 @@ from typing import Any, NamedTuple
 from sqlalchemy import JSON, ColumnElement, Row, Select, Text, cast, func, literal, select, union_all
 from sqlalchemy.orm import Session
 
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
+from app.documents.files.models import Document, FileVersion
 from app.documents.secret_text.domain import Passage, PassageKind
-from app.documents.secret_text.domain.letters import list_own_sentences
+from app.documents.secret_text.domain.letters import list_long_sentences, list_own_sentences
 from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences
 from app.kernel.database import db, erasure_log, secrecy
 from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4
+_FIRST_CHARACTERS = 6000  # of a file; about two pages
 _SHORT_ANSWER = 4  # words; an application is full of addresses, job titles and names of costs
 
 
@@ -91,19 +94,25 @@ def iter_passages_of(session: Session, rows: Mapping[str, Collection[int]]) -> I
 
 
 def _iter_letters(session: Session, record_ids: Collection[int]) -> Iterator[Passage]:
-    """Yield the text of the e-mails among some records, as far as the search has read them."""
+    """Yield the text of some records' e-mails and uploaded files, as far as the search has read them."""
     if not record_ids:
         return
-    link, file, part = (db.Base.metadata.tables[name].c for name in ("record_file", "file_version", "search_passage"))
+    link, part = (db.Base.metadata.tables[name].c for name in ("record_file", "search_passage"))
+    is_email = FileVersion.media_type.in_(emails.MEDIA_TYPES)
     rows = session.execute(
-        select(link.record_id, part.file_id, part.text)
-        .where(link.record_id.in_(record_ids), file.id == link.file_version_id, part.file_id == file.id)
-        .where(file.media_type.in_(emails.MEDIA_TYPES))
+        select(link.record_id, part.file_id, part.text, is_email.label("is_email"))
+        .where(link.record_id.in_(record_ids), FileVersion.id == link.file_version_id, part.file_id == FileVersion.id)
+        .where(is_email | FileVersion.document.has(Document.kind.in_((EMAIL_ATTACHMENT_KIND, "handling"))))
         .order_by(link.id, part.id)
     )
-    for (record_id, _), parts in groupby(rows.all(), attrgetter("record_id", "file_id")):
-        for sentence in list_own_sentences("\n".join(row.text for row in parts)):
-            yield Passage(PassageKind.SENTENCE, sentence, "record", record_id)
+    for (record_id, _), group in groupby(rows.all(), attrgetter("record_id", "file_id")):
+        parts = list(group)
+        text = "\n".join(row.text for row in parts)[:_FIRST_CHARACTERS]
+        if parts[0].is_email:
+            kind, sentences = PassageKind.SENTENCE, list_own_sentences(text)
+        else:
+            kind, sentences = PassageKind.ENCLOSED, list_long_sentences(text)
+        yield from (Passage(kind, sentence, "record", record_id) for sentence in sentences)
 
 
 def _split_row(row: Row[*tuple[Any, ...]]) -> Iterator[Passage]:

@@ -82,7 +82,7 @@ def map_copy_findings(session: Session, files: Mapping[str, str]) -> dict[str, S
             continue
         data = file.data if is_final else read_stored_text(sha256, file.media_type)
         if any(map(check.index.search, iter_strings(data))):
-            for finding in list_text_findings(check, data, place=f"file:{sha256}:", where=files[sha256]):
+            for finding in list_text_findings(check, data, place=f"file:{sha256}:", where=files[sha256], is_file=True):
                 findings[sha256] = finding
         elif data is not None:
             clean.add(entry)

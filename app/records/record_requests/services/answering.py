@@ -185,7 +185,7 @@ def _scan_email(
         findings += secret_files.list_findings(session, [sha256], place=f"file:{sha256}", where=where)
         if check.index.passages:
             words = [upload.filename, read_text(upload.content, media_type)]
-            findings += secret_text.list_text_findings(check, words, place=f"file:{sha256}", where=where)
+            findings += secret_text.list_text_findings(check, words, place=f"file:{sha256}", where=where, is_file=True)
         own_provision = secrecy.find_provision(session, request.case)  # the file is registered there
         findings += sensitive.secrecy_findings(own_provision, place=f"file:{sha256}", where=where)
     for finding in findings:

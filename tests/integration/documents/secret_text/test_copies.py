@@ -267,3 +267,16 @@ def test_a_release_names_each_secret_file(desk):
     places = [finding.where for finding in answering.list_findings(desk.session, record)]
 
     assert places == [f"Handling {record.number}, fil {number}" for number in (1, 2)]
+
+
+@pytest.mark.both_databases
+def test_the_text_of_a_marked_attachment_is_found_in_typed_text_only(desk, world):
+    case = desk.run(register.open_case, heading="Brev")
+    attached = {"Brev.docx": UPLOADS["a.docx"]()}
+    message = build_eml("Hej!", subject="Fråga", date="10 Nov 2016 10:00 +0100", files=attached)
+    desk.mark(saved_mail.register(desk.session, cycle.office(world), message, case.id))
+    other = desk.register("Brev", file_version_ids=[desk.store("a.txt").id])
+
+    run_worker(desk.session)
+
+    assert (desk.list_matches(f"Obs! {SECRET}."), answering.list_findings(desk.session, other)) == ([SECRET], [])

@@ -36,6 +36,7 @@ def test_a_sentence_or_a_part_of_it_is_found_as_one_span(copy):
         ("lägga informationen till handlingarna", "att lägga informationen till handlingarna"),
         ("bevilja 300 000 kr för 2027 enligt förslaget", "att bevilja 300 000 kr för 2027 enligt förslaget"),
         ("Intern kontroll", "Intern kontroll"),
+        ("Jag ser fram emot ert svar så snart som möjligt.",) * 2,
         ("Hyra av lokal för föräldrakurs", "Vi betalar hyra. En föräldrakurs börjar i maj."),
     ],
 )
