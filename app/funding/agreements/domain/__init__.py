@@ -453,6 +453,9 @@ def build_changed_reports(
     }
     added_days = {report.due_on for report in default_reports if report.due_on > max(before.ends_on, today)}
     final_due_on = max(final.due_on, today + _TIME_TO_REPORT)
+    if any(before.ends_on < report.due_on <= today for report in default_reports):
+        # A late extension has missed the usual date, so the time up to the old end is reported on the old final date.
+        kept_days |= {report.due_on for report in reports if report.final and report.due_on < final_due_on}
     return (*map(PlannedReport, sorted(kept_days | added_days)), PlannedReport(final_due_on, final=True))
 
 
