@@ -275,6 +275,10 @@ def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity
     )
     items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
     amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
+    # The ledger ends with the year, while the cost is counted against all that is granted for it.
+    if balance and (later := balance.get_year(year).granted - (amounts[Measure.GRANTED.value] or 0)):
+        items.insert(1, Item("later", "Ändrat genom beslut efter årets slut"))
+        amounts["later"] = later
     if balance and balance.get_year(year).is_complete:
         cost = balance.get_year(year).cost
         amounts |= {
