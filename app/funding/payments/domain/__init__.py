@@ -312,6 +312,7 @@ SENTENCES = {
     "payment.vat": "Momsen ska vara mellan 0 kr och {most}, som är 25 % av beloppet utan moms.",
     "payment.vat_not_paid": "Momsen kan vara högst {paid}, som är den moms som har betalats ut och inte återbetalats.",
     "payment.unknown": "Registrera först tidigare utbetalningar. Därefter kan insatsen slutregleras.",
+    "payment.awaits_extension": "Insatsen kan inte slutregleras medan en ansökan om förlängning pågår.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }
 

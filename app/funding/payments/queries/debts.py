@@ -3,6 +3,7 @@
 from sqlalchemy import Select, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
+from app.funding.agreements.queries import list_changes_under_way
 from app.funding.figures.domain import Measure
 from app.funding.figures.models import Figure
 from app.funding.initiatives import queries as initiatives
@@ -190,3 +191,9 @@ def is_settled(session: Session, initiative: Initiative) -> bool:
         .where(ProgressReport.initiative_id == initiative.id, ProgressReport.ends_on >= initiative.ends_on)
     )
     return session.scalar(settlements.limit(1)) is not None
+
+
+def awaits_extension(session: Session, initiative: Initiative) -> bool:
+    """Say whether more time is applied for. A settlement would then claim the money that the extension carries."""
+    changes = list_changes_under_way(session, initiative.application_ids)
+    return any(change.topic and change.ends_on and change.ends_on > initiative.ends_on for change in changes)

@@ -98,6 +98,8 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     for initiative, _, settled in queries.list_ending_initiatives(session):
         if not settled:
             unsettled.add(initiative)
+            if debts.awaits_extension(session, initiative):
+                continue
             href = url_for("money.settle", initiative_id=initiative.id)
             yield initiative.id, Task(f"Slutreglera {initiative.name}", href)
         elif initiative not in unclaimed and _is_fully_settled(session, initiative):

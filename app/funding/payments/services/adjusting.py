@@ -372,6 +372,8 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.initiative)
     if report_version_id is None:
         raise DomainError("payment.not_final")
+    if debts.awaits_extension(session, adjustment.initiative):
+        raise DomainError("payment.awaits_extension")
     if account.unknown:
         raise DomainError("payment.unknown")
     services.raise_first(queries.check_costs_decided(session, adjustment.initiative, account))
@@ -513,6 +515,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
     rules.validate_voiding(before, queries.get_account(session, initiative), percent, may_owe)
     _log_adjustment(session, adjustment, "struck", f"makulerade posten {_describe_entry(row)}")
     _queue_voided(session, adjustment, name)
+    carry_unused_money(session, adjustment.actor, initiative)  # a claim or a release may have kept it in its year
 
 
 def void_releases_after_decision(session: Session, case_id: int) -> None:

@@ -16,6 +16,7 @@ from app.funding.reports.domain.sheet import iter_money_warnings, name_used_fiel
 from app.funding.reports.queries import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations
+from app.kernel.core.errors import DomainError
 from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
@@ -232,3 +233,27 @@ def test_the_year_end_names_an_overspent_line_and_offers_the_move(paid_grant, db
 
     assert (row.overspent, row.movable, row.overspent_lines) == (7_000 * KR, 5_000 * KR, ["Lokal"])
     assert grant.story.office.get("/aret/2017/upplupet").tree.xpath("//a[contains(@href, '/omfordela')]")
+
+
+@pytest.mark.parametrize("is_reported_first", [False, True])
+def test_an_extension_that_is_decided_after_new_year_carries_the_rest(paid_grant, is_reported_first):
+    grant = paid_grant(2017)
+    application = grant.story.send(grant.story.write("time", ends_on="2018-06-30"))
+    if is_reported_first:
+        grant.report("2018-01-20", 50_000)
+        with pytest.raises(DomainError) as refusal:
+            grant.adjust(adjusting.settle_initiative, claim=None)
+        assert refusal.value.code == "payment.awaits_extension"
+
+    grant.story.on("2018-02-16")
+    grant.story.decide(application)
+    grant.story.agree(application)
+    grant.session.expire_all()
+    if not is_reported_first:
+        assert grant.report("2018-02-27", 50_000).ends_on == date(2017, 12, 31)
+
+    assert grant.years == [(70_000, 70_000, 70_000), (30_000, 0, 30_000)]
+    (row,) = list_accruals(grant.session, 2017)
+    at_year_end = Ledger.on(read_entries(grant.session), date(2017, 12, 31))
+    table = build_initiative_amounts_table(at_year_end, 2017, row.activity, row.balance)
+    assert [line.cells[0].value // KR for line in table.rows] == [100_000, -30_000, 70_000]
