@@ -515,7 +515,6 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
     rules.validate_voiding(before, queries.get_account(session, initiative), percent, may_owe)
     _log_adjustment(session, adjustment, "struck", f"makulerade posten {_describe_entry(row)}")
     _queue_voided(session, adjustment, name)
-    carry_unused_money(session, adjustment.actor, initiative)  # a claim or a release may have kept it in its year
 
 
 def void_releases_after_decision(session: Session, case_id: int) -> None:
