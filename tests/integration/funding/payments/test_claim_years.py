@@ -17,13 +17,15 @@ from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import record_later_paragraph
-from tests.integration.funding.payments.machine.model import GRANTED, YEARS
+from tests.integration.funding.payments.machine.model import COSTS
 from tests.integration.funding.payments.machine.office import Office
 from tests.integration.funding.rulings.test_revisions import revise
 
 pytestmark = pytest.mark.slow
 
 THOUSAND = 1000 * KR
+YEARS = (2017, 2018)
+GRANTED = {(text, year): kronor for year in YEARS for text, kronor in COSTS.items()}
 
 
 def for_staff(*amounts):
@@ -78,9 +80,9 @@ class PaidGrant(Office):
 
 
 @pytest.fixture
-def grant(db_session, clock):
+def grant(db_session, clock, new_client, sign_in):
     """Everything is paid, and 2017 with moms."""
-    grant = PaidGrant(db_session, clock, None)
+    grant = PaidGrant(db_session, clock, None, new_client, sign_in)
     grant.go_to(date(2018, 5, 2))
     for line, kronor in GRANTED.items():
         grant.pay_earlier({Key(*line): kronor * KR}, date(line[1], 4, 3), kronor * KR // 4 if line[1] == 2017 else 0)
@@ -223,8 +225,8 @@ def test_a_claim_from_before_claims_had_years_keeps_its_share_of_moms(db_session
     assert (claim.outstanding_by_year, claim.vat_ore) == ({2017: 12 * THOUSAND}, 3 * THOUSAND)
 
 
-def test_a_cut_replaces_a_smaller_release_and_claims_nothing(db_session, clock):
-    grant = PaidGrant(db_session, clock, None)
+def test_a_cut_replaces_a_smaller_release_and_claims_nothing(db_session, clock, new_client, sign_in):
+    grant = PaidGrant(db_session, clock, None, new_client, sign_in)
     grant._adjust(adjusting.release_to_frame, amounts=for_staff(6, 0))
 
     grant.lower_by(10, 0)
