@@ -22,6 +22,7 @@ from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
 from tests.integration.funding.payments.cashier import TODAY, Cashier, read_column
 
+pytestmark = pytest.mark.slow
 NEXT_STAFF = STAFF._replace(year=2018)
 
 
