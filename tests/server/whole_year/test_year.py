@@ -213,7 +213,8 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     annual_report.send_to_members(director)
     grants.settle(director, STEP.name)
     klubba.go_to("2028-03-23T09:00")
-    assert director.list_tasks() == [f"Slutreglera {BRIDGE.name}"]
+    unrequested = "Begär medlemsbidrag som återstår för 2028, eller registrera att de har kommit"
+    assert director.list_tasks() == [unrequested, f"Slutreglera {BRIDGE.name}"]
     assert klubba.list_subjects(old_chair.email) == mail_to_old_chair
 
     # The ledger has what was decided, paid, reported and booked.
