@@ -223,7 +223,7 @@ class Journey:
         desk = self.desk
         address = get_address(meeting, "publicering")
         page = desk.open(address)
-        for button in list_buttons(page, "Maska( namnet| hela paragrafen)?$"):
+        for button in list_buttons(page, "Maska( orden| hela paragrafen)?$"):
             empty = button.xpath("ancestor::form//input[contains(@name, 'provision') and not(string(@value))]/@name")
             desk.send(page, button, **dict.fromkeys(empty, PROVISION))
         page = desk.open(address)
