@@ -223,10 +223,12 @@ class Journey:
         desk = self.desk
         address = get_address(meeting, "publicering")
         page = desk.open(address)
-        for button in list_buttons(page, "Maska( orden| hela paragrafen)?$"):
+        # The page is opened anew each time, since a wholly masked § takes the questions about its words with it.
+        while buttons := list_buttons(page, "Maska( orden| hela paragrafen)?$"):
+            button = buttons[0]
             empty = button.xpath("ancestor::form//input[contains(@name, 'provision') and not(string(@value))]/@name")
-            desk.send(page, button, **dict.fromkeys(empty, PROVISION))
-        page = desk.open(address)
+            assert desk.send(page, button, **dict.fromkeys(empty, PROVISION)).status_code in {302, 303}
+            page = desk.open(address)
         assert not list_buttons(page, "Behåll"), f"the review cannot be finished by masking: {page.words[:900]}"
         if list_buttons(page, "Publicera protokollet"):
             desk.press(page, "Publicera protokollet")
