@@ -156,7 +156,7 @@ def _list_first_steps(session: Session) -> list[dict[str, Any]]:
 
 def _build_preparatory_group_step(progress: queries.SetupProgress) -> tuple[str, str, bool]:
     if progress.group_id is None:
-        return "Skapa gruppen som bereder ansökningar", url_for("association.features"), False
+        return "Skapa gruppen som bereder ansökningar", url_for("association.features", next=request.path), False
     href = url_for("association.newcomer", body_id=progress.group_id)
     return f"Lägg till personerna i {progress.group_name}", href, progress.group_seated
 

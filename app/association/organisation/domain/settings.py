@@ -137,6 +137,15 @@ def group_shown_settings(hidden: AbstractSet[Feature]) -> dict[str, dict[str, Se
     return groups
 
 
+def select_subject(name: str, hidden: AbstractSet[Feature]) -> dict[str, dict[str, SettingDescription]] | None:
+    """Return the heading that has the named setting, with its settings. A hidden setting opens when asked for."""
+    for groups in (group_shown_settings(hidden), BY_HEADING):
+        for heading, settings in groups.items():
+            if name in settings:
+                return {heading: settings}
+    return None
+
+
 def describe_changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     """Yield the log's sentence about each changed setting, and the long text that it replaced."""
     for name in domain.SETTING_NAMES:

@@ -1,5 +1,6 @@
 """The form of the association's settings."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from wtforms import BooleanField, RadioField, SelectField
@@ -9,6 +10,7 @@ from app.association.organisation import domain
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.domain.settings import SETTINGS
+from app.kernel.database.wordings import EarlierWording
 from app.kernel.http.added_fields import AddedFields
 from app.kernel.http.forms import InlineConflictForm, LongTextField, TextField, WholeNumberField
 
@@ -213,6 +215,11 @@ class SettingsForm(InlineConflictForm):
     term_starts = TextField(
         _get_label("term_starts"), "Skriv månad och dag.", limit=30, description="Månad och dag, till exempel 04-01."
     )
+
+    @property
+    def earlier_wordings(self) -> Sequence[EarlierWording]:
+        """Only the replaced texts of the settings on this page."""
+        return [wording for wording in super().earlier_wordings if wording.field in self]
 
     def validate_final_report_days(self, field: WholeNumberField) -> None:
         if field.data is None and not field.errors:

@@ -11,7 +11,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.routes import start_session
+from app.association.accounts.routes import redirect_within_site, start_session
 from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import staffing
@@ -24,7 +24,7 @@ from app.association.organisation.domain.seats import (
     list_shortcomings,
     normalize_organisation_number,
 )
-from app.association.organisation.domain.settings import CHOICE_WORDS, SETTINGS, group_shown_settings
+from app.association.organisation.domain.settings import CHOICE_WORDS, SETTINGS, group_shown_settings, select_subject
 from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
 from app.association.organisation.forms.addresses import AddressRow, create_address_fields, read_addresses
 from app.association.organisation.forms.features import FeaturesForm
@@ -42,7 +42,8 @@ from app.kernel.core.settings import settings as kernel_settings
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, current_actor, require_actor, requires, url_if_allowed
 from app.kernel.http.forms import Form
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.ui import present_path
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, sanitize_redirect_url
 from app.kernel.ops import startup
 from app.kernel.text.swedish import format_day, pluralize
 
@@ -97,7 +98,7 @@ def _list_missing_links(
     places = {
         "members": f"{url_for('association.index')}#medlemmar",
         "board": url_for("association.body", body_id=board.id),
-        "term": f"{url_for('association.settings')}#term_starts",
+        "term": setting_url("term_starts"),
     }
     shortcomings = _list_shortcomings(session, members, board_seats, clock.today())
     links = []
@@ -115,8 +116,7 @@ def _list_unfilled_links(
     """List the details that the set-up leaves for later (F7). The page that needs one warns of it."""
     lines = []
     if not queries.get_charter(session).data_protection_officer:
-        settings = f"{url_for('association.settings')}#data_protection_officer"
-        lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
+        lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", setting_url("data_protection_officer")))
     if Feature.MEETINGS not in queries.get_hidden_features(session):
         if not queries.get_charter(session).appeal_court:
             court = url_for("association.court")
@@ -179,13 +179,26 @@ def edit() -> ViewResponse:
     return form.render("association/organisation/edit.html")
 
 
+@pages.app_template_global()
+def setting_url(name: str, back: str | None = None) -> str:
+    """Return the URL that opens one setting, or "" for a user who may not see it.
+
+    Saving returns to ``back``: by default the present page, and with "" the list of subjects.
+    """
+    if back is None and request.method == "GET":  # the address of a refused post may have no page
+        back = present_path()
+    return url_if_allowed("association.settings", visa=name, next=back or None, _anchor=name)
+
+
 @pages.route("/forbundet/installningar", methods=GET_POST)
 @requires(domain.SEE_ASSOCIATION)
 def settings() -> ViewResponse:
-    """Show what the charter and the rules of procedure decide; the office changes it."""
+    """Show the subject of the setting named in ``visa``, or all subjects. A post changes only the settings shown."""
     charter = queries.get_charter(db.session())
     hidden = queries.get_hidden_features(db.session())
-    groups = group_shown_settings(hidden)
+    setting_name = request.args.get("visa")
+    groups = db.or_404(select_subject(setting_name, hidden)) if setting_name else group_shown_settings(hidden)
+    back = sanitize_redirect_url(request.args.get("next"), url_for("association.settings"))
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
     owner_id = queries.get_association(db.session()).id if may_manage else None
@@ -197,7 +210,8 @@ def settings() -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         services.change_settings, actor=require_actor(), charter=form.to_charter(charter)
     ):
-        return flash_and_redirect("Inställningarna är sparade.", "association.settings")
+        flask.flash("Inställningarna är sparade.", "success")
+        return redirect_within_site(back)
     return form.render(
         "association/organisation/settings.html",
         charter=domain.to_display_patterns(charter),
@@ -206,6 +220,8 @@ def settings() -> ViewResponse:
         changed=domain.diff_from_defaults(charter).keys() - {"papers_by_link", "payment_rhythm"},
         may_manage=may_manage,
         groups=groups,
+        setting_name=setting_name,
+        back=back,
         used=list_labels(set(Feature) - hidden),
         unused=list_labels(hidden),
         words=CHOICE_WORDS,

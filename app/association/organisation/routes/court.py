@@ -1,17 +1,17 @@
 """The page that asks for the förvaltningsrätt alone."""
 
 from dataclasses import replace
-from typing import cast
 
-from flask import flash, redirect, request, url_for
+from flask import flash, request, url_for
 
+from app.association.accounts.routes import redirect_within_site
 from app.association.organisation import queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION
-from app.association.organisation.routes import pages
+from app.association.organisation.routes import pages, setting_url
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, LongTextField
-from app.kernel.http.web import GET_POST, ViewResponse, redirect_to, sanitize_redirect_url
+from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url
 
 
 class CourtForm(Form):
@@ -32,12 +32,12 @@ def court() -> ViewResponse:
     back = sanitize_redirect_url(request.args.get("next") or url_for("association.index"))
     form = CourtForm()
     if charter.appeal_court and not form.is_submitted():
-        return redirect_to("association.settings", _anchor="appeal_court")
+        return redirect_within_site(setting_url("appeal_court", back))
     if charter.appeal_court and charter.appeal_court != form.appeal_court.data:
         form.general_errors.append("Någon har redan angett förvaltningsrätten. Den ändras under Inställningar.")
     elif form.validate_on_submit():
         changed = replace(charter, appeal_court=form.appeal_court.data or "")
         if form.run_service(services.change_settings, actor=require_actor(), charter=changed):
             flash("Förvaltningsrätten är sparad.", "success")
-            return cast("ViewResponse", redirect(back, 303))
+            return redirect_within_site(back)
     return form.render("association/organisation/court.html", back=back)

@@ -2,8 +2,9 @@
 
 from collections.abc import Set as AbstractSet
 
-from flask import request
+from flask import flash, request, url_for
 
+from app.association.accounts.routes import redirect_within_site
 from app.association.organisation import queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.domain.features import check_features
@@ -16,7 +17,7 @@ from app.kernel.core.features import Feature, filter_shown, is_shown
 from app.kernel.core.hooks import sort_tasks, tasks
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
+from app.kernel.http.web import GET_POST, ViewResponse, sanitize_redirect_url
 
 
 @pages.route("/forbundet/installningar/delar", methods=GET_POST)
@@ -27,6 +28,7 @@ def features() -> ViewResponse:
     hidden = queries.get_hidden_features(session)
     form = FeaturesForm(data={"features": [feature.value for feature in Feature if feature not in hidden]})
     has_group = queries.find_preparatory_group(session, clock.today()) is not None
+    back = sanitize_redirect_url(request.args.get("next"), url_for("association.settings"))
     open_work: list[str] = []
     to_hide = ""
     if form.validate_on_submit():
@@ -43,9 +45,10 @@ def features() -> ViewResponse:
             features=chosen_features,
             group_name="" if has_group else form.group_name.data or "",
         ):
-            return flash_and_redirect("Valet av delar är sparat.", "association.settings")
+            flash("Valet av delar är sparat.", "success")
+            return redirect_within_site(back)
     return form.render(
-        "association/organisation/features.html", has_group=has_group, open_work=open_work, to_hide=to_hide
+        "association/organisation/features.html", has_group=has_group, open_work=open_work, to_hide=to_hide, back=back
     )
 
 

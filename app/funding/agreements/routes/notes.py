@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.queries import get_charter
+from app.association.organisation.routes import setting_url
 from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
@@ -143,7 +144,7 @@ def _note_report_dates(
         for rhythm, label in _REPORT_CHOICES.items()
         if not (is_short and rhythm is Rhythm.FINAL)
     ]
-    answers.append(Answer("Andra datum varje år", url_for("association.settings", _anchor="report_dates")))
+    answers.append(Answer("Andra datum varje år", setting_url("report_dates")))
     answers.append(_link("Egna datum för den här insatsen", application, "redovisning"))
     yield Note(
         report_plans.QUESTION_KEY,
@@ -312,7 +313,7 @@ def _note_general_clauses(session: Session, application: Application) -> Iterato
         "De numrerade punkterna om bland annat moms, återbetalning och avslut i förtid är Klubbas förslag. "
         "Svaret gäller också kommande överenskommelser.",
         within="redovisning",
-        answers=(Answer("Ändra de allmänna villkoren", url_for("association.settings", _anchor="clauses_duties")),),
+        answers=(Answer("Ändra de allmänna villkoren", setting_url("clauses_duties")),),
         confirm_label="Villkoren stämmer",
         subject=ASSOCIATION,
     )

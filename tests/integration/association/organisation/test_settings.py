@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries
+from app.association.organisation import queries, services
 from app.association.organisation.domain import SETTING_NAMES, Charter
+from app.association.organisation.domain.settings import BY_HEADING
 from app.association.organisation.models import Setting
 from app.kernel.core.actor import Actor
 from tests.conftest import Clock
@@ -78,6 +80,35 @@ class TestSettings:
         form["version"] = client.get("/forbundet/installningar").value("version")
         assert client.post("/forbundet/installningar", data=form).status_code == 303
         assert queries.get_charter(db_session) == Charter()
+
+    def test_saving_a_subject_changes_no_other_setting(
+        self, client: HtmlClient, db_session: Session, office: Actor
+    ) -> None:
+        boxes = {name: True for name in SETTING_NAMES if isinstance(getattr(Charter(), name), bool)}
+        stored = replace(Charter(summons_days=9, case_pattern="SF-{year}-{serial:03d}"), **boxes)
+        services.change_settings(db_session, actor=None, charter=stored)
+        urls = client.get("/forbundet/installningar").tree.xpath("//main//a[contains(@href, 'visa=')]/@href")
+
+        for url, settings in zip(urls, BY_HEADING.values(), strict=True):
+            form = client.get(url).form()
+            assert form.keys() & set(SETTING_NAMES) == settings.keys()
+            unticked = boxes.keys() & settings.keys()
+            posted = {name: value for name, value in form.items() if name not in unticked}
+            assert client.post(url, data={"summons_days": "3"} | posted).status_code == 303
+            stored = replace(stored, **dict.fromkeys(unticked, False))
+            assert queries.get_charter(db_session) == stored
+
+    def test_a_link_opens_its_setting_and_returns_within_the_site(self, client: HtmlClient, office: Actor) -> None:
+        origin = "/forbundet/nummer?ar=2017"
+        (link,) = client.get(origin).tree.xpath("//a[.='Mönster för diarienummer']/@href")
+        page = client.get(link.removesuffix("#case_pattern"))
+        refused = client.post(page.tree.xpath("//main//form/@action")[0], data=page.form() | {"case_pattern": ""})
+        saved = client.post(refused.tree.xpath("//main//form/@action")[0], data=page.form())
+        outside = client.post("/forbundet/installningar?visa=case_pattern&next=//annan.example", data=page.form())
+
+        assert (page.heading, refused.status_code, saved.location) == ("Diarium", 422, origin)
+        assert outside.location == "/forbundet/installningar"
+        assert client.get("/forbundet/installningar?visa=avskaffad").status_code == 404
 
     def test_stale_page_warns_before_overwriting_a_setting(
         self, client: HtmlClient, db_session: Session, office: Actor
