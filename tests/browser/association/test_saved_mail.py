@@ -62,6 +62,7 @@ def test_a_record_is_moved_and_the_cases_are_linked(app, open_house, enter, cloc
     office.link("Hänvisa till ett annat ärende")
     office.select("Ärende", "2017/0002 Remiss om en ny plan")
     office.press("Lägg till hänvisningen")
+    office.page.locator("#handling-1 summary").click()
     office.link("Flytta handling 1")
     office.select("Ärende", "2017/0002 Remiss om en ny plan")
     office.press("Flytta handlingen", "2017/0002 Remiss om en ny plan")
