@@ -14,7 +14,7 @@ _TABS = (
     ("Pågående", "registry.ongoing", ()),
     ("Avslutade", "registry.closed", ()),
     ("Mötesärenden", "registry.of_meetings", ()),
-    ("Att diarieföra", "registry.unregistered", ()),
+    ("Nya ansökningar", "registry.unregistered", ()),
     ("Alla ärenden", "registry.index", ("registry.", "saved_mail.", "reported_records.")),
 )
 

@@ -69,11 +69,11 @@ def of_meetings() -> ViewResponse:
 @pages.get("/oregistrerat")
 @requires(domain.READ_REGISTER)
 def unregistered() -> ViewResponse:
-    """List the cases in which something waits to be registered."""
-    return _render_case_list(CaseFilter(), "Att diarieföra", empty="Ingen ansökan väntar på att registreras")
+    """List the applications that have a number but that the office has not yet marked as complete."""
+    return _render_case_list(CaseFilter(), "Nya ansökningar", empty="Ingen ansökan väntar på kansliets kontroll")
 
 
-_COUNTED = ("Pågående", "Att diarieföra")  # what there is to do; the other tabs only grow
+_COUNTED = ("Pågående", "Nya ansökningar")  # what there is to do; the other tabs only grow
 
 
 @cache
@@ -84,7 +84,7 @@ def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
         "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
         "Mötesärenden": meetings,
-        "Att diarieföra": queries.case_in_any(services.unregistered_cases()),
+        "Nya ansökningar": queries.case_in_any(services.unregistered_cases()),
     }
 
 
@@ -104,7 +104,7 @@ def _render_case_list(
         cases=rows[: queries.PAGE],
         deadlines=deadlines,
         directions=domain.DIRECTION_WORDS,
-        place_counts=tuple(zip(_COUNTED, (ongoing_count, unregistered_count + waiting_post), strict=True)),
+        place_counts=tuple(zip(_COUNTED, (ongoing_count, unregistered_count), strict=True)),
         waiting_post=waiting_post,
         more=len(rows) > queries.PAGE,
         page=page,

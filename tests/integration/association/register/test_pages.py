@@ -115,7 +115,7 @@ def test_each_tab_lists_its_own_cases(office, db_session, world, case):
         assert [candidate for candidate in all_cases if candidate.number in words] == listed, tab
 
     page = office.get("/diarium/pagar")
-    assert {"Pågående 3", "Avslutade", "Att diarieföra 1"} <= {a.text for a in page.tree.iter("a")}
+    assert {"Pågående 3", "Avslutade", "Nya ansökningar 1"} <= {a.text for a in page.tree.iter("a")}
     assert "Registrera senast" in page.words
 
 
