@@ -54,15 +54,23 @@ _KIND_PHRASES = {  # the first match wins
 
 def read_standing_part(heading: str) -> tuple[StandingPart, bool]:
     """Return the standing item that a heading begins by naming, and whether it says nothing more."""
+    part, is_plain = _match_standing_phrase(heading)
+    words = heading.casefold().rstrip(".: ")
+    if part is not StandingPart.NONE or not _FORMALITY.match(words):
+        return part, is_plain
+    second_half = re.split(" och | samt ", words, maxsplit=1)[-1]  # "Upprop och val av justerare"
+    part, is_plain = _match_standing_phrase(second_half)
+    return part if is_plain and part in _OPENING_PARTS else StandingPart.NONE, False
+
+
+def _match_standing_phrase(heading: str) -> tuple[StandingPart, bool]:
     if is_closing_heading(heading):
         return StandingPart.CLOSING, True
     words = heading.casefold().rstrip(".: ")
     for part, phrase in _STANDING_PHRASES.items():
         if match := re.match(rf"(?:{phrase})\b", words):
             return part, match.end() == len(words)
-    _, *later_parts = re.split(" och | samt ", words, maxsplit=1)  # "Upprop och val av justerare"
-    part, is_plain = read_standing_part(later_parts[0]) if later_parts else (StandingPart.NONE, False)
-    return part if is_plain and part in _OPENING_PARTS and _FORMALITY.match(words) else StandingPart.NONE, False
+    return StandingPart.NONE, False
 
 
 def read_kind(heading: str) -> ItemKind | None:

@@ -13,11 +13,12 @@ from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, is_closing
 from app.meetings.agenda.domain.heading_words import read_kind, read_standing_part
 
 MAX_HEADINGS = 60  # in one paste
+MAX_LINES = 2000  # with the text under the headings
 MAX_HEADING_LENGTH = 300  # characters
 
 _SYMBOL = r"[\ue000-\uf8ff]"  # private use: a sign in a font such as Wingdings, which other fonts print as a box
 _BULLET = re.compile(rf"(?:(?:[•·‣⁃→⇒■-◿☐-☒✓-➿]|{_SYMBOL})+|[-–*](?=\s+[^\d\s])|-(?=[A-ZÅÄÖ])|o(?=\t))\s*")
-_ANNEX_LABEL = re.compile(r"(?i)(?:\(?(?:bilag(?:a|or):?|bil\.?) ?(?:nr\.? )?\d(?:[\d ,–-]|och|[a-h]\b)*[).]?\s*)+")
+_ANNEX_LABEL = re.compile(r"(?i)(?:\(?(?:bilag(?:a|or):?|bil\.?) ?(?:nr\.? )?\d(?:[\d ,–-]|och|[a-h]\b)*+[).]?\s*)+")
 _BEFORE_CITATION = re.compile(r"(?i)\b(?:enligt|se|i|av|som|och|samt)$")
 # A space and three digits continue an amount ("1 000 kr"), and four digits are a year.
 _NUMBER = re.compile(
@@ -33,7 +34,9 @@ _LETTER = re.compile(r"(?:\(?[a-zA-Z]\)|[a-z]\.)\s+(?=\S)")
 _TIME = r"(?:[01]?\d|2[0-3])[.:][0-5]\d"
 _CLOCK = rf"(?:ca )?(?:kl\.? ?)?{_TIME}(?: ?[-–] ?{_TIME})?"
 _LEADING_CLOCK = re.compile(rf"(?i)({_CLOCK})\s+(?:[-–] )?(?=\S)")
-_PAGE_NUMBER = re.compile(r"(?:\.{4}|…{2})[.… \t]*\d{0,3}$|(?:\t|(?:\.{3}|…) ?|(?<=\d\)) )\d{1,3}[ _]*$")
+# A run of dots is tried only from its first character; trying it from each would take quadratic time.
+_DOT_LEADER = r"(?<![.… \t])(?=[.… \t]*+\d{0,3}$)(?P<before>[.… \t]*?)(?:\.{4}|…{2}).*"
+_PAGE_NUMBER = re.compile(_DOT_LEADER + r"|(?:\t|(?:\.{3}|…) ?|(?<=\d\)) )\d{1,3}[ _]*$")
 _KIND_MARKS = {
     "beslut": ItemKind.DECISION,
     "information": ItemKind.INFORMATION,
@@ -66,6 +69,7 @@ _LIST_LEAD = re.compile(
 _ATT = re.compile(r"(?i)att\b\s*")
 _EXPECTS_ATT = re.compile(r"(?i)\b(?:om|för|med|till|på|av|i|och|förslag)$|^(?:uppdrag|bemyndigande|rätt)\b")
 _SHORTEST_WRAPPED_LINE = 55  # characters
+_ENDING_LENGTH = 10  # characters that show whether a growing text ends in mid-sentence
 _NAME = re.compile(r"[A-ZÅÄÖ][a-zåäöé-]+(?: [A-ZÅÄÖ][\w-]+){1,3}(?:, .{1,80})?|\w*(?:chef|[Oo]rdförande)(?:e?n)?")
 _NOT_HEADINGS = (_WHOLE_MARK, _GROUP, _PROPOSAL_LEAD)
 
@@ -375,7 +379,7 @@ def _continue_item(item: PastedItem, text: str, *, is_listed: bool) -> bool:
         item.clauses[-1] += f" {words}"
     elif words[0].islower() and not (item.notes or item.clauses) and len(item.heading + words) < MAX_HEADING_LENGTH:
         item.heading += f" {words}"
-    elif item.notes and (words[0].islower() or MID_SENTENCE_END.search(item.notes[-1])):
+    elif item.notes and (words[0].islower() or MID_SENTENCE_END.search(item.notes[-1][-_ENDING_LENGTH:])):
         item.notes[-1] = _continue_line(item.notes[-1], words)
     else:
         item.notes.append(words)
@@ -396,7 +400,7 @@ def _begins_clause(item: PastedItem, words: str) -> bool:
 
 def _continue_line(line: str, continuation: str) -> str:
     """Join "SUS-" and "stödjare" without a space, but not "hälso-" and "och sjukvård"."""
-    is_compound = re.search(r"\w-$", line) and continuation.split(maxsplit=1)[0] not in {"och", "eller", "samt"}
+    is_compound = re.fullmatch(r"\w-", line[-2:]) and continuation.split(maxsplit=1)[0] not in {"och", "eller", "samt"}
     return line + continuation if is_compound else f"{line} {continuation}"
 
 
@@ -414,7 +418,7 @@ def _is_under(line: _Line, parent: _Line, *, is_lettered_list: bool) -> bool:
 def _read_item(line: _Line) -> PastedItem:
     """Read a line's heading, and the marks around it and in the cells after it."""
     item = PastedItem(clock=line.clock)
-    heading, *cells = (_PAGE_NUMBER.sub("", line.text).strip() or line.text).split("\t")
+    heading, *cells = (_PAGE_NUMBER.sub(r"\g<before>", line.text).strip() or line.text).split("\t")
     while cells and not _GROUP.fullmatch(heading) and _apply_mark(item, heading):
         heading = cells.pop(0)
     for cell in cells:
