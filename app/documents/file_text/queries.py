@@ -9,13 +9,12 @@ from dataclasses import replace
 from io import BytesIO
 from typing import Any, NamedTuple
 
-import pypdfium2
 from lxml import etree
 
 from app.documents.files import domain as files
 from app.documents.pdf.covered import read_uncovered_text
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
-from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture, is_scan
 from app.kernel.text import emails, word_reader
 from app.kernel.text.office_archive import open_archive
@@ -90,7 +89,7 @@ def try_flatten_pdf(content: bytes) -> bytes:
 
 def _read_pdf(content: bytes) -> Iterator[Page]:
     content = try_flatten_pdf(content)
-    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+    with open_pdf(content, with_forms=False) as pdf:
         count = min(len(pdf), MAX_PAGES + 1)
         pages = [_read_pdf_page(pdf, index) for index in range(count)]
     return iter(pages)
@@ -105,7 +104,7 @@ def _read_pdf_page(pdf: Any, index: int) -> Page:
 def render_scan(content: bytes, number: int) -> bytes:
     """Render a page of a PDF, numbered from 1, as a grey image for text recognition."""
     stream = BytesIO()
-    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+    with open_pdf(content, with_forms=False) as pdf:
         page = pdf[number - 1]
         scale = min(_SCAN_DPI / 72, _MAX_SCAN_PIXELS / max(page.get_size()))
         with closing(page.render(scale=scale, grayscale=True)) as bitmap:

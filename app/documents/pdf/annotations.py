@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import re
-from contextlib import closing
 from typing import Any
 
 import pikepdf
 
-from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+from app.documents.pdf.page_images import open_pdf
 
 _TOLERANCE = 1  # points
 _DOT_LEADER = re.compile(r"\.{3,}")
@@ -83,7 +82,7 @@ def _read_words(content: bytes, page_number: int, links: list[Any]) -> list[str]
     if not links:
         return []
     boxes = [pikepdf.Rectangle(link.Rect) for link in links]
-    with PDFIUM_LOCK, closing(open_pdf(content)) as document:
+    with open_pdf(content) as document:
         text = document[page_number].get_textpage()
         # A little inside the box, or the neighbouring letters come along.
         lines = [

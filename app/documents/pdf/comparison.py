@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+from app.documents.pdf.page_images import open_pdfs
 
 if TYPE_CHECKING:
     from PIL import Image
@@ -55,8 +56,7 @@ def compare_pdfs(first: bytes, second: bytes) -> PdfComparison:
     from pypdfium2 import PdfiumError  # noqa: PLC0415
 
     try:
-        with PDFIUM_LOCK:
-            original, changed = open_pdf(first), open_pdf(second)
+        with open_pdfs(first, second) as [original, changed]:
             if len(changed) < len(original):
                 raise UnreadablePdf(f"{len(changed)} pages instead of {len(original)}")
             added = (" ".join(_extract_words(changed[index])) for index in range(len(original), len(changed)))
@@ -106,8 +106,9 @@ def _subtract_words(words: list[str], others: list[str]) -> tuple[str, ...]:
 
 
 def _render_grayscale(page: PdfPage) -> Image.Image:
-    image: Image.Image = page.render(scale=_SCALE, grayscale=True).to_pil()
-    return image.convert("L")
+    with closing(page.render(scale=_SCALE, grayscale=True)) as bitmap:
+        image: Image.Image = bitmap.to_pil()
+        return image.convert("L")
 
 
 def _count_darker_pixels(image: Image.Image, other: Image.Image) -> int:

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.word_text import read_paragraphs
 
 _WORD = re.compile(r"[a-z]+|[0-9]+")
@@ -42,14 +42,13 @@ def read_page_texts(content: bytes) -> list[str]:
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
     texts = []
-    with PDFIUM_LOCK:
-        try:
-            with open_pdf(content) as document:
-                for page in document:
-                    texts.append(page.get_textpage().get_text_bounded())
-                    page.close()
-        except PdfiumError:
-            return []
+    try:
+        with open_pdf(content) as document:
+            for page in document:
+                texts.append(page.get_textpage().get_text_bounded())
+                page.close()
+    except PdfiumError:
+        return []
     return texts
 
 

@@ -18,7 +18,7 @@ import pypdfium2
 from PIL import Image, ImageChops
 from pypdfium2 import raw
 
-from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture
 from app.kernel.text.contrast import COVERED_MARK, MAX_DARK, MAX_SAME, WHITE, has_words, join_marks
 
@@ -40,7 +40,7 @@ class _Word(NamedTuple):
 def list_covered_pages(content: bytes, max_pages: int) -> list[int]:
     """Return the numbers of the pages that have covered words."""
     numbers = []
-    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+    with open_pdf(content, with_forms=False) as pdf:
         for index in range(min(len(pdf), max_pages)):
             with closing(pdf[index]) as page, closing(page.get_textpage()) as text_page:
                 if find_covered_characters(page, text_page):
@@ -63,7 +63,7 @@ def read_uncovered_text(page: Any, text_page: Any) -> str:
 
 
 def find_covered_characters(page: Any, text_page: Any) -> set[int]:
-    """Return the indexes of the characters in a PDFium page's covered words. The caller holds ``PDFIUM_LOCK``."""
+    """Return the indexes of the characters in a PDFium page's covered words."""
     if not text_page.count_chars() or _is_plain(page):
         return set()
     objects = [part for part in page.get_objects() if part.type != raw.FPDF_PAGEOBJ_FORM]

@@ -1,7 +1,9 @@
-"""Renders PDF pages as images, for reading them inline."""
+"""Opens PDFs with PDFium, and renders their pages as images for reading them inline."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
 from io import BytesIO
 from threading import Lock
 from typing import TYPE_CHECKING
@@ -18,40 +20,52 @@ _WIDTH, _MAX_HEIGHT = 1240, 5000  # pixels: A4 at 150 dpi, and a cap for very lo
 _QUALITY = 75
 
 
+@contextmanager
+def open_pdfs(*contents: bytes, with_forms: bool = True) -> Iterator[list[PdfDocument]]:
+    """Hold PDFium's lock, open the files, and close them and their pages before the lock is released.
+
+    The lock is not reentrant, so the block must neither open another PDF nor yield. It closes its own bitmaps, which
+    do not belong to a document. ``with_forms`` renders the values of filled-in fields.
+    """
+    from pypdfium2 import PdfDocument  # noqa: PLC0415 -- loaded only where it is needed
+
+    with PDFIUM_LOCK, ExitStack() as stack:
+        documents = [stack.enter_context(closing(PdfDocument(content))) for content in contents]
+        for document in documents:
+            if with_forms and document.get_formtype():
+                document.init_forms()
+        yield documents
+
+
+@contextmanager
+def open_pdf(content: bytes, *, with_forms: bool = True) -> Iterator[PdfDocument]:
+    with open_pdfs(content, with_forms=with_forms) as [document]:
+        yield document
+
+
 def get_page_sizes(content: bytes) -> PageSizes:
     """Return the image size of each page; empty if the file cannot be rendered."""
     from pypdfium2 import PdfiumError  # noqa: PLC0415 -- loaded only where it is needed
 
-    with PDFIUM_LOCK:
-        try:
-            document = open_pdf(content)
+    try:
+        with open_pdf(content) as document:
             return tuple(_image_size(*page.get_size()) for page in document)
-        except PdfiumError:
-            return ()
+    except PdfiumError:
+        return ()
 
 
 def render_page(content: bytes, number: int) -> bytes | None:
     """Render a page (numbered from 1) as WebP; None if there is no such page."""
-    with PDFIUM_LOCK:
-        document = open_pdf(content)
+    with open_pdf(content) as document:
         if not 1 <= number <= len(document):
             return None
         page = document[number - 1]
         width, _ = _image_size(*page.get_size())
-        image = page.render(scale=width / page.get_width()).to_pil().convert("RGB")
+        with closing(page.render(scale=width / page.get_width())) as bitmap:
+            image = bitmap.to_pil().convert("RGB")
     stream = BytesIO()
     image.save(stream, "WEBP", quality=_QUALITY)
     return stream.getvalue()
-
-
-def open_pdf(content: bytes) -> PdfDocument:
-    """Open a PDF for rendering. The caller must hold ``PDFIUM_LOCK``."""
-    from pypdfium2 import PdfDocument  # noqa: PLC0415
-
-    document = PdfDocument(content)
-    if document.get_formtype():
-        document.init_forms()  # or filled-in field values are not rendered
-    return document
 
 
 def _image_size(width: float, height: float) -> tuple[int, int]:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from app.documents.pdf import ocr
 from app.documents.pdf.ocr import Line, Word
-from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+from app.documents.pdf.page_images import open_pdf
 
 if TYPE_CHECKING:
     from PIL.Image import Image
@@ -74,7 +74,7 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
 
     pages = []
     try:
-        with PDFIUM_LOCK, closing(open_pdf(content)) as document:
+        with open_pdf(content) as document:
             for index in range(min(len(document), _MAX_PAGES)):
                 with closing(document[index]) as page, closing(page.get_textpage()) as text_page:
                     text = _SOFT_HYPHEN.sub("-", text_page.get_text_range()).strip()
@@ -92,7 +92,7 @@ def _read_text_layers(content: bytes) -> list[PaperPage]:
 def _render_page(content: bytes, index: int) -> Image | None:
     from pypdfium2 import PdfiumError  # noqa: PLC0415
 
-    with suppress(PdfiumError), PDFIUM_LOCK, closing(open_pdf(content)) as document, closing(document[index]) as page:
+    with suppress(PdfiumError), open_pdf(content) as document, closing(document[index]) as page:
         with closing(page.render(scale=_LONGEST_SIDE / max(page.get_size()), grayscale=True)) as bitmap:
             image: Image = bitmap.to_pil().convert("L").copy()
         return image

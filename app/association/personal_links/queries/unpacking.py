@@ -14,10 +14,11 @@ import zlib
 from collections.abc import Collection, Iterator
 from contextlib import closing, suppress
 from io import BytesIO
+from itertools import count
 from typing import NamedTuple
 
 from app.association.personal_links.domain import LinkShape, find_keys
-from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.page_images import open_pdf
 from app.kernel.text import emails, old_office
 from app.kernel.text.table_reader import OLE_MAGIC
 
@@ -27,6 +28,7 @@ _MAX_PART_SIZE = 30 * _MEGABYTE
 _MAX_RTF_SIZE = _MEGABYTE  # compressed
 _MAX_DEPTH = 12
 _MAX_KEYS = 5000
+_BATCH_SECONDS = 0.1  # of reading pages, before PDFium's lock is released and the time is checked
 _CHUNK_SIZE = _MEGABYTE // 4  # the time is checked between chunks
 _OVERLAP = 16 * 1024  # more than a link with the markup that may divide it
 _PICTURES = (b"\xff\xd8\xff", b"\x89PNG", b"GIF8", b"II*\0", b"MM\0*")
@@ -145,24 +147,34 @@ def _iter_pdf_annotations(content: bytes) -> Iterator[bytes]:
 
 
 def _iter_pdf(content: bytes) -> Iterator[bytes]:
-    """Yield the text of a PDF's pages, and its attached files."""
-    from pypdfium2 import PdfDocument  # noqa: PLC0415 -- as above
-
-    with PDFIUM_LOCK:
-        document = PdfDocument(content)
-    try:
-        for index in range(len(document)):
-            with PDFIUM_LOCK, closing(document[index]) as sheet, closing(sheet.get_textpage()) as text_page:
-                text = text_page.get_text_range()
+    """Yield the text of a PDF's pages, and its attached files. It is closed meanwhile, as they may be PDFs too."""
+    pages_read = 0
+    while texts := _read_page_batch(content, start=pages_read):
+        pages_read += len(texts)
+        for text in texts:
             yield text.encode("utf-8", "ignore")
             yield re.sub("[\x02\ufffe]", "-", text).encode("utf-8", "ignore")  # PDFium's marks for a hyphen at a break
-        for index in range(document.count_attachments()):
-            with PDFIUM_LOCK:
-                attached = bytes(document.get_attachment(index).get_data())
-            yield attached
-    finally:
-        with PDFIUM_LOCK:
-            document.close()
+    for index in count():
+        with open_pdf(content, with_forms=False) as document:
+            if index >= document.count_attachments():
+                return
+            attached = bytes(document.get_attachment(index).get_data())
+        yield attached
+
+
+def _read_page_batch(content: bytes, start: int) -> list[str]:
+    """Return the text of the next pages. A broken page has none."""
+    texts: list[str] = []
+    with open_pdf(content, with_forms=False) as document:
+        deadline = time.thread_time() + _BATCH_SECONDS
+        for index in range(start, len(document)):
+            text = ""
+            with suppress(RuntimeError), closing(document[index]) as page:  # the base of PdfiumError
+                text = page.get_textpage().get_text_range()
+            texts.append(text)
+            if time.thread_time() > deadline:
+                break
+    return texts
 
 
 def _iter_encoded(content: bytes) -> Iterator[bytes]:

@@ -13,7 +13,7 @@ from app.documents.file_text.domain.layout import Piece, iter_blocks
 from app.documents.file_text.domain.uploads import MAX_PAGES, Block, FileText, collect
 from app.documents.pdf.covered import find_covered_characters, read_characters
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
-from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture, is_scan
 from app.kernel.text.contrast import COVERED_MARK
 from app.kernel.text.word_reader import set_apart
@@ -29,7 +29,7 @@ _MAX_RULE_HEIGHT = 3  # points
 def read_pdf(content: bytes) -> FileText:
     with suppress(PdfDamaged):
         content = flatten_pdf(content)  # form fields are shown, and hidden layers are not
-    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+    with open_pdf(content, with_forms=False) as pdf:
         covered_pages: list[int] = []
         text = collect(_iter_pages(pdf, covered_pages), is_cut=len(pdf) > MAX_PAGES)
     return replace(text, has_covered_words=bool(covered_pages))

@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 
 import pikepdf
 import pypdf
-import pypdfium2
 from lxml import etree
 
 from app.documents.files import domain
@@ -19,7 +18,7 @@ from app.documents.pdf.covered import list_covered_pages
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.pdf.libreoffice import ConversionError, to_current_format, to_pdf
 from app.documents.pdf.overlays import may_cover_text
-from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import COVERED_TEXT, PICTURE_ROW, is_picture, name_attachment
 from app.kernel.text import emails
@@ -110,7 +109,7 @@ def _name_pages(numbers: list[int]) -> str:
 
 def _list_scanned_pages(content: bytes, texts: Mapping[int, str]) -> list[int]:
     """Return the numbers of the scanned pages, given each page's text by its number."""
-    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+    with open_pdf(content, with_forms=False) as pdf:
         return [number for number, text in texts.items() if _is_scanned_page(pdf, number, text)]
 
 

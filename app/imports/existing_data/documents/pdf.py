@@ -3,7 +3,6 @@
 import ctypes
 import math
 from collections.abc import Iterator
-from contextlib import closing
 from dataclasses import dataclass
 from itertools import groupby, pairwise
 from typing import Any
@@ -12,7 +11,7 @@ import pypdfium2
 import pypdfium2.raw as pdfium
 
 from app.documents.pdf.covered import find_covered_characters
-from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
+from app.documents.pdf.page_images import open_pdf
 from app.imports.existing_data.documents import pdf_tables
 from app.imports.existing_data.documents.pdf_lines import Glyph, Glyphs, build_paragraphs, group_into_lines
 from app.imports.existing_data.documents.pdf_tables import NEAR, Grid, Rule
@@ -42,14 +41,8 @@ class _Page:
 
 def read_pdf(name: str, content: bytes) -> source.Source:
     """Extract a PDF's paragraphs and tables; a scanned page gives no text."""
-    with PDFIUM_LOCK:
-        try:
-            document = open_pdf(content)
-        except pypdfium2.PdfiumError as error:
-            if "password" in str(error).lower():
-                raise DomainError("documents.locked", name=name) from error
-            raise
-        with closing(document):
+    try:
+        with open_pdf(content) as document:
             if len(document) > _MAX_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MAX_PAGES, unit="sidor")
             pages = [
@@ -61,6 +54,10 @@ def read_pdf(name: str, content: bytes) -> source.Source:
                 )
                 for page_number, page in enumerate(document, start=1)
             ]
+    except pypdfium2.PdfiumError as error:
+        if "password" in str(error).lower():
+            raise DomainError("documents.locked", name=name) from error
+        raise
     return _build_source(name, pages)
 
 
