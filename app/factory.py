@@ -89,6 +89,7 @@ from app.site.accessibility import wiring as accessibility
 from app.site.dashboard import wiring as dashboard
 from app.site.handbook import wiring as handbook
 from app.site.messages import wiring as messages
+from app.site.navigation import wiring as navigation
 from app.site.public import wiring as public
 from app.site.search import wiring as search
 from app.site.trial import wiring as trial
@@ -171,6 +172,7 @@ PACKAGES = (
     exposure,
     handbook,
     trial,
+    navigation,
 )
 
 

@@ -106,18 +106,13 @@ class Visitor:
         self._follow("Huvudmeny", name, heading)
 
     def place(self, section: str, name: str, heading: str = "") -> None:
-        """Open a section of the main menu, then a link in its submenu."""
+        """Open a section of the main menu, then one of its tabs."""
         self._follow("Huvudmeny", section, "")
         self._follow(section, name, heading)
 
     def tab(self, row: str, name: str, heading: str = "") -> None:
         """Follow a tab in the row with this name."""
         self._follow(row, name, heading)
-
-    def own(self, name: str) -> None:
-        """Follow a link in the user menu."""
-        open_user_menu(self.page)
-        self._follow("Min meny", name, "")
 
     def _follow(self, menu: str, name: str, heading: str) -> None:
         links = self.page.get_by_role("navigation", name=menu, exact=True)

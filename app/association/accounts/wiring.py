@@ -4,13 +4,12 @@ from flask import Flask
 from flask_login import LoginManager
 
 from app.association.accounts import cli, queries, routes
-from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES, outside
+from app.association.accounts.domain import SENTENCES, outside
 from app.association.accounts.routes import account, answers, bindings, demonstration, entry_links, people, visits
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops import secret_check
 
@@ -32,9 +31,6 @@ def init_app(app: Flask) -> None:
     secret_check.checks.subscribe(strong.check_authenticator_apps)
     _init_outside_logins(app)
     _init_demonstration(app)
-    menu.add_item(
-        app, menu.USER_MENU, "Mitt konto", "accounts.account", order=71, permission=OWN_ACCOUNT, covers=("accounts.",)
-    )
 
 
 def load_providers(app: Flask) -> None:

@@ -7,7 +7,6 @@ from app.association.inbox.services import checking, fetching, refetching, scree
 from app.association.register.services import waiting_post
 from app.kernel.core import errors, hooks
 from app.kernel.health import conditions
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 
 
@@ -22,14 +21,3 @@ def init_app(app: Flask) -> None:
     worker.long_jobs.subscribe(screening.screen_next_message)
     worker.periodic_tasks.subscribe(worker.throttle(services.delete_dismissed, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(checking.check_mailbox)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Inkommet",
-        "inbox.index",
-        order=60,
-        permission=domain.HANDLE_POST,
-        lists=("inbox.dismissed",),
-        covers=("inbox.",),
-        shown_if=routes.is_in_use,
-    )

@@ -4,7 +4,7 @@ import click
 from flask import Flask
 
 from app.association.organisation import queries, routes, services
-from app.association.organisation.domain import SEE_ASSOCIATION, SENTENCES
+from app.association.organisation.domain import SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
 from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
 from app.association.organisation.routes import board_size, court, features, leaving, numbers, papers, parts, terms
@@ -15,11 +15,9 @@ from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.core.settings import settings
 from app.kernel.database import db
-from app.kernel.http import menu, ui
+from app.kernel.http import ui
 from app.kernel.jobs import worker
 from app.kernel.ops import startup
-
-_PEOPLE = ("people", "person", "new_person", "edit_person", "invite", "invite_all", "close_user", "remove_person")
 
 
 def init_app(app: Flask) -> None:
@@ -35,15 +33,6 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)
     app.cli.add_command(add_administrator)
-    menu.add_item(
-        app,
-        menu.USER_MENU,
-        "Förbundet",
-        "association.index",
-        order=72,
-        permission=SEE_ASSOCIATION,
-        covers=("association.", *(f"accounts.{name}" for name in _PEOPLE)),
-    )
 
 
 @click.command("set-up-code")

@@ -5,7 +5,6 @@ from flask import Flask
 from app.association.reminders import domain, routes, services
 from app.association.reminders.services import arrivals
 from app.kernel.core import errors
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 
 
@@ -15,4 +14,3 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(services.send_urgent_reminders)
     worker.periodic_tasks.subscribe(services.send_due_reminders)
     worker.periodic_tasks.subscribe(arrivals.send_arrival_digest)
-    menu.add_item(app, "Översikt", "Påminnelser", "reminders.index", order=12, permission=domain.SEND_REMINDERS)

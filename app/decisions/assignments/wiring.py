@@ -5,7 +5,6 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.decisions.assignments import domain, routes, services
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.minutes.services import (
     attested,
@@ -27,12 +26,3 @@ def init_app(app: Flask) -> None:
     attested_immediately.subscribe(services.mark_reported_at_meeting)
     hooks.tasks.subscribe(routes.list_commission_tasks)
     worker.periodic_tasks.subscribe(services.queue_due_commissions)
-    menu.add_item(
-        app,
-        "Möten",
-        "Uppdrag",
-        "commissions.index",
-        order=22,
-        permission=domain.SEE_COMMISSIONS,
-        covers=("commissions.",),
-    )

@@ -8,7 +8,6 @@ from app.association.register.services.readers import exposures
 from app.decisions.delegated import domain, routes, services
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.http import menu
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.waiting import matter_names
 from app.meetings.minutes.services import attested, attested_immediately
@@ -26,14 +25,4 @@ def init_app(app: Flask) -> None:
     case_deadlines.subscribe(routes.map_case_deadlines)
     case_panels.subscribe(routes.build_case_panel)
     exposures.subscribe(services.list_exposures)
-    menu.add_item(
-        app,
-        "Möten",
-        "Delegationsbeslut",
-        "delegation.index",
-        order=23,
-        permission=domain.READ_DELEGATED,
-        lists=("per_capsulam.index",),
-        covers=("delegation.", "per_capsulam."),
-    )
     matter_names.subscribe(services.name_waiting_matter)

@@ -8,7 +8,6 @@ from app.decisions.governing import domain, queries, routes
 from app.decisions.governing.services import keeping, matter, wording
 from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors
-from app.kernel.http import menu
 from app.meetings.agenda.services.agenda import case_returned
 from app.meetings.agenda.services.annexes import annex_leaving
 
@@ -22,7 +21,4 @@ def init_app(app: Flask) -> None:
     annex_leaving.subscribe(wording.refuse_removal)
     exposures.subscribe(keeping.list_exposures)
     outgoing_files.subscribe(queries.select_public_file_ids)
-    menu.add_item(
-        app, "Möten", "Styrdokument", "governing.index", order=29, permission=domain.SEE_IN_MENU, covers=("governing.",)
-    )
     case_returned.subscribe(keeping.follow_replaced_proposal)

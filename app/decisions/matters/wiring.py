@@ -14,7 +14,6 @@ from app.decisions.matters.services.recusals import map_hints
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
 from app.kernel.core.actor import Actor
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.meetings.agenda.queries.sent import settled_between_meetings
@@ -52,12 +51,3 @@ def init_app(app: Flask) -> None:
     attested_immediately.subscribe(_audit_signed_minutes)
     upgraded.subscribe(audit.check_after_upgrade)
     worker.long_jobs.subscribe(audit.run_check_if_due)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Kontroll av beslut",
-        "findings.index",
-        order=70,
-        permission=domain.REVIEW_FINDINGS,
-        covers=("findings.",),
-    )

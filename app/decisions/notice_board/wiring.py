@@ -13,8 +13,6 @@ from app.decisions.notice_board.services import last_day, proving
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes.services import attested, attested_immediately, notice_sentence
@@ -38,9 +36,6 @@ def init_app(app: Flask) -> None:
     after_meeting.sections.subscribe(routes.render_section)
     hooks.tasks.subscribe(routes.list_notice_tasks)
     audit_chain.verifications.subscribe(services.verify_postings)
-    menu.add_item(
-        app, menu.PUBLIC_PAGES, "Anslagstavla", "notices.index", order=90, permission=PUBLIC, covers=("notices.",)
-    )
 
 
 def watch_boards(apps: Sequence[Flask], listening: socket.socket) -> None:

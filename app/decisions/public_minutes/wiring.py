@@ -15,8 +15,6 @@ from app.decisions.public_minutes import domain, routes, services
 from app.documents.secret_text.queries import other_passages
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
 
 
@@ -37,6 +35,3 @@ def init_app(app: Flask) -> None:
     exposures.subscribe(services.list_exposures)
     decisions_published.subscribe(routes.map_published_urls)
     hooks.tasks.subscribe(routes.list_publishing_tasks)
-    menu.add_item(
-        app, menu.PUBLIC_PAGES, "Protokoll", "published.index", order=91, permission=PUBLIC, covers=("published.",)
-    )

@@ -12,15 +12,8 @@ from app.funding.initiatives.services import reopened
 from app.funding.rulings.queries.frame import budgeted
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.http import menu
 from app.meetings.agenda.queries import budget_cases
 from app.meetings.agenda.services import annex_offers
-
-_MENU_ITEMS = (
-    ("Budgetuppföljning", "outlook", 36, ()),
-    ("Budget", "budget", 37, ("consultation.",)),
-    ("Medlemsbidrag", "contributions", 38, ()),
-)
 
 
 def init_app(app: Flask) -> None:
@@ -37,14 +30,3 @@ def init_app(app: Flask) -> None:
     annex_offers.subscribe(offers.offer_follow_up)
     tasks.subscribe(versions.list_budget_tasks)
     case_panels.subscribe(versions.build_case_panel)
-    for label, name, order, extra_prefixes in _MENU_ITEMS:
-        menu.add_item(
-            app,
-            "Ekonomi",
-            label,
-            f"{name}.index",
-            order=order,
-            permission=domain.SEE_BUDGET,
-            lists=(f"{name}.year",),
-            covers=(f"{name}.", *extra_prefixes),
-        )

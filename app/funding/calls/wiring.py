@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.association.personal_links.services import link_kinds
-from app.funding.applications import policies
 from app.funding.calls import domain
 from app.funding.calls.domain import questions as question_rules
 from app.funding.calls.domain import word_form as word_form_rules
@@ -11,8 +10,6 @@ from app.funding.calls.routes import calls, questions, word_form
 from app.funding.calls.services import sign_ups
 from app.funding.calls.services.word_form import queue_pdfs
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
 
 
@@ -24,15 +21,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(calls.funding)
     worker.periodic_tasks.subscribe(worker.throttle(sign_ups.delete_old_sign_ups, worker.SWEEP_INTERVAL))
     worker.periodic_tasks.subscribe(worker.throttle(queue_pdfs))
-    menu.add_item(
-        app,
-        "Ansökningar",
-        "Utlysningar",
-        "applications.calls",
-        order=32,
-        permission=policies.MANAGE_CALLS,
-        covers=("applications.call",),
-    )
-    menu.add_item(
-        app, menu.PUBLIC_PAGES, "Sök medel", "funding.public_calls", order=80, permission=PUBLIC, covers=("funding.",)
-    )

@@ -7,7 +7,6 @@ from app.association.register.services.readers import exposures
 from app.association.reminders import services as reminders
 from app.decisions.after_meeting.services import rows as after_meeting_rows
 from app.decisions.matters.services.appeals import hold_changed, hold_recipients
-from app.funding.applications import policies
 from app.funding.casework import cli
 from app.funding.casework.domain import registration
 from app.funding.casework.queries.tasks import select_unregistered_case_ids
@@ -25,8 +24,6 @@ from app.funding.casework.services import court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 
 
 def init_app(app: Flask) -> None:
@@ -47,22 +44,3 @@ def init_app(app: Flask) -> None:
     hold_recipients.subscribe(court.list_recipient_names)
     exposures.subscribe(list_exposures)
     reminders.awaited.subscribe(list_awaited)
-    menu.add_item(
-        app,
-        "Ansökningar",
-        "Ansökningar",
-        "applications.index",
-        order=30,
-        permission=policies.SEE_APPLICATIONS,
-        covers=("applications.", "following.", "registering."),
-    )
-    menu.add_item(app, "Ekonomi", "Statistik", "applications.statistics", order=41, permission=policies.FOLLOW_MONEY)
-    menu.add_item(
-        app,
-        menu.PUBLIC_PAGES,
-        "Beviljade insatser",
-        "grants.index",
-        order=85,
-        permission=PUBLIC,
-        covers=("grants.", "initiatives."),
-    )

@@ -8,10 +8,7 @@ from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secret_text.queries import other_passages
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
-from app.funding.reports.domain import SEE_ALL
 from app.kernel.core import errors
-from app.kernel.core.features import Feature
-from app.kernel.http import menu
 
 
 def init_app(app: Flask) -> None:
@@ -24,14 +21,3 @@ def init_app(app: Flask) -> None:
     files_naming.subscribe(queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)
     other_passages.subscribe(queries.list_name_passages)
-    menu.add_item(
-        app,
-        "Ansökningar",
-        "Insatser",
-        "followup.index",
-        order=31,
-        permission=domain.SEE_INITIATIVES,
-        covers=("followup.", "reports."),
-        own_section_for=domain.sees_only_own,
-        fallback=menu.Fallback(Feature.MONEY, "Ekonomi", 40, SEE_ALL),  # for the own projects
-    )

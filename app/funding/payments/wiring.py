@@ -17,7 +17,6 @@ from app.funding.reports.services import costs_accepted, costs_changing, taken
 from app.funding.reports.services.statements import costs_stated
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.http import menu
 
 
 def init_app(app: Flask) -> None:
@@ -40,12 +39,3 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(routes.list_payment_tasks)
     initiative_panels.subscribe(routes.build_money_panel)
     case_panels.subscribe(routes.build_payments_panel)
-    menu.add_item(
-        app,
-        "Ekonomi",
-        "Utbetalningar",
-        "payments.index",
-        order=40,
-        permission=domain.FOLLOW_PAYMENTS,
-        covers=("payments.", "requisitions.", "payees.", "money.", "approvers."),
-    )

@@ -9,7 +9,6 @@ from app.funding.reports.routes import following, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.http import menu
 from app.meetings.agenda.services import annex_offers
 
 
@@ -23,7 +22,3 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(panels.list_report_tasks)
     initiative_panels.subscribe(panels.build_results_panel)
     initiative_panels.subscribe(panels.build_reports_panel)
-    menu.add_item(
-        app, "Ansökningar", "Rapporter", "results.index", order=32, permission=domain.SEE_ALL, covers=("figures.",)
-    )
-    menu.add_item(app, "Ansökningar", "Insatsuppföljning", "results.situation", order=32, permission=domain.SEE_ALL)

@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.register.services import funding_cases
 from app.decisions.extracts.queries import applicant_contacts, applicant_letters
-from app.funding.applications import policies
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
@@ -12,7 +11,6 @@ from app.funding.rulings.queries.cases import list_funding_cases
 from app.funding.rulings.routes import board, differences, frame
 from app.funding.rulings.services import following
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.agenda import case_returned
 
@@ -26,4 +24,3 @@ def init_app(app: Flask) -> None:
     funding_cases.subscribe(list_funding_cases)
     case_returned.subscribe(following.catch_up)
     workspace_panels.subscribe(differences.build_meeting_panel)
-    menu.add_item(app, "Ekonomi", "Ram för insatser", "applications.frame", order=40, permission=policies.FOLLOW_MONEY)

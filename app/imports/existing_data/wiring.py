@@ -6,7 +6,6 @@ from app.imports.existing_data import cli, domain, routes
 from app.imports.existing_data.services import drafting, progress, saving
 from app.kernel.core import errors
 from app.kernel.database import outages
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 
 
@@ -17,6 +16,3 @@ def init_app(app: Flask) -> None:
     worker.awaited_jobs.subscribe(saving.save_next_queued_import)
     outages.long_writers.subscribe(progress.describe_running)
     worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, worker.SWEEP_INTERVAL))
-    menu.add_item(
-        app, menu.USER_MENU, "Importera", "moving_in.index", order=73, permission=domain.MOVE_IN, covers=("moving_in.",)
-    )

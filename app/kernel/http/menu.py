@@ -1,7 +1,11 @@
-"""The navigation menu: top-level sections and the pages in each."""
+"""Builds a user's menu from the entries in ``app/site/navigation``.
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+A section of the main menu has tabs, and a tab has one or more pages, which a filter under the heading switches
+between. A section or tab leads to the first of its pages that the user may open, and is left out if there is none.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from functools import cache, lru_cache
 from typing import NamedTuple
 
@@ -12,38 +16,42 @@ from app.kernel.core.features import Feature, is_shown
 from app.kernel.http.authz import current_actor
 from app.kernel.http.ui import association_of_page
 
-
-class Fallback(NamedTuple):
-    """Where a page is listed, and for whom, when its own feature is hidden and another one needs it."""
-
-    feature: Feature
-    section: str
-    order: int
-    permission: Permission
+USER_MENU = "Under namnet"  # opened from the user's initials
+PUBLIC_PAGES = "Publika sidor"
 
 
-@dataclass(frozen=True, slots=True)
-class MenuItem:
-    """A page in a menu section, shown to those who have its permission."""
+@dataclass(frozen=True)
+class Page:
+    """A page that a menu links to. Its label is also its heading."""
 
-    section: str
-    order: int
     label: str
     endpoint: str
-    permission: Permission
-    lists: tuple[str, ...]  # endpoints that show the section's submenu
-    covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
-    own_section_for: Callable[[Actor | None], bool] | None = None
-    fallback: Fallback | None = None
-    shown_if: Callable[[], bool] | None = None
+    lists: tuple[str, ...] = ()  # further endpoints of the same page, such as for other years
+    covers: tuple[str, ...] = ()  # endpoints, or endpoint prefixes, of the pages below it
+    listed_for: Permission | None = None  # if fewer people need the link than may open the page
+    fallback_for: Feature | None = None  # listed only while this feature is on and the page's own is off
+    shown_if: Callable[[], bool] | None = None  # called on every page, error pages included
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
-        return max((len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0)
+        prefixes = (self.endpoint, *self.lists, *self.covers)
+        return max((len(prefix) for prefix in prefixes if endpoint.startswith(prefix)), default=0)
+
+
+@dataclass(frozen=True, kw_only=True)
+class MenuItem(Page):
+    """A page in its place in the menu."""
+
+    section: str
+    tab: str
+    permission: Permission
+
+
+Tabs = Mapping[str, Sequence[Page]]
 
 
 class MenuLink(NamedTuple):
-    """A section or an item, ready to render."""
+    """A section, tab or page, ready to render."""
 
     label: str
     href: str
@@ -51,49 +59,72 @@ class MenuLink(NamedTuple):
 
 
 class Menu(NamedTuple):
-    """One user's menu: the sections, the current section's submenu and the user menu."""
+    """One user's menu on one page. Only the pages that the menu links to have tabs and a filter."""
 
-    sections: tuple[MenuLink, ...]
-    submenu: tuple[MenuLink, ...]  # empty except on an item's own list pages
-    user_links: tuple[MenuLink, ...]
-
-
-SECTIONS = ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Verksamhetsår", "Diarium")
-USER_MENU = "Under namnet"  # opened from the user's initials
-PUBLIC_PAGES = "Publika sidor"
+    sections: Sequence[MenuLink]
+    user_links: Sequence[MenuLink] = ()
+    tabs: Sequence[MenuLink] = ()
+    filter_links: Sequence[MenuLink] = ()
 
 
-def add_item(
-    app: Flask,
-    section: str,
-    label: str,
-    endpoint: str,
-    *,
-    order: int,
-    permission: Permission,
-    lists: tuple[str, ...] = (),
-    covers: tuple[str, ...] = (),
-    own_section_for: Callable[[Actor | None], bool] | None = None,
-    fallback: Fallback | None = None,
-    shown_if: Callable[[], bool] | None = None,
-) -> None:
-    """Add a page to a menu section. The section links to the first page that the user may see.
+def add_tabs(app: Flask, section: str, tabs: Tabs) -> None:
+    for tab, pages in tabs.items():
+        add_pages(app, section, pages, tab)
 
-    ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
-    endpoints, or endpoint prefixes, below it. To those whom ``own_section_for`` picks, the page is
-    a section by itself, after the others. ``shown_if`` is asked on every page, error pages included.
-    """
-    lists = (endpoint, *lists)
-    covers = (*lists, *covers)
-    item = MenuItem(section, order, label, endpoint, permission, lists, covers, own_section_for, fallback, shown_if)
-    items: list[MenuItem] = app.extensions.setdefault("menu", [])
-    items.append(item)
-    items.sort(key=lambda entry: entry.order)
+
+def add_pages(app: Flask, section: str, pages: Sequence[Page], tab: str = "") -> None:
+    items = app.extensions.setdefault("menu", [])
+    for page in pages:
+        permission = page.listed_for or app.view_functions[page.endpoint].permission  # type: ignore[union-attr]
+        items.append(MenuItem(**vars(page), section=section, tab=tab, permission=permission))
 
 
 def _hidden_features() -> frozenset[Feature]:
     association = next(iter(association_of_page()), None)
     return association.hidden if association else frozenset()
+
+
+def _list_enabled_items(app: Flask, hidden: frozenset[Feature]) -> list[MenuItem]:
+    """Return the items of the features that the association uses."""
+    items = []
+    for item in app.extensions.get("menu", []):
+        is_enabled = is_shown(app.view_functions[item.endpoint], hidden)
+        if item.fallback_for:
+            is_enabled = not is_enabled and item.fallback_for not in hidden
+        if is_enabled:
+            items.append(item)
+    return items
+
+
+def _find_current_item(items: Sequence[MenuItem], endpoint: str) -> MenuItem | None:
+    matches = [item for item in items if item.match_length(endpoint)]
+    return max(matches, key=lambda item: item.match_length(endpoint), default=None)
+
+
+def _build_links(
+    items: Sequence[MenuItem], current: MenuItem | None, get_label: Callable[[MenuItem], str]
+) -> list[MenuLink]:
+    """Build one link for each label, to the first item that has it."""
+    groups: dict[str, list[MenuItem]] = {}
+    for item in items:
+        groups.setdefault(get_label(item), []).append(item)
+    return [MenuLink(label, url_for(group[0].endpoint), current in group) for label, group in groups.items()]
+
+
+def _build_menu(items: Sequence[MenuItem], endpoint: str) -> Menu:
+    current = _find_current_item(items, endpoint)
+    main_items = [item for item in items if item.section not in {USER_MENU, PUBLIC_PAGES}]
+    sections = _build_links(main_items, current, lambda item: item.section)
+    user_items = [item for item in items if item.section == USER_MENU]
+    user_links = _build_links(user_items, current, lambda item: item.label)
+    if current is None or endpoint not in {current.endpoint, *current.lists}:
+        return Menu(sections, user_links)
+    section_items = [item for item in main_items if item.section == current.section]
+    tabs = _build_links(section_items, current, lambda item: item.tab)
+    tab_items = [item for item in section_items if item.tab == current.tab]
+    filter_links = _build_links(tab_items, current, lambda item: item.label)
+    # A row with a single link offers no choice.
+    return Menu(sections, user_links, tabs if len(tabs) > 1 else (), filter_links if len(filter_links) > 1 else ())
 
 
 def init_app(app: Flask) -> None:
@@ -103,52 +134,20 @@ def init_app(app: Flask) -> None:
     def href(endpoint: str) -> str:
         return url_for(endpoint)
 
-    def list_items(hidden: frozenset[Feature]) -> list[MenuItem]:
-        items = []
-        for entry in app.extensions.get("menu", []):
-            if is_shown(app.view_functions[entry.endpoint], hidden):
-                items.append(entry)
-            elif (place := entry.fallback) and place.feature not in hidden:
-                items.append(replace(entry, section=place.section, order=place.order, permission=place.permission))
-        return sorted(items, key=lambda entry: entry.order)
-
     @lru_cache(maxsize=1024)
     def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature], unused: tuple[str, ...]) -> Menu:
-        visible = [
-            replace(entry, section=entry.label) if entry.own_section_for and entry.own_section_for(actor) else entry
-            for entry in list_items(hidden)
-            if entry.permission.allows(actor) and entry.endpoint not in unused
-        ]
-        own_sections = [entry.section for entry in visible if entry.own_section_for and entry.section not in SECTIONS]
-        best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
-        current = best_match if best_match and best_match.match_length(endpoint) else None
-        by_section = {
-            section: tuple(
-                MenuLink(entry.label, href(entry.endpoint), entry is current)
-                for entry in visible
-                if entry.section == section
-            )
-            for section in (*SECTIONS, *own_sections, USER_MENU)
-        }
-        user_links = by_section.pop(USER_MENU)
-        sections = tuple(
-            MenuLink(section, links[0].href, any(entry.current for entry in links))
-            for section, links in by_section.items()
-            if links
-        )
-        links = by_section.get(current.section, ()) if current and endpoint in current.lists else ()
-        return Menu(sections, links if len(links) > 1 else (), user_links)
+        items = [item for item in _list_enabled_items(app, hidden) if item.endpoint not in unused]
+        return _build_menu([item for item in items if item.permission.allows(actor)], endpoint)
 
     def menu() -> Menu:
         items = app.extensions.get("menu", [])
-        unused = tuple(entry.endpoint for entry in items if entry.shown_if and not entry.shown_if())
+        unused = tuple(item.endpoint for item in items if item.shown_if and not item.shown_if())
         return build_menu(current_actor(), request.endpoint or "", _hidden_features(), unused)
 
     @lru_cache(maxsize=1024)
     def build_public_menu(endpoint: str, hidden: frozenset[Feature]) -> Menu:
-        entries = [entry for entry in list_items(hidden) if entry.section == PUBLIC_PAGES]
-        links = (MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0) for entry in entries)
-        return Menu(tuple(links), (), ())
+        items = [item for item in _list_enabled_items(app, hidden) if item.section == PUBLIC_PAGES]
+        return Menu(_build_links(items, _find_current_item(items, endpoint), lambda item: item.label))
 
     def public_menu() -> Menu:
         return build_public_menu(request.endpoint or "", _hidden_features())

@@ -17,9 +17,8 @@ from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.documents.secret_text.queries.files import printed_marks
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.kernel.jobs import worker
-from app.meetings.agenda import domain, policies, routes
+from app.meetings.agenda import domain, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.domain.reported import SENTENCES as REPORTED_SENTENCES
 from app.meetings.agenda.queries import sending
@@ -95,16 +94,4 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.list_reply_tasks)
     urgently_awaited.subscribe(reminders.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(replying.update_substitutes_after_lost_seats))
-    menu.add_item(
-        app,
-        "Möten",
-        "Sammanträden",
-        "meetings.index",
-        order=20,
-        permission=policies.READ_MEETINGS,
-        covers=(  # their pages are parts of a meeting
-            *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
-            *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after.", "attendance_list."),
-        ),
-    )
     printed_marks.subscribe(map_frozen_marks)

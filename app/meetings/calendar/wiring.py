@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.personal_links.services import link_kinds
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.meetings.calendar import domain, routes, services
 
 
@@ -14,13 +13,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_plan_tasks)
     hooks.tasks.subscribe(routes.list_duty_tasks)
-    menu.add_item(
-        app,
-        "Verksamhetsår",
-        "Sammanträdesplan",
-        "planning.this_year",
-        order=50,
-        permission=domain.SEE_PLAN,
-        lists=("planning.year",),
-        covers=("planning.", "own_duties."),
-    )

@@ -9,13 +9,11 @@ from app.documents.files.services import register_renderer
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
-from app.kernel.http import menu
 from app.meetings.agenda.queries.earlier import at_the_table
 from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
 from app.meetings.minutes.domain import SENTENCES
 from app.meetings.minutes.domain.stand_ins import SENTENCES as STAND_IN_SENTENCES
-from app.meetings.minutes.policies import READ_DECISIONS
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
     added_files,
@@ -62,12 +60,3 @@ def init_app(app: Flask) -> None:
     seat_used.subscribe(writing_queries.was_on_roster_during_seat)
     tasks.subscribe(panel.list_minutes_tasks)
     audit_chain.verifications.subscribe(attestation.verify_minutes)
-    menu.add_item(
-        app,
-        "Möten",
-        "Beslutsförteckning",
-        "minutes.latest_decisions",
-        order=21,
-        permission=READ_DECISIONS,
-        lists=("minutes.decisions",),
-    )

@@ -3,7 +3,6 @@
 from flask import Flask
 
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.records.archive import cli, domain, routes
 
 
@@ -12,12 +11,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
     hooks.tasks.subscribe(routes.list_verification_tasks)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Arkiv och kontroll",
-        "archive.index",
-        order=69,
-        permission=domain.READ_TRUST,
-        covers=("archive.",),
-    )

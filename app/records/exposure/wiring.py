@@ -6,10 +6,9 @@ from app.association.outgoing.queries import blanked_receipts
 from app.association.register.services import readers
 from app.kernel.cli import audit_commands
 from app.kernel.core import hooks
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
-from app.records.exposure import cli, domain, routes
+from app.records.exposure import cli, routes
 from app.records.exposure.queries import blanked
 from app.records.exposure.services import checking, copies
 
@@ -23,12 +22,3 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.list_tasks)
     upgraded.subscribe(checking.check_after_upgrade)
     worker.long_jobs.subscribe(checking.run_check_if_due)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Sekretess",
-        "exposure.index",
-        order=71,
-        permission=domain.HANDLE_EXPOSURES,
-        covers=("exposure.",),
-    )

@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.association.register.services import case_deadlines, case_panels
 from app.kernel.core import errors, hooks
-from app.kernel.http import menu
 from app.records.record_requests import domain, routes
 
 
@@ -14,12 +13,3 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.list_tasks)
     case_deadlines.subscribe(routes.list_deadlines)
     case_panels.subscribe(routes.build_case_panel)
-    menu.add_item(
-        app,
-        "Diarium",
-        "Utlämnande",
-        "record_requests.index",
-        order=66,
-        permission=domain.HANDLE_REQUESTS,
-        covers=("record_requests.", "web_register.review"),
-    )

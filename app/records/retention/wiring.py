@@ -4,7 +4,6 @@ from flask import Flask
 
 from app.kernel.core import errors, hooks
 from app.kernel.database import wordings
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.records.retention import domain, routes
 from app.records.retention.services.unsent import delete_unused_logins
@@ -16,12 +15,3 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, worker.SWEEP_INTERVAL))
     worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, worker.SWEEP_INTERVAL))
-    menu.add_item(
-        app,
-        "Diarium",
-        "Gallring",
-        "retention.index",
-        order=68,
-        permission=domain.READ_RETENTION,
-        covers=("retention.", "erasure."),
-    )

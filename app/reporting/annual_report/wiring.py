@@ -12,11 +12,10 @@ from app.finance.statements.queries import frozen_tables, signed_tables
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
-from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
-from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
+from app.reporting.annual_report.domain import SENTENCES
 from app.reporting.annual_report.routes import audits, contents, deciding, writing  # their views join the blueprint
 from app.reporting.annual_report.services import adopting, handover, matter, sending, signing
 
@@ -40,12 +39,3 @@ def init_app(app: Flask) -> None:
     awaited.subscribe(notifications.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(signing.finish_after_ended_terms))
     worker.periodic_tasks.subscribe(worker.throttle(sending.close_fully_answered_documents))
-    menu.add_item(
-        app,
-        "Verksamhetsår",
-        "Årets dokument",
-        "annual_report.index",
-        order=49,
-        permission=READ_DOCUMENT,
-        covers=("annual_report.",),
-    )

@@ -3,8 +3,6 @@
 from flask import Flask
 
 from app.kernel.core import errors
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 from app.reporting.indicators import documents, domain, routes, services
 from app.reporting.indicators.routes import entering, public
 
@@ -16,22 +14,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(public.site)
     services.public_offers.subscribe(documents.list_result_offers)
     services.public_offers.subscribe(documents.list_initiative_offers)
-    menu.add_item(
-        app,
-        "Verksamhetsår",
-        "Indikatorer",
-        "indicators.index",
-        order=54,
-        permission=domain.SEE_RESULTS,
-        lists=("indicators.year",),
-        covers=("indicators.", "indicator_figures."),
-    )
-    menu.add_item(
-        app,
-        menu.PUBLIC_PAGES,
-        "Resultat",
-        "public_results.index",
-        order=94,
-        permission=PUBLIC,
-        covers=("public_results.",),
-    )

@@ -5,7 +5,6 @@ from flask import Flask
 from app.funding.initiatives.services import initiative_panels
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.http import menu
 from app.reporting.surveys import domain, routes
 from app.reporting.surveys.routes import answering, links, questions
 
@@ -16,6 +15,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(answering.pages)
     tasks.subscribe(routes.list_survey_tasks)
     initiative_panels.subscribe(links.build_initiative_panel)
-    menu.add_item(
-        app, "Verksamhetsår", "Enkäter", "surveys.index", order=52, permission=domain.SEE_SURVEYS, covers=("surveys.",)
-    )

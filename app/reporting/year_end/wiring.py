@@ -3,9 +3,7 @@
 from flask import Flask
 
 from app.kernel.core import errors
-from app.kernel.http import menu
 from app.reporting.year_end import routes
-from app.reporting.year_end.domain import SEE_YEAR
 from app.reporting.year_end.domain.exports import SENTENCES
 from app.reporting.year_end.routes import audit, exports
 
@@ -15,13 +13,3 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(audit.pages)
     app.register_blueprint(exports.pages)
     errors.register_messages(SENTENCES)
-    menu.add_item(
-        app,
-        "Verksamhetsår",
-        "Årsöversikt",
-        "year.index",
-        order=45,
-        permission=SEE_YEAR,
-        lists=("year.show",),
-        covers=("year.", "audit.", "statements.", "exports."),
-    )

@@ -7,8 +7,6 @@ from app.association.register.services import decisions_published
 from app.decisions.notice_board.services import decided_at, read_at
 from app.decisions.public_minutes.services import decided_in
 from app.kernel.core import errors
-from app.kernel.http import menu
-from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
 from app.site.public import domain, routes, services
 from app.site.public.routes import subscriptions  # adds its pages
@@ -25,14 +23,3 @@ def init_app(app: Flask) -> None:
     decisions_published.subscribe(routes.map_announced_grant_urls)
     worker.periodic_tasks.subscribe(services.queue_notice_emails)
     worker.periodic_tasks.subscribe(services.delete_lapsed_subscriptions)
-    for section, label, order in ((menu.USER_MENU, menu.PUBLIC_PAGES, 74), (menu.PUBLIC_PAGES, "Beslut", 75)):
-        menu.add_item(
-            app,
-            section,
-            label,
-            "decisions.index",
-            order=order,
-            permission=PUBLIC,
-            lists=("decisions.of_year",),
-            covers=("decisions.",),
-        )

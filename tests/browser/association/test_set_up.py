@@ -59,8 +59,7 @@ def log_in(visitor, address):
 
 
 def invite_colleague(founder):
-    founder.own("Förbundet")
-    founder.tab("Sidor om förbundet", "Personer", "Personer")
+    founder.place("Förbundet", "Personer", "Personer")
     founder.link("Lägg till en person")
     founder.fill("Förnamn", "Örjan")
     founder.fill("Efternamn", "Ström")

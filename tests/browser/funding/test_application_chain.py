@@ -393,7 +393,8 @@ def sign_agreement(helena):
 
 
 def the_initiative_exists(helena):
-    helena.place("Ansökningar", "Insatser", "Insatser")
+    helena.menu("Ansökningar")
+    helena.tab("Visa", "Insatser", "Insatser")
     helena.link(NAME, NAME)
     helena.expect_text(re.compile("320"))
 

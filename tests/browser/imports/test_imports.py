@@ -179,7 +179,8 @@ def test_imported_list_is_corrected_saved_and_undone(open_house, clock, tmp_path
     log_in(tuva, ADDRESS)
     (tmp_path / "fler.txt").write_text("Bo Alm, ersättare 1, AF, bo@af.example, från 2025-01-01")
 
-    tuva.own("Importera")
+    tuva.place("Förbundet", "Inställningar")
+    tuva.link("Importera")
     tuva.page.get_by_role("radio", name="Personer").check()
     choose_files(tuva, "Filer", tmp_path / "fler.txt")
     tuva.fill("Eller klistra in", "Namn\tRoll\tPart\tFrån\nAnna Karin Ek\tKassör\tFK\t2025-01-01")

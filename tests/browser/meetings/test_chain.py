@@ -280,7 +280,7 @@ def take_extract(helena):
     assert "bevilja Medlefors" not in extract_text
     for clause in SUS_DECISION:
         assert clause in extract_text
-    helena.place("Möten", "Beslutsförteckning", "Beslutsförteckning 2017")
+    helena.place("Möten", "Beslut", "Beslutsförteckning 2017")
     helena.expect_text(re.compile("ställa sig bakom förslaget"))
 
 

@@ -87,7 +87,7 @@ def test_the_summons_is_read_first_and_its_button_is_one_press_away(live_server,
         page.goto(f"{DAY}/{path}")
         assert_all_steps_are_in_one_row(page)
     if javascript:
-        open_on(page, {"width": 820, "height": 320}, "/forbundet/brevpapper")
+        open_on(page, {"width": 820, "height": 320}, "/forbundet/installningar")
         page.set_viewport_size(screen)
         expect(page.locator(".site-places [aria-current]")).to_be_in_viewport(ratio=0.98)
 

@@ -73,7 +73,8 @@ def import_books(helena):
 
 
 def open_document(helena, title):
-    helena.place("Verksamhetsår", "Årets dokument", "Årets dokument")
+    helena.menu("Verksamhetsår")
+    helena.link("Årets dokument", "Årets dokument")
     helena.link(title, title)
 
 

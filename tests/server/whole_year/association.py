@@ -58,7 +58,7 @@ def import_people(director: Person) -> None:
                 cell.text = text
     content = io.BytesIO()
     document.save(content)
-    director.start("Importera")
+    director.start("Förbundet", "Inställningar", "Importera")
     director.press("Förhandsgranska", kind="Personer och uppdrag", files=File("Personer.docx", content.getvalue()))
     director.press(
         "Uppdatera förhandsgranskningen", {director.find_field("Mandatperiod"): "Från i dag till 2027-03-31"}

@@ -14,6 +14,6 @@ def add_duty(director: Person, due_on: str) -> None:
 
 
 def propose_rules(director: Person, meeting: str, applies_from: str) -> None:
-    director.start("Möten", "Styrdokument", "Lägg till ett styrdokument")
+    director.start("Förbundet", "Styrdokument", "Lägg till ett styrdokument")
     director.press("Spara styrdokumentet", name=NAME, kind=NAME, is_public=True).follow("Föreslå en ny version")
     director.press("Spara förslaget", file=RULES, applies_from=applies_from, meeting_id=meeting)

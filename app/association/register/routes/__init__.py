@@ -104,7 +104,7 @@ def _render_case_list(
         cases=rows[: queries.PAGE],
         deadlines=deadlines,
         directions=domain.DIRECTION_WORDS,
-        place_counts=tuple(zip(_COUNTED, (ongoing_count, unregistered_count), strict=True)),
+        filter_counts=dict(zip(_COUNTED, (ongoing_count, unregistered_count), strict=True)),
         waiting_post=waiting_post,
         more=len(rows) > queries.PAGE,
         page=page,

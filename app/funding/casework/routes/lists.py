@@ -67,7 +67,6 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=is_preparatory_member(actor, None),
         register=bool(url_if_allowed("registry.index")),
-        reads_groups=any(predicate(actor, None) for predicate in (is_office, is_auditor, is_preparatory_member)),
     )
 
 

@@ -100,6 +100,7 @@ def show(year: int) -> ViewResponse:
         meanwhile=meanwhile if may_handle else None,
         missing=missing if may_handle else [replace(missing_item, href="") for missing_item in missing],
         parts=group_year_links(year_status, closing),
+        other_pages=_list_pages_of_all_years(),
         waivable=current_step is not None and domain.can_be_waived(facts, current_step.stage),
         waived={stage: domain.WAIVABLE_LABELS[stage] for stage in domain.list_waived_stages(facts) if may_handle},
         entries=queries.list_audit_entries(session, year) if require_actor().may(AUDIT_YEAR) else None,
@@ -222,7 +223,7 @@ def _build_statements_link(name: str, year: int, closing: Statements | None) -> 
 
 def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
     year, consultation = year_status.facts.year, year_status.consultation
-    yield PanelLink("Medlemmarnas bidrag", f"/bidrag/{year}")
+    yield PanelLink("Medlemsbidrag", f"/bidrag/{year}")
     mark, state_label = STATE_TAGS[year_status.budgets[0].state] if year_status.budgets else ("", "Inte påbörjad")
     version = f"Version {year_status.budgets[0].number}" if year_status.budgets[1:] else ""
     yield PanelLink("Budget", f"/budget/{year}", version, state_label, mark)
@@ -238,7 +239,7 @@ def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
 
 def _list_links_during_year(year_status: Year, closing: Statements | None) -> Iterator[PanelLink]:
     facts, year = year_status.facts, year_status.facts.year
-    yield PanelLink("Ekonomi", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
+    yield PanelLink("Budgetuppföljning", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
     if facts.booked_to:
         note = f"Inläst till och med den {format_day(facts.booked_to)}"
         yield PanelLink("Bokföring", f"/bokforing/{year}", note)
@@ -260,6 +261,18 @@ def _list_links_after_year(year_status: Year, closing: Statements | None) -> Ite
     yield PanelLink("Revision", url_if_allowed("audit.show", year=year), "Underlag för revisorerna")
     yield PanelLink("Uppföljning Finsam", url_if_allowed("exports.page", year=year, name="finsam"))
     yield PanelLink("Räkenskapssammandrag till SCB", url_if_allowed("exports.page", year=year, name="scb"))
+
+
+def _list_pages_of_all_years() -> list[PanelLink]:
+    links = [
+        PanelLink("Årets dokument", url_for("annual_report.index"), "Planer, delårsrapporter och årsredovisningar"),
+        PanelLink("Sammanträdesplan", url_for("planning.this_year"), "Årshjul och återkommande uppgifter"),
+        PanelLink("Mål", url_for("social_accounts.this_year"), "Styrkort och socialt bokslut"),
+    ]
+    if Feature.SURVEYS not in get_hidden_features(db.session()):
+        links.append(PanelLink("Enkäter", url_for("surveys.index")))
+        links.append(PanelLink("Indikatorer", url_for("indicators.index")))
+    return links
 
 
 def group_year_links(year_status: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:

@@ -42,7 +42,7 @@ def test_every_name_in_the_table_of_features_exists():
 def test_menus_hide_what_is_off_and_its_urls_answer(browser, db_session, features, sections, public):
     choose_features(db_session, actor=None, features=features)
 
-    assert list_menu(browser.get("/oversikt")) == ["Översikt", *sections, "Diarium"]
+    assert list_menu(browser.get("/oversikt")) == ["Översikt", *sections, "Diarium", "Förbundet"]
     assert set(list_menu(browser.get("/anslagstavla"))) == public
     for path in ("/ansokningar", "/ansokningar/ram", "/sammantraden", "/bokforing"):
         assert browser.get(path).status_code == 200

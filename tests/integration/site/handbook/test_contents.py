@@ -29,8 +29,13 @@ def list_links(sections):
 
 
 def find_unknown_labels(app, sections):
-    """A label with › must be a menu section and one of its own items."""
-    menu_paths = {f"{item.section} › {item.label}" for item in app.extensions["menu"]}
+    """A label with › must name links that follow each other. A section opens its first tab."""
+    menu_paths = set()
+    first_tabs = {}
+    for item in app.extensions["menu"]:
+        menu_paths |= {f"{item.section} › {item.tab}", f"{item.section} › {item.tab} › {item.label}"}
+        if item.tab == first_tabs.setdefault(item.section, item.tab):
+            menu_paths.add(f"{item.section} › {item.label}")
     return [
         f"{section.chapter}: {label}"
         for section in sections
@@ -58,11 +63,9 @@ def test_every_button_menu_item_and_field_in_bold_exists(shared_app):
     )
 
 
-@pytest.mark.parametrize(
-    "label", ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Sammanträden"]
-)
+@pytest.mark.parametrize("label", ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Kalender"])
 def test_an_unknown_partial_or_misplaced_label_is_reported(shared_app, label):
-    sections = plant(f"Välj **Möten › Sammanträden**, **Lås protokollet** och **{label}**.")
+    sections = plant(f"Välj **Möten › Kalender**, **Lås protokollet** och **{label}**.")
 
     assert find_unknown_labels(shared_app, sections) == [f"diarium: {label}"]
 
