@@ -42,6 +42,12 @@ ssl = required
 auth_mechanisms = plain xoauth2
 auth_failure_delay = 0
 mail_fsync = never
+namespace inbox {{
+  inbox = yes
+  mailbox Filtrerat {{
+    special_use = \\Junk
+  }}
+}}
 service anvil {{
   chroot =
   unix_listener anvil-auth-penalty {{

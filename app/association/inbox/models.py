@@ -29,6 +29,7 @@ class MailboxCursor(Base):
     trouble: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     trouble_since: Mapped[datetime | None]
     paused_until: Mapped[datetime | None]  # at the server's request
+    unread_junk: Mapped[int | None]  # messages in the junk folder; None if the server does not say
     # 1.0.0 kept no UID of what it gave up on. Up to this one, the folder is still to be searched for those.
     last_unsearched_uid: Mapped[int | None] = mapped_column(BigInteger)
 

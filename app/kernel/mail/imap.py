@@ -33,7 +33,9 @@ _MAX_REPLY = 300  # characters of a server's reply in a message
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _SIZE = re.compile(rb"RFC822\.SIZE (\d+)")
 _ARRIVAL = re.compile(rb'INTERNALDATE "([^"]+)"')
-_LISTED_FOLDER = re.compile(rb'\([^)]*\) \S+ "?(.*?)"?')
+_LISTED_FOLDER = re.compile(rb'\((?P<flags>[^)]*)\) \S+ "?(?P<name>.*?)"?')
+_UNSEEN = re.compile(rb"\(UNSEEN (\d{1,9})\)", re.IGNORECASE)
+_JUNK_NAME = re.compile(r"(inbox.)?(junk( e-?mail)?|spam|skräppost)", re.IGNORECASE)  # where no flag says it
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +76,9 @@ class Folder:
         status, reply = client.select(_quote_folder(mailbox.folder), readonly=True)
         if status != "OK":
             refusal = _format_reply(reply)
-            raise recognise_reply(refusal, mailbox) or explain_refused_folder(refusal, mailbox, _list_folders(client))
+            raise recognise_reply(refusal, mailbox) or explain_refused_folder(
+                refusal, mailbox, list(_map_folder_flags(client))
+            )
         self.uid_validity = int(client.response("UIDVALIDITY")[1][-1] or 0)
         self._next_uid = int(client.response("UIDNEXT")[1][-1] or 0)  # an old server does not tell
         self._is_empty = reply[-1] in {None, b"0"}
@@ -115,6 +119,19 @@ class Folder:
             if isinstance(line, tuple):
                 return bytes(line[1])
         raise MailboxError(f"{self._mailbox.host} lämnar inte ut ett av meddelandena.")
+
+    def count_unread_junk(self) -> int | None:
+        """Count the unread messages in the mailbox's junk folders (RFC 6154). A failure gives None, not an error."""
+        counts = []
+        for name, flags in _map_folder_flags(self._client).items():
+            is_junk = rb"\junk" in flags or _JUNK_NAME.fullmatch(name)
+            if not is_junk or name == self._mailbox.folder:
+                continue
+            with suppress(*_CONNECTION_ERRORS):
+                _, reply = self._client.status(_quote_folder(name), "(UNSEEN)")
+                if unseen := _UNSEEN.search(reply[-1] or b""):
+                    counts.append(int(unseen[1]))
+        return sum(counts) if counts else None
 
     def _search(self, *criteria: str) -> list[int]:
         lines = [] if self._is_empty else self._ask("SEARCH", *criteria)
@@ -261,16 +278,16 @@ def _parse_moment(text: bytes) -> datetime:
     return now
 
 
-def _list_folders(client: imaplib.IMAP4) -> list[str]:
-    """Return the folders' names, as far as the server tells them."""
-    names = []
+def _map_folder_flags(client: imaplib.IMAP4) -> dict[str, list[bytes]]:
+    """Return each folder's flags, in lower case, by its name, as far as the server lists them."""
+    flags = {}
     with suppress(*_CONNECTION_ERRORS):
         for line in client.list()[1]:
-            if isinstance(line, tuple):
-                names.append(_decode_folder(line[1]))
-            elif listed := _LISTED_FOLDER.fullmatch(line or b""):
-                names.append(_decode_folder(re.sub(rb"\\(.)", rb"\1", listed[1])))
-    return names
+            text, literal_name = line if isinstance(line, tuple) else (line, b"")
+            if listed := _LISTED_FOLDER.fullmatch(text or b""):
+                name = literal_name or re.sub(rb"\\(.)", rb"\1", listed["name"])
+                flags[_decode_folder(name)] = listed["flags"].lower().split()
+    return flags
 
 
 def _decode_folder(name: bytes) -> str:

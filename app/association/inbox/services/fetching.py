@@ -68,6 +68,7 @@ def fetch_batch(mailbox: ImapSettings, timeouts: imap.Timeouts | None = None) ->
     try:
         with open_mailbox(mailbox, timeouts or imap.Timeouts()) as folder:
             has_more = _take_messages(folder, _begin_pass_if_needed(folder, mailbox, cursor))
+            _note_junk(cursor, folder.count_unread_junk())
     except OvertakenError:
         return False
     except ThrottledError as error:
@@ -103,6 +104,12 @@ def _note_trouble(seen: MailboxCursor, trouble: str, *, paused_until: datetime |
         cursor.trouble = trouble
         cursor.paused_until = paused_until
         cursor.trouble_since = (cursor.trouble_since or clock.now()) if trouble else None
+
+
+def _note_junk(seen: MailboxCursor, count: int | None) -> None:
+    if count != seen.unread_junk:
+        with db.new_transaction() as session:
+            db.require(queries.find_cursor(session, lock=True)).unread_junk = count
 
 
 def _begin_pass_if_needed(folder: imap.Folder, mailbox: ImapSettings, seen: MailboxCursor) -> MailboxCursor:

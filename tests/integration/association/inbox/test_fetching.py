@@ -405,3 +405,20 @@ def test_the_worker_sends_e_mail_while_the_mailbox_hangs(mailbox, db_session, tm
 
             assert box.arrived.wait(processes.PATIENCE)
             assert queries.find_cursor(db_session).trouble == ""  # it is still waiting for the mailbox
+
+
+@pytest.mark.parametrize("name_on_disk", ["Filtrerat", "Skr&AOQ-ppost"])  # by its flag, and by its name
+def test_unread_junk_is_counted_but_neither_fetched_nor_changed(mailbox, office, db_session, name_on_disk):
+    junk = mailbox.add_folder(name_on_disk)
+    files = deliver(junk, "Överklagande", "Retur")
+    deliver(mailbox.add_folder("Arkiv"), "Annat")
+    before = junk.map_files()
+
+    assert fetch(db_session) == []
+
+    assert junk.map_files() == before
+    assert "Skräpposten har 2 olästa meddelanden" in office.get("/diarium/inkommet").words
+    for file in files:
+        file.rename(junk.folder / "cur" / f"{file.name}:2,S")
+    fetch(db_session)
+    assert queries.find_cursor(db_session).unread_junk == 0
