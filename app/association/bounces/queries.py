@@ -67,7 +67,8 @@ def list_mailings(session: Session, sha256: str) -> list[MailedFile]:
 
 def find_word_file(session: Session, *, key: str, number: int, user_id: int) -> Part | None:
     """Return the document whose PDF was an e-mail's attachment, if it went to this login and has not become secret."""
-    message = session.scalar(select(OutboxMessage).where(OutboxMessage.message_id == f"<{key}@klubba>", MAY_ARRIVE))
+    has_key = OutboxMessage.message_id.startswith(f"<{key}@", autoescape=True)  # in any domain
+    message = session.scalar(select(OutboxMessage).where(has_key, MAY_ARRIVE))
     if message is None or normalize_email(message.recipient) != session.get_one(User, user_id).email:
         return None
     attachment = dict(enumerate(message.attachments, start=1)).get(number)

@@ -106,7 +106,7 @@ class WholeTextPolicy(EmailPolicy):
     """
 
     def fold(self, name: str, value: Any) -> str:
-        if name.lower() in {"in-reply-to", "references"}:  # the default encodes an id that is longer than a line
+        if name.lower() in {"message-id", "in-reply-to", "references"}:  # the default encodes or folds a long id
             return f"{name}: {f'{self.linesep} '.join(value.split())}{self.linesep}"
         senders: tuple[Address, ...] = (
             getattr(value, "addresses", ()) if name.lower() == "from" and not self.utf8 else ()

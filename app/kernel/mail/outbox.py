@@ -1,8 +1,10 @@
 """The transactional outbox: an e-mail is saved as a row and sent only after the commit."""
 
+import re
 import uuid
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from email.utils import parseaddr
 from enum import StrEnum
 from typing import Any
 
@@ -14,6 +16,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import settings
 from app.kernel.database import bell, holds, secrecy, storage
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.encryption import EmailBody
@@ -134,7 +137,7 @@ def queue_mail(
     clearance = Clearance.APPROVED if approval else Clearance.OPEN
     now = clock.now()
     message = OutboxMessage(
-        message_id=f"<{uuid.uuid4()}@klubba>",
+        message_id=build_message_id(settings().mail_from),
         recipient=recipient,
         heading=heading,
         body=body,
@@ -150,6 +153,18 @@ def queue_mail(
     session.add(message)
     bell.ring_after_commit(session)
     return message
+
+
+def build_message_id(sender: str) -> str:
+    """Return a random Message-ID in the sender's domain, as spam filters expect."""
+    _, address = parseaddr(sender)
+    try:
+        domain = address.rpartition("@")[2].encode("idna").decode()
+    except UnicodeError:
+        domain = ""
+    if not re.fullmatch(r"[\w.-]+", domain):  # the e-mail waits until the sender is corrected
+        domain = "klubba.invalid"
+    return f"<{uuid.uuid4()}@{domain}>"
 
 
 def _has_secret_file(session: Session, attachments: Sequence[dict[str, str]]) -> bool:
