@@ -1,7 +1,7 @@
 """Queries about undelivered e-mails, and about those that had a file."""
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from sqlalchemy import Text, cast, func, or_, select
@@ -18,6 +18,10 @@ from app.kernel.mail.message import format_addresses
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import STOPPED_NOTE, DeliveryStatus
 from app.kernel.text.emails import Message, reports
+
+_BOUNCE_TERM = timedelta(days=7)  # servers give up after about five
+_CLOCK_SKEW = timedelta(minutes=10)
+_MAX_HALF_MATCHES = 3
 
 
 def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
@@ -86,13 +90,36 @@ def find_bounced(session: Session, bounce: Message) -> Bounced | None:
     """Return the e-mail of Klubba's that a bounce names, by both its Message-ID, which is random, and its recipient."""
     if not bounce.failures:
         return None
-    status_by_address = {failure.address: failure.status for failure in bounce.failures}
+    status_by_address = {failure.address: failure.status for failure in bounce.failures if failure.address}
     statement = select(OutboxMessage).where(OutboxMessage.message_id.in_(reports.list_returned_ids(bounce)))
     for message in session.scalars(statement.order_by(OutboxMessage.id.desc())):
         for address in format_addresses(message.recipient).lower().split(", "):
             if address in status_by_address:
                 return Bounced(message, status_by_address[address])
     return None
+
+
+def list_half_matches(session: Session, bounce: Message) -> list[Bounced]:
+    """List the sent e-mails that a bounce may be about, when it does not name both an id and its recipient.
+
+    A forwarded e-mail comes back with its id and another address. If the id is unknown, a relay may have replaced it,
+    and the latest e-mails to the address are listed.
+    """
+    if not bounce.failures or find_bounced(session, bounce):
+        return []
+    status_by_address = {failure.address: failure.status for failure in bounce.failures if failure.address}
+    latest = select(OutboxMessage).order_by(OutboxMessage.id.desc()).limit(_MAX_HALF_MATCHES)
+    messages = session.scalars(latest.where(OutboxMessage.message_id.in_(reports.list_returned_ids(bounce)))).all()
+    if not messages:
+        returned_at = bounce.sent_at or bounce.received_at or clock.now()
+        is_recent = OutboxMessage.sent_at.between(returned_at - _BOUNCE_TERM, returned_at + _CLOCK_SKEW)
+        has_address = func.lower(OutboxMessage.recipient).in_(list(status_by_address))
+        messages = session.scalars(latest.where(is_recent, has_address)).all()
+    return [
+        Bounced(message, status_by_address.get(message.recipient.lower(), bounce.failures[0].status))
+        for message in messages
+        if message.sent_at
+    ]
 
 
 def lock_message(session: Session, message_id: int) -> OutboxMessage:

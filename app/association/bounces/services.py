@@ -35,10 +35,17 @@ _record_audit = audit_log.Recorder("letters")
 def note_bounce(session: Session, actor: Actor | None, received: Message) -> None:
     """Mark an e-mail as not delivered, if the received message is its bounce. Twice changes nothing."""
     if bounced := queries.find_bounced(session, received):
-        message = bounced.message
-        session.refresh(message, with_for_update=True)
-        if outbox.mark_bounced(message, received.sent_at or received.received_at or message.created_at, bounced.status):
-            _record_audit(session, actor, message, "bounced", f"registrerade att meddelande {message.id} kom i retur")
+        link_bounce(session, actor, received, bounced)
+
+
+def link_bounce(session: Session, actor: Actor | None, received: Message, bounced: queries.Bounced) -> bool:
+    """Mark this e-mail as not delivered. Return False if the bounce is already noted."""
+    message = bounced.message
+    session.refresh(message, with_for_update=True)
+    if not outbox.mark_bounced(message, received.sent_at or received.received_at or message.created_at, bounced.status):
+        return False
+    _record_audit(session, actor, message, "bounced", f"registrerade att meddelande {message.id} kom i retur")
+    return True
 
 
 def is_written_anew(session: Session, message: outbox.OutboxMessage) -> bool:

@@ -8,9 +8,12 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.outgoing.queries import list_recipients_of_sent
+from app.association.bounces.queries import Bounced, list_half_matches
+from app.association.bounces.services import link_bounce
+from app.association.outgoing.queries import find_case_id_of_sent, list_recipients_of_sent
 from app.association.register.domain import RecordDirection
 from app.association.saved_mail.domain.proposals import Proposal
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.text.emails import Kind, Message
@@ -47,9 +50,28 @@ offered: Hook[[Session, Actor, Post], list[Deed]] = Hook()
 
 def list_deeds(session: Session, actor: Actor, proposal: Proposal, sha256: str, case_id: int | None) -> list[Deed]:
     letter = proposal.letter
+    if letter.kind is Kind.BOUNCE:
+        return [_offer_bounce(session, letter, bounced) for bounced in list_half_matches(session, letter)]
     is_own = proposal.facts.direction is not RecordDirection.IN and not proposal.unknown
-    if is_own or letter.kind in {Kind.AUTOMATIC, Kind.BOUNCE}:
+    if is_own or letter.kind is Kind.AUTOMATIC:
         return []
     sender = letter.sender.email.lower() if proposal.facts.direction is RecordDirection.IN else ""
     addresses = {sender, *list_recipients_of_sent(session, letter.in_reply_to)} - {""}
     return [deed for deeds in offered(session, actor, Post(letter, sha256, addresses, case_id)) for deed in deeds]
+
+
+def _offer_bounce(session: Session, bounce: Message, bounced: Bounced) -> Deed:
+    sent = bounced.message
+
+    def run(session: Session, actor: Actor, _record: Record) -> str:
+        if link_bounce(session, actor, bounce, bounced):
+            return f"Utskicket till {sent.recipient} finns nu under E-post som inte kom fram."
+        return "Returen var redan registrerad."
+
+    return Deed(
+        key=f"bounce:{sent.id}",
+        label=f"Retur av ”{sent.heading}”",
+        help=f"Till {sent.recipient}, {sent.created_at.astimezone(clock.STOCKHOLM):%Y-%m-%d kl. %H.%M}.",
+        case_id=find_case_id_of_sent(session, [sent.message_id]),
+        run=run,
+    )

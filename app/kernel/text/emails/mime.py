@@ -112,6 +112,7 @@ class Body:
 
     def complete(self, headers: Message) -> Message:
         text = decoding.clean_body("\n\n".join(self.texts))
+        named_failures = tuple(dict.fromkeys(failure for failure in self.failures if failure.address))
         return replace(
             headers,
             text=text,
@@ -119,7 +120,7 @@ class Body:
             attachments=tuple(self.attachments),
             forwarded=tuple(self.forwarded),
             event=self.event or headers.event,
-            failures=tuple(dict.fromkeys(self.failures)) or headers.failures,
+            failures=named_failures or headers.failures or tuple(self.failures[:1]),
             is_report=self.is_report or headers.is_report,
             is_signed=self.is_signed,
             is_encrypted=self.is_encrypted or text.startswith("-----BEGIN PGP MESSAGE-----"),
@@ -178,8 +179,10 @@ class Body:
     def _note_report(self, declared_type: str, content: bytes) -> None:
         if declared_type in reports.STATUS_TYPES:
             status = decoding.decode(content)
-            self.failures += reports.iter_failures(status)
-            self.is_report |= "failed" not in status.lower()  # a failure that was not understood must be read
+            if reports.is_delay_or_delivery(status):
+                self.is_report = True
+            else:  # a report that names nobody, or is not understood, must also be read
+                self.failures += list(reports.iter_failures(status)) or [Failure(address="")]
         self.is_report |= declared_type == "message/disposition-notification"
 
     def _add_text(self, part: Part, content: bytes) -> None:

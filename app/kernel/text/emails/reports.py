@@ -16,6 +16,7 @@ _MAX_LENGTH = 200_000  # characters that are looked through
 _FIELD = re.compile(r"^([\w-]{1,40}):[ \t]*(.*)", re.MULTILINE)
 _FOLD = re.compile(r"\r?\n[ \t]+")
 _STATUS = re.compile(r"[45]\.\d{1,3}\.\d{1,3}", re.ASCII)
+_HARMLESS_ACTIONS = ("delayed", "deliver", "relayed", "expanded")
 _QUOTED_ID = re.compile(r"^Message-ID:\s{0,20}(<[!-;=?-~]{1,500}>)", re.IGNORECASE | re.MULTILINE)
 
 
@@ -34,11 +35,18 @@ def is_automatic_reply(get_header: Callable[[str], str], message: Message) -> bo
     return is_senders_rule or (get_header("return-path") == "<>" and bool(message.in_reply_to))
 
 
+def is_delay_or_delivery(status: str) -> bool:
+    """Whether a delivery report has recipients, and has given up on none of them."""
+    fields = _FIELD.findall(_FOLD.sub(" ", status[:_MAX_LENGTH]).lower())
+    actions = [value for name, value in fields if name == "action"]
+    return bool(actions) and all(action.startswith(_HARMLESS_ACTIONS) for action in actions)
+
+
 def iter_failures(status: str) -> Iterator[Failure]:
     """Yield the addresses that a delivery report has given up on. One that is only delayed is not among them."""
     for block in re.split(r"\r?\n\r?\n", _FOLD.sub(" ", status[:_MAX_LENGTH])):
         fields = {name.lower(): value.strip() for name, value in _FIELD.findall(block)}
-        if not fields.get("action", "").lower().startswith("failed"):
+        if not fields.get("action", "").lower().startswith(("fail", "expired")):
             continue
         code = _STATUS.match(fields.get("status", ""))
         for name in ("original-recipient", "final-recipient"):

@@ -236,3 +236,25 @@ def test_regrets_from_before_the_summons_are_pointed_out(summons, office, db_ses
     create_inbox_message(db_session, build_answer(summons, "Kan inte.", date="14 Feb 2017 09:00 +0100"))
 
     assert office.get(INBOX).words.count("kan gälla en annan dag") == 3
+
+
+@pytest.mark.parametrize("changed", [{"address": "privat@hem.example"}, {"address": ""}, {"message_id": "<1@relay>"}])
+def test_a_bounce_that_half_matches_is_linked_by_its_button(summons, meeting, office, db_session, changed):
+    summons.message_id = "<old@klubba>"
+    summons.sent_at = time.now().replace(year=2017, month=2, day=14)
+    content = build_bounce(**{"message_id": summons.message_id, "address": summons.recipient} | changed)
+    path, values = open_message(office, db_session, content)
+    (key,) = office.get(path).tree.xpath("//button[@name='deed']/@value")
+    assert (values.get("deed"), get_status(summons).state) == (None, "sent")
+
+    office.post(path, data=values | {"deed": key})
+
+    db_session.expire_all()
+    assert [person.email for person in list_unreached(db_session, meeting)] == [summons.recipient]
+    assert list_records(db_session)[-1].case_id == meeting.case_id
+    summons.failed_at = None
+    summons.sent_at = summons.bounced_at  # it is sent again, and the same bounce is linked once more
+    path, values = open_message(office, db_session, content + b"\n")
+    assert office.post(path, data=values | {"deed": key}).status_code == 303
+    db_session.expire_all()
+    assert summons.failed_at is None

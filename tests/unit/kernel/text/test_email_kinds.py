@@ -40,8 +40,16 @@ def test_a_bounce_names_the_message_and_the_address(returned):
     assert reports.list_returned_ids(bounce) == ["<1@klubba>"]
 
 
-def test_a_delay_is_no_bounce():
-    assert read_message(build_bounce("<1@klubba>", "bo@region.example", action="delayed")).kind == "automatic"
+@pytest.mark.parametrize(("action", "address"), [("expired", "bo@region.example"), ("", ""), ("unheard-of", "")])
+def test_any_report_but_a_delay_or_a_delivery_is_a_bounce(action, address):
+    bounce = read_message(build_bounce("<1@klubba>", "bo@region.example", action=action))
+
+    assert (bounce.kind, [failure.address for failure in bounce.failures]) == ("bounce", [address])
+
+
+@pytest.mark.parametrize("action", ["delayed", "Delivered", "relayed"])
+def test_a_delay_is_no_bounce(action):
+    assert read_message(build_bounce("<1@klubba>", "bo@region.example", action=action)).kind == "automatic"
 
 
 @pytest.mark.parametrize(
