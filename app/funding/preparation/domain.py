@@ -239,9 +239,9 @@ def choose_meeting_tag(
     if is_cancelled:
         return "skipped", "Inställt"
     if has_report:
-        return "done", "Rapport gjord"
+        return "done", "Rapport klar"
     if is_coming:
-        return "coming", "Kallat" if is_summoned else "Kommande"
+        return ("done", "Kallelse skickad") if is_summoned else ("coming", "Planerat")
     if matters:
         return "missing", "Rapport saknas"
     return ("done", "Anteckningar klara") if has_notes else ("missing", "Anteckningar saknas")

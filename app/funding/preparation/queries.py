@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
@@ -47,6 +47,7 @@ from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 BRIEF = "beredningsunderlag"
 NOTES_TASK_TERM = timedelta(days=30)  # after the meeting
+_HAS_NOTES = exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSending.kind == SendingKind.NOTES)
 
 
 def find_latest_round(session: Session, application_id: int) -> Preparation | None:
@@ -346,14 +347,22 @@ def _select_meetings() -> Select[GroupMeeting]:
     return select(GroupMeeting).options(joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version))
 
 
-def count_matters_by_meeting(session: Session) -> dict[int, int]:
-    """Return how many matters each group meeting has treated, by meeting id."""
-    rows = session.execute(
-        select(Preparation.meeting_id, func.count())
-        .where(Preparation.meeting_id.is_not(None))
-        .group_by(Preparation.meeting_id)
-    )
-    return {meeting_id: count for meeting_id, count in rows if meeting_id is not None}
+class CalendarRow(NamedTuple):
+    meeting: GroupMeeting
+    matters: int
+    has_notes: bool
+
+
+def list_calendar_rows(session: Session, since: date) -> list[CalendarRow]:
+    """List all groups' meetings from a day on, in one statement."""
+    return [CalendarRow(*row) for row in db.execute(session, _select_calendar_rows(since=since))]
+
+
+@db.prepared
+def _select_calendar_rows(*, since: date) -> db.Statement:
+    matters = select(func.count()).where(Preparation.meeting_id == GroupMeeting.id).scalar_subquery()
+    statement = select(GroupMeeting, matters, _HAS_NOTES).options(joinedload(GroupMeeting.body))
+    return statement.where(GroupMeeting.held_on >= since)
 
 
 def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
@@ -597,10 +606,6 @@ def find_recipient(session: Session, token_hash: str) -> GroupRecipient | None:
     return session.scalar(select(GroupRecipient).filter_by(token_hash=token_hash))
 
 
-def list_meeting_ids_with_notes(session: Session) -> set[int]:
-    return set(session.scalars(select(GroupSending.meeting_id).filter_by(kind=SendingKind.NOTES)))
-
-
 def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeting]:
     return db.execute(session, _select_summoned(today=today, since=today - NOTES_TASK_TERM)).scalars().all()
 
@@ -616,6 +621,6 @@ def may_need_sending(today: date, since: date) -> ColumnElement[bool]:
         GroupMeeting.held_on >= since,
         ~GroupMeeting.is_cancelled,
         exists().where(GroupPoint.meeting_id == GroupMeeting.id),
-        ~exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSending.kind == SendingKind.NOTES),
+        ~_HAS_NOTES,
     )
     return and_(GroupMeeting.calendar_sequence > 0, or_(GroupMeeting.held_on >= today, lacks_notes))

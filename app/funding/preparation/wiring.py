@@ -23,7 +23,7 @@ from app.funding.preparation.routes import (
     summoning,
 )
 from app.funding.preparation.services import agenda as agenda_services
-from app.funding.preparation.services import invitations, leavers, recipients
+from app.funding.preparation.services import calendar, invitations, leavers, recipients
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
 from app.funding.preparation.services.closing import load_open_work
@@ -32,7 +32,13 @@ from app.funding.preparation.services.links import list_link_kinds
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
-from app.meetings.agenda.services import annex_offers, matter_taken_up, outdated_annexes, summons_leaving
+from app.meetings.agenda.services import (
+    annex_offers,
+    calendar_entries,
+    matter_taken_up,
+    outdated_annexes,
+    summons_leaving,
+)
 from app.meetings.calendar.services import feed_events
 
 
@@ -59,5 +65,6 @@ def init_app(app: Flask) -> None:
     outgoing_files.subscribe(queries.select_point_file_ids)
     app.register_blueprint(meeting_link.pages)
     link_kinds.subscribe(recipients.list_link_kinds)
+    calendar_entries.subscribe(calendar.list_entries)
     feed_events.subscribe(invitations.list_feed_events)
     outdated.subscribe(queries.is_email_outdated)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, datetime, time, timedelta
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from flask import Blueprint, render_template, request, url_for
@@ -14,10 +14,11 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain import MANAGE_ASSOCIATION, format_mid_sentence
 from app.association.organisation.services.features import dismiss_first_steps
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.ledger.queries import read_standing
+from app.funding.preparation.services import calendar
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, filter_shown
@@ -61,6 +62,9 @@ def index() -> ViewResponse:
     next_meeting_on = (meetings[0].hours.get_resumption_day(day) or meetings[0].day) if meetings else None
     all_tasks = _list_actor_tasks()
     everything = queries.is_office_or_auditor(actor)
+    cards = _build_meeting_cards(session, actor, meetings if everything else [*todays_meetings, *meetings], day)
+    cards += _build_group_cards(session, actor, day)
+    cards.sort(key=lambda card: (card.day, card.starts_at))
     featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
     own_tasks = domain.sort_by_day(
         task for task in all_tasks if task not in featured_tasks and not domain.is_waiting_for_others(task, day)
@@ -89,13 +93,13 @@ def index() -> ViewResponse:
         first=list(zip(task_rows, featured_tasks, strict=False)),
         waiting=len(all_tasks) - len(featured_tasks) - len(own_tasks),
         date=day,
+        mid_sentence=format_mid_sentence,
         today=todays_meetings if everything else [],
-        meetings=meetings,
+        meetings=cards if everything else [],
         may_open_meetings=require_actor().may(PLAN_MEETINGS),
         uses_meetings=uses_meetings,
-        cards=[] if everything else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
+        cards=[] if everything else cards,
         economy=_describe_economy(session, actor, day.year),
-        words=STATE_WORDS,
         since=since,
         activities=activities,
         everything=everything,
@@ -171,36 +175,64 @@ def hide_first_steps() -> ViewResponse:
 
 
 class MeetingCard(NamedTuple):
-    """An upcoming meeting on a member's dashboard, with the member's own status."""
+    """An upcoming meeting of a body or a group, with a member's own status."""
 
-    meeting: Meeting
-    today: bool
-    answer: tuple[str, str]  # The reply's status mark and label; empty if not asked
-    read: reader.ReadingStatus | None  # None until there are papers to read
-    leads: bool  # The meeting is on or about to start, and this person leads it
+    day: date  # of the next sitting
+    starts_at: time
+    name: str
+    href: str
+    note: str
+    status: str
+    meeting_day: date | None = None  # The day in the meeting's URLs; None for a group's meeting
+    answer: tuple[str, str] | None = None  # The reply's status mark and label; None if not asked
+    read: reader.ReadingStatus | None = None  # None until there are papers to read
+    leads: bool = False  # The meeting is on or about to start, and this person leads it
+    papers_url: str = ""  # Empty until the meeting is summoned
 
 
 def _build_meeting_cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[MeetingCard]:
-    """Build a card per meeting with the actor's reply, reading status and right to lead."""
+    """Build a card per meeting. A member's has her reply, reading status and right to lead."""
+    is_member = not queries.is_office_or_auditor(actor)
+    replies = list_upcoming_replies(session, day) if is_member else []
     answers_by_meeting_id = {
-        row.meeting_id: replying.describe_answer(row.answer)
-        for row in list_upcoming_replies(session, day)
-        if row.person_id == actor.person_id
+        row.meeting_id: replying.describe_answer(row.answer) for row in replies if row.person_id == actor.person_id
     }
-    return [
-        MeetingCard(
-            meeting,
-            meeting.hours.get_next_day(day) <= day,
-            answers_by_meeting_id.get(meeting.id, ("", "")),
-            reader.get_reading_status(session, meeting, actor.person_id)
-            if actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
-            else None,
-            journey.can_be_led(meeting.state, meeting.held_on, day)
-            and (meeting.hours.get_resumption_day(day) or day) <= day
-            and actor.may(WRITE_MINUTES, meeting),
+    cards = []
+    for meeting in meetings:
+        has_papers = is_member and actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
+        is_adjourned = (meeting.hours.get_resumption_day(day) or day) > day
+        can_be_led = is_member and journey.can_be_led(meeting.state, meeting.held_on, day) and not is_adjourned
+        card = MeetingCard(
+            day=meeting.hours.get_next_day(day),
+            starts_at=meeting.starts_at,
+            name=meeting.body.name,
+            href=url_for("meetings.workspace", day=meeting.day),
+            note=f"{meeting.hours.describe_next(day)}, {meeting.place}",
+            status=STATE_WORDS[meeting.state],
+            meeting_day=meeting.day,
+            answer=answers_by_meeting_id.get(meeting.id),
+            read=reader.get_reading_status(session, meeting, actor.person_id) if has_papers else None,
+            leads=can_be_led and actor.may(WRITE_MINUTES, meeting),
+            papers_url=url_for("reading.papers", day=meeting.day) if has_papers else "",
         )
-        for meeting in meetings
-    ]
+        cards.append(card)
+    return cards
+
+
+def _build_group_cards(session: Session, actor: Actor, day: date) -> list[MeetingCard]:
+    """Build a card for each group's next meeting, and for its later ones that are summoned."""
+    if Feature.APPLICATIONS in organisation.get_hidden_features(session):
+        return []
+    cards: list[MeetingCard] = []
+    for entry in calendar.list_entries(session, actor, day):
+        is_next = all(card.name != entry.name for card in cards)
+        if entry.is_coming and (is_next or entry.is_summoned):
+            _, status = entry.tag
+            url = entry.href if entry.is_summoned else ""
+            cards.append(
+                MeetingCard(entry.day, entry.starts_at, entry.name, entry.href, entry.note, status, papers_url=url)
+            )
+    return cards
 
 
 @pages.get("/oversikt/att-gora")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import Any
 
 from flask import flash, render_template, request
@@ -14,17 +15,16 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_group_report_context, describe_excess, is_report_current
-from app.funding.preparation.domain import Occasion, SendingKind, choose_meeting_tag, describe_notified
+from app.funding.preparation.domain import Occasion, SendingKind, describe_notified
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, MoveMeetingForm, NewMeetingForm
 from app.funding.preparation.forms.old_posts import is_old_meeting_post
 from app.funding.preparation.routes import old_posts
 from app.funding.preparation.routes.reading import map_backgrounds
-from app.funding.preparation.services import handover, meetings, recipients, summoning
+from app.funding.preparation.services import calendar, handover, meetings, recipients, summoning
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
-from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -40,6 +40,7 @@ from app.kernel.http.web import (
     wants_json,
 )
 from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.agenda.domain.calendar import group_entries
 
 _LIST = "/grupper"
 _ONE = f"{_LIST}/<int:meeting_id>"
@@ -68,18 +69,12 @@ def _get_meeting_for_report(meeting_id: int) -> tuple[GroupMeeting, Sheet]:
 def group_meetings() -> ViewResponse:
     """List the meetings of the groups that the person may read of."""
     session, actor = db.session(), require_actor()
-    sees_all = is_office(actor, None) or is_auditor(actor, None)
-    own_body_ids = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
     open_rounds = queries.list_open_rounds(session) if actor.may(KEEP_GROUPS) else ()
     return render_template(
         "funding/preparation/group_meetings.html",
         without_meeting=[round_ for round_ in open_rounds if round_.meeting_id is None],
-        meetings=queries.list_group_meetings(session, None if sees_all else own_body_ids),
-        matters=queries.count_matters_by_meeting(session),
-        with_notes=queries.list_meeting_ids_with_notes(session),
+        groups=group_entries(calendar.list_entries(session, actor, date.min)),
         followed_url=url_if_allowed("following.index"),
-        choose_tag=choose_meeting_tag,
-        today=clock.today(),
         may_keep=actor.may(KEEP_GROUPS),
     )
 

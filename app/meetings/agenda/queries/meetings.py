@@ -4,7 +4,7 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, time
 from itertools import chain, count
 from typing import Any, NamedTuple
 
@@ -24,13 +24,12 @@ from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import describe_election, is_close
+from app.meetings.agenda.domain.calendar import NEAR_FUTURE
 from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.not_held import NotHeldCause
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
 from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Summons, ToldOccasion
-
-_NEAR_FUTURE = timedelta(days=92)
 
 
 class MeetingRow(NamedTuple):
@@ -481,7 +480,7 @@ def list_year_with_next_meeting(session: Session, year: int, today: date) -> tup
     upcoming = min(coming, key=lambda row: row.hours.get_next_day(today), default=None)
     if year != today.year:
         return [row for row in rows if row.held_on.year == year], upcoming
-    return [row for row in rows if row.held_on.year <= year or row.held_on <= today + _NEAR_FUTURE], upcoming
+    return [row for row in rows if row.held_on.year <= year or row.held_on <= today + NEAR_FUTURE], upcoming
 
 
 @prepared

@@ -2,7 +2,7 @@
 
 from collections.abc import Container, Iterable, Sequence
 from datetime import date, time
-from typing import Any, NamedTuple
+from typing import Any
 
 from flask import url_for
 
@@ -14,6 +14,7 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
 from app.meetings.agenda.domain import MeetingState, PanelLack, agenda, journey
+from app.meetings.agenda.domain.calendar import CalendarEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
@@ -138,26 +139,18 @@ STATE_MARKS = {
 }
 
 
-class MeetingListEntry(NamedTuple):
-    """A meeting in a list, with the label and status mark of its state."""
-
-    row: MeetingRow
-    word: str
-    mark: str
-
-
-def to_list_entry(row: MeetingRow) -> MeetingListEntry:
-    return MeetingListEntry(row, domain.describe_state(row.state, row.not_held_cause), STATE_MARKS[row.state])
-
-
-def group_meetings(rows: Iterable[MeetingRow], today: date) -> tuple[tuple[str, tuple[MeetingListEntry, ...]], ...]:
-    """Group a year's meetings as upcoming, unfinished and finished (latest first)."""
-    meeting_rows = list(rows)
-    done = [row for row in meeting_rows if row.state in domain.FINISHED]
-    coming = [row for row in meeting_rows if row.state in domain.NOT_OVER and row.hours.last_day >= today]
-    unfinished = [row for row in meeting_rows if row not in done and row not in coming]
-    groups = [("Kommande", coming), ("Inte klara", unfinished), ("Klara", done[::-1])]
-    return tuple((heading, tuple(map(to_list_entry, group_rows))) for heading, group_rows in groups if group_rows)
+def to_calendar_entry(row: MeetingRow, today: date) -> CalendarEntry:
+    return CalendarEntry(
+        day=row.held_on,
+        starts_at=row.starts_at,
+        name=row.body_name,
+        href=url_for("meetings.workspace", day=row.held_on),
+        note=f"{row.hours.text}, {row.place}",
+        tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
+        is_coming=row.state in domain.NOT_OVER and row.hours.last_day >= today,
+        is_finished=row.state in domain.FINISHED,
+        is_summoned=row.state not in domain.UNSENT,
+    )
 
 
 def describe_delivery(recipients: Sequence[RecipientRow]) -> str:

@@ -16,6 +16,7 @@ from app.association.register import services as register
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_reasons
+from app.kernel.core.features import filter_shown
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
@@ -24,6 +25,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason, agenda
 from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.calendar import NEAR_FUTURE, group_entries
 from app.meetings.agenda.domain.headings import quote_headings
 from app.meetings.agenda.domain.telling import Audience, list_names
 from app.meetings.agenda.forms import (
@@ -41,7 +43,7 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.holders import map_holders
 from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
-from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
+from app.meetings.agenda.routes.parts import to_calendar_entry
 from app.meetings.agenda.routes.reported import list_record_rows
 from app.meetings.agenda.routes.telling import TOLD_MESSAGE, redirect_after_change
 from app.meetings.agenda.services import (
@@ -63,7 +65,7 @@ _MEETING_PATH = "/<day:day>"
 @routes.pages.get("")
 @requires(READ_MEETINGS)
 def index() -> ViewResponse:
-    """List one year's meetings, the next one on top."""
+    """Show one year's calendar, with the next meeting of the board or a committee on top."""
     session = db.session()
     today = clock.today()
     year = request.args.get("ar", today.year, type=int)
@@ -72,18 +74,24 @@ def index() -> ViewResponse:
     may_read = partial(require_actor().may, READ_MEETINGS)
     rows, upcoming = list_year_with_next_meeting(session, year, today)
     upcoming = upcoming if upcoming and year == today.year and may_read(upcoming) else None
-    other_rows = [row for row in rows if row != upcoming and may_read(row)]
+    entries = [to_calendar_entry(row, today) for row in rows if row != upcoming and may_read(row)]
     imported_links = legacy_routes.list_meeting_links(session, require_actor())
-    other_years = {today.year, *dict(imported_links)} if imported_links else ()
+    other_years = {today.year, *dict(imported_links)} if imported_links else set()
+    for list_entries in filter_shown(services.calendar_entries, organisation_queries.get_hidden_features(session)):
+        for entry in list_entries(session, require_actor(), date(min(year, today.year), 1, 1)):
+            other_years |= {today.year, entry.day.year}
+            if entry.day.year == year or (year == today.year and entry.day <= today + NEAR_FUTURE):
+                entries.append(entry)
     return render_template(
         "meetings/agenda/index.html",
         year=year,
         years=tuple(sorted({*list_meeting_years(session), *other_years}, reverse=True)),
         earlier=tuple(link for link_year, link in imported_links if link_year == year),
-        upcoming=to_list_entry(upcoming) if upcoming else None,
+        upcoming=upcoming,
+        upcoming_tag=to_calendar_entry(upcoming, today).tag if upcoming else None,
         is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
         today=today,
-        groups=group_meetings(other_rows, today),
+        groups=group_entries(entries),
         may_plan=require_actor().may(PLAN_MEETINGS),
     )
 

@@ -1,11 +1,14 @@
 """Services on meetings, agendas and summonses that other packages may use."""
 
+from datetime import date
+
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
 from app.meetings.agenda.domain import Panel
+from app.meetings.agenda.domain.calendar import CalendarEntry
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import build_calendar_event
 from app.meetings.agenda.services.agenda import (
@@ -42,6 +45,9 @@ from app.meetings.agenda.services.waiting import (
     take_up_matter,
 )
 from app.meetings.agenda.services.withdrawing import readable_annexes_changed
+
+calendar_entries: Hook[[Session, Actor, date], list[CalendarEntry]] = Hook()
+"""Subscribers return the other meetings that a user may see in the calendar, from a day on."""
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()
 """Answers with what minutes and publication show on the meeting's page."""

@@ -11,7 +11,7 @@ from app.association.register import queries as register
 from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
 from app.funding.applying.services import submissions
-from app.funding.preparation.queries import count_matters_by_meeting
+from app.funding.preparation.queries import list_calendar_rows
 from app.funding.preparation.services import rounds
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -99,10 +99,10 @@ class TestWithdraw:
         round_ = rounds.assign_to_group(
             db_session, actor=office, application_id=application.id, body_id=world.group.id, meets_on=date(2017, 2, 20)
         )
-        meeting_id = round_.meeting_id
-        assert count_matters_by_meeting(db_session) == {meeting_id: 1}
+        meeting = round_.meeting
+        assert list_calendar_rows(db_session, date.min) == [(meeting, 1, False)]
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
-        assert count_matters_by_meeting(db_session) == {}
+        assert list_calendar_rows(db_session, date.min) == [(meeting, 0, False)]
 
     def test_open_completion_request_is_withdrawn(self, db_session, fatima, applicant, clock):
         application = create_application_for(db_session, fatima, state=ApplicationState.SUBMITTED)

@@ -269,7 +269,7 @@ def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_ses
     client.post(meeting_url(meeting, "/rapport"))
     assert "och registrerad" in client.get(meeting_url(meeting, "/rapport")).words
     assert client.get(meeting_url(meeting, "/rapport.docx")).status_code == 200
-    assert "Rapport gjord" in client.get("/ansokningar/grupper").words
+    assert "Rapport klar" in client.get("/ansokningar/grupper").words
     client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action="") | {"place": "Norrsele"})
     assert "Något har ändrats" in client.get(meeting_url(meeting, "/rapport")).words
 

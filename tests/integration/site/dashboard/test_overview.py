@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.services import SeatValues, add_seat
 from app.association.register.models import Case
+from app.funding.applications.models import GroupMeeting
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.hooks import Hook, Task
@@ -76,8 +77,8 @@ def test_the_next_meetings_are_shown_with_how_far_they_have_come(
     create_meeting(db_session, world, date(2017, 2, 14), state=MeetingState.IN_SESSION)
     sign_in(client, world.director)
     words = client.get("/oversikt").words
-    assert "Fre 24 feb 2017 Styrelsen, kl. 09.00–15.00. Dagordning skrivs." in words
-    assert words.index("Fre 24 feb 2017") < words.index("Fre 21 apr 2017")
+    assert "Styrelsen fre 24 feb 2017 Kl. 09.00–15.00, Kansliet, Älvby. Dagordning skrivs." in words
+    assert words.index("Styrelsen fre 24 feb 2017") < words.index("Styrelsen fre 21 apr 2017")
     assert "20 feb" not in words
     assert "i dag" not in words
 
@@ -101,7 +102,7 @@ def test_a_regular_sees_meetings_of_the_own_body_only(
     assert "20 februari" not in words
     sign_in(client, world.group_users[0])
     words = client.get("/oversikt").words
-    assert "Kommande sammanträden" not in words
+    assert "Kommande möten" not in words
     assert "Inget väntar på dig" in words
 
 
@@ -188,7 +189,7 @@ def test_overview_explains_that_the_users_term_has_ended(
     sign_in(client, world.chair)
     words = client.get("/oversikt").words
     assert "Du har inget uppdrag i förbundet just nu" in words
-    assert "Kommande sammanträden" not in words
+    assert "Kommande möten" not in words
 
 
 @pytest.mark.parametrize("role", list(Role))
@@ -219,6 +220,7 @@ def test_the_page_costs_the_same_after_a_year_as_after_a_day(
     before = count_statements()
     for month in range(3, 13):
         create_meeting(db_session, world, date(2017, month, 5))
+        db_session.add(GroupMeeting(body=world.group, held_on=date(2017, month, 6)))
         log_action(db_session, meeting, "meeting.edited", f"ändrade {month}", None)
     db_session.flush()
     # Every package asks one to three questions of its own for "Att göra".

@@ -1,0 +1,46 @@
+"""The groups' meetings as entries in the calendar and on Översikt."""
+
+from datetime import date, time
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.policies import READ_GROUPS
+from app.funding.preparation import queries
+from app.funding.preparation.domain import choose_meeting_tag
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.text.swedish import pluralize
+from app.meetings.agenda.domain.calendar import CalendarEntry
+
+
+def list_entries(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
+    """List the meetings that the actor may read from a day on, the earliest first."""
+    rows = queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
+    return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))
+
+
+def _build_entry(row: queries.CalendarRow) -> CalendarEntry:
+    meeting = row.meeting
+    has_report = meeting.file_version_id is not None
+    is_on_today = meeting.held_on == clock.today() and not (has_report or row.has_notes)
+    is_coming = not meeting.is_cancelled and (is_on_today or meeting.held_on > clock.today())
+    mark, label = choose_meeting_tag(
+        is_cancelled=meeting.is_cancelled,
+        has_report=has_report,
+        has_notes=row.has_notes,
+        is_coming=is_coming,
+        is_summoned=meeting.calendar_sequence > 0,
+        matters=row.matters,
+    )
+    matters = pluralize(row.matters, "ett ärende", "ärenden") if row.matters else ""
+    return CalendarEntry(
+        day=meeting.held_on,
+        starts_at=meeting.starts_at or time.max,
+        name=meeting.name,
+        href=f"/ansokningar/grupper/{meeting.id}",
+        note=", ".join(filter(None, (meeting.hours, meeting.place, matters))),
+        tag=(mark, label),
+        is_coming=is_coming,
+        is_finished=not is_coming and mark != "missing",
+        is_summoned=meeting.calendar_sequence > 0,
+    )
