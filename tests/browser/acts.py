@@ -40,7 +40,7 @@ _HAS_TURNED = "() => !window.turning && !document.querySelector('[data-swap-page
 _UNFOLD = "document.querySelector('.entry-open .entry-more')?.setAttribute('open', '')"
 _ROW_PAGES = re.compile(r"/(dagordning|protokoll/skriv|narvaro/jav)\b")
 
-OVERVIEW = re.compile(r"^Att göra$")
+OVERVIEW = re.compile(r"^Översikt$")
 
 
 def open_user_menu(page: Page) -> None:

@@ -38,6 +38,11 @@ class Key(NamedTuple):
     subject_id: int
     part: int = 0
 
+    @property
+    def text(self) -> str:
+        """The key as a form posts it: "initiative:3:2"."""
+        return f"{self.subject_type}:{self.subject_id}:{self.part}"
+
 
 @dataclass(frozen=True, slots=True)
 class ReminderPlan:

@@ -1,45 +1,25 @@
-"""The office's page of reminders: what is awaited, what was sent, and how to send or stop one."""
+"""Routes to send and stop reminders. The dashboard lists the awaited items."""
 
 import re
 
-from flask import Blueprint, flash, render_template, request
+from flask import Blueprint, flash, request
 
-from app.association.reminders import queries, services
-from app.association.reminders.domain import OBSTACLE_WORDS, SEND_REMINDERS, Key
-from app.kernel.core import clock
-from app.kernel.database import db
+from app.association.reminders import services
+from app.association.reminders.domain import SEND_REMINDERS, Key
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.swedish import pluralize
 
-MAX_LISTED = 50
-_KEY = re.compile(r"(\w+):(\d{1,10})(?::(\d{1,10}))?")
+_KEY = re.compile(r"(\w+):(\d{1,10})(?::(-?\d{1,10}))?")
 pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 
 
 @pages.get("")
 @requires(SEND_REMINDERS)
 def index() -> ViewResponse:
-    """Show the awaited items and the latest reminders."""
-    session, today = db.session(), clock.today()
-    states = services.list_awaited_states(session)
-    obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle(session))}
-    late = [state for state in states if state.awaited.due_on < today and not state.stopped]
-    return render_template(
-        "association/reminders/index.html",
-        states=states,
-        obstacles=obstacles,
-        no_address=OBSTACLE_WORDS["reminder.no_address"],
-        late=[_format_key(state) for state in late if state.awaited.key not in obstacles],
-        key_of=_format_key,
-        sent=queries.list_sent_reminders(session, limit=MAX_LISTED),
-        today=today,
-    )
-
-
-def _format_key(state: services.AwaitedState) -> str:
-    return ":".join(map(str, state.awaited.key))
+    """Redirect the former page of reminders."""
+    return redirect_to("overview.waiting")
 
 
 def _parse_posted_keys() -> list[Key]:
@@ -58,7 +38,7 @@ def send() -> ViewResponse:
     ):
         flash(f"Påminnelsen är skickad till {pluralize(recipient_count, 'en person', 'personer')}.", "success")
     form.flash_errors()
-    return redirect_to("reminders.index")
+    return redirect_to("overview.waiting")
 
 
 @pages.post("/stoppa")
@@ -74,4 +54,4 @@ def stop() -> ViewResponse:
     for pending in concerned or ():
         flash(f"{pending.title}: påminnelserna till {pending.who} om {pending.thing} är {outcome}.", "success")
     form.flash_errors()
-    return redirect_to("reminders.index")
+    return redirect_to("overview.waiting")

@@ -252,10 +252,11 @@ def detach_packet(message: OutboxMessage, sha256: str) -> None:
     )
 
 
-def render_reminder(meeting: Meeting, summons: Summons) -> Email:
-    """Render the reminder of an unopened summons; the recipient's link is added after it."""
+def render_reminder(meeting: Meeting, summons: Summons, *, asks_for_reply: bool = False) -> Email:
+    """Render the reminder of an unopened or unanswered summons; the recipient's link is added after it."""
     return render_email(
         "meetings/agenda/email/summons_reminder.txt",
+        asks_for_reply=asks_for_reply,
         meeting=meeting,
         title=summons.data.get("rubrik", "Kallelse"),
         when=_format_time(meeting),

@@ -10,7 +10,7 @@ from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
 from app.association.register.services import followers
 from app.association.register.services.readers import exposures
-from app.association.reminders.services import urgently_awaited
+from app.association.reminders.services import awaited, urgently_awaited
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services import deeds
 from app.documents.files.services import register_renderer
@@ -92,6 +92,7 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.list_summons_tasks)
     hooks.tasks.subscribe(agenda.list_author_tasks)
     hooks.tasks.subscribe(tasks.list_reply_tasks)
+    awaited.subscribe(reminders.list_awaited_replies)
     urgently_awaited.subscribe(reminders.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(replying.update_substitutes_after_lost_seats))
     printed_marks.subscribe(map_frozen_marks)

@@ -16,6 +16,9 @@ from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import MANAGE_ASSOCIATION, format_mid_sentence
 from app.association.organisation.services.features import dismiss_first_steps
+from app.association.reminders.domain import OBSTACLE_WORDS
+from app.association.reminders.queries import list_sent_reminders
+from app.association.reminders.services import list_awaited_states
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.ledger.queries import read_standing
 from app.funding.preparation.services import calendar
@@ -91,7 +94,6 @@ def index() -> ViewResponse:
         ],
         more=[_build_more_link(omitted_group) for omitted_group in omitted],
         first=list(zip(task_rows, featured_tasks, strict=False)),
-        waiting=len(all_tasks) - len(featured_tasks) - len(own_tasks),
         date=day,
         mid_sentence=format_mid_sentence,
         today=todays_meetings if everything else [],
@@ -240,14 +242,42 @@ def _build_group_cards(session: Session, actor: Actor, day: date) -> list[Meetin
 def todo() -> ViewResponse:
     """Show all tasks, paginated, or those starting with the query parameter "som"."""
     beginning = request.args.get("som", "")
-    return _render_task_page([task for task in _list_actor_tasks() if task.text.startswith(beginning)], beginning)
+    all_tasks = [task for task in _list_actor_tasks() if task.text.startswith(beginning)]
+    page = max(1, request.args.get("sida", 1, type=int))
+    return render_template(
+        "site/dashboard/todo.html",
+        tasks=_build_task_rows(db.session(), all_tasks[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]),
+        number=domain.format_thousands(len(all_tasks)),
+        beginning=beginning,
+        page=page,
+        pages=max(1, math.ceil(len(all_tasks) / _PAGE_SIZE)),
+    )
 
 
 @pages.get("/oversikt/vantar-pa-andra")
 @requires(domain.REMIND_OTHERS)
 def waiting() -> ViewResponse:
-    """Show the tasks that are waiting for other people."""
-    return _render_task_page([task for task in _list_actor_tasks() if task.others], waiting=True)
+    """List everything that others owe, and the latest reminders.
+
+    Översikt only links here, since each awaited item costs statements of its own.
+    """
+    session, today = db.session(), clock.today()
+    states = list_awaited_states(session)
+    obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle(session))}
+    late_keys = [state.awaited.key for state in states if state.awaited.due_on < today and not state.stopped]
+    # A task that has no reminder is listed too. Once overdue, it is among the office's own.
+    places = {state.awaited.place for state in states}
+    waiting_tasks = [task for task in _list_actor_tasks() if domain.is_waiting_for_others(task, today)]
+    return render_template(
+        "site/dashboard/waiting.html",
+        states=states,
+        obstacles=obstacles,
+        no_address=OBSTACLE_WORDS["reminder.no_address"],
+        late=[key.text for key in late_keys if key not in obstacles],
+        tasks=_build_task_rows(session, [task for task in waiting_tasks if task.href not in places]),
+        sent=list_sent_reminders(session, limit=_PAGE_SIZE),
+        today=today,
+    )
 
 
 @pages.get("/oversikt/nytt")
@@ -276,19 +306,6 @@ def log(year: int) -> ViewResponse:
     title = f"Logg {year}"
     content = to_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
     return download_xlsx(content, title)
-
-
-def _render_task_page(all_tasks: list[Task], prefix: str = "", *, waiting: bool = False) -> ViewResponse:
-    page = max(1, request.args.get("sida", 1, type=int))
-    return render_template(
-        "site/dashboard/todo.html",
-        tasks=_build_task_rows(db.session(), all_tasks[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]),
-        number=domain.format_thousands(len(all_tasks)),
-        beginning=prefix,
-        waiting=waiting,
-        page=page,
-        pages=max(1, math.ceil(len(all_tasks) / _PAGE_SIZE)),
-    )
 
 
 def _load_recent_activities(limit: int) -> tuple[datetime | None, list[domain.Activity]]:

@@ -22,7 +22,7 @@ A package only lists what it is waiting for::
 
 It lists only what is still missing. ``build_email`` is called with today's date and must not write, since
 pages call it to learn who can be reached. The worker sends reminders on working days, never at
-night and never twice, and the office follows them at ``/paminnelser``. Subscribe to
+night and never twice, and the office follows them under *Väntar på andra*. Subscribe to
 ``urgently_awaited`` instead if the reminders must also go out on days off.
 """
 

@@ -221,6 +221,12 @@ class AheadRow(NamedTuple):
     serves_vacancy: bool
     convener_id: int | None
 
+    @property
+    def is_awaited(self) -> bool:
+        """Whether the person owes an answer. The convener owes none, unless she is asked to serve."""
+        is_asked = self.person_id != self.convener_id or self.serves_for_id is not None or self.serves_vacancy
+        return is_asked and self.answer is None and not self.moved
+
 
 def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
     """Return the replies to summoned meetings from today on, of people still summoned."""

@@ -111,7 +111,7 @@ def list_reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
     for row in rows:
-        if row.person_id != actor.person_id or row.answer is not None or row.moved:
+        if row.person_id != actor.person_id or not row.is_awaited:
             continue
         day = ui.short_date(row.held_on)
         text = f"Svara på kallelsen till sammanträdet {day}"
@@ -119,8 +119,6 @@ def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]
             text = f"Svara om du kan tjänstgöra för {row.serves_for} {day}"
         elif row.serves_vacancy:
             text = f"Svara om du kan tjänstgöra på en vakant plats {day}"
-        elif row.person_id == row.convener_id:
-            continue  # it is her own summons
         href = url_for("meetings.workspace", day=row.held_on, _anchor="svar")
         yield Task(text=text, href=href, due=row.held_on, mine=True)
 

@@ -1,4 +1,8 @@
-"""The reminder to those who have not opened a summons: one for each time that the meeting is summoned to (rule SUM)."""
+"""Reminders about a summons (rule SUM).
+
+Those who have not opened it get one for each time that the meeting is summoned to. Those who have not answered it are
+reminded only at the office's request.
+"""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -19,15 +23,19 @@ from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.models import Meeting, Reply, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import Convenee
+from app.meetings.agenda.queries.replies import list_reply_entities, list_upcoming_replies
 from app.meetings.agenda.queries.sent import format_time_and_place
 from app.meetings.agenda.queries.told import get_announced_time
 from app.meetings.agenda.services import by_link
+from app.meetings.agenda.services.replying import build_reply_url, seal_token
 from app.meetings.agenda.services.summoning import MEETING_PATH
 
 REMINDER_SUBJECT_TYPE = "summons_reminder"
+_REPLIES_PART = -1  # A meeting's part 0 is the unopened summons, and the higher parts are its signers.
+_MAX_NAMED = 3
 _record_audit = audit_log.Recorder("meeting")
 
 
@@ -146,3 +154,41 @@ def _map_links(session: Session, meeting: Meeting, people: list[Convenee]) -> di
     common_link = absolute_url(MEETING_PATH.format(day=meeting.day.slug) + notifications.TO_THE_PAPERS)
     personal_links = by_link.map_personal_links(session, meeting)
     return {person.email.lower(): personal_links.get(person.person_id, common_link) for person in people}
+
+
+def list_awaited_replies(session: Session, today: date) -> list[Awaited]:
+    """List the summoned meetings that lack answers."""
+    missing = {(row.meeting_id, row.person_id) for row in list_upcoming_replies(session, today) if row.is_awaited}
+    awaited = []
+    for meeting_id in {meeting_id for meeting_id, _ in missing}:
+        meeting = queries.get_meeting(session, meeting_id)
+        replies = [row for row in list_reply_entities(session, meeting_id) if (meeting_id, row.person_id) in missing]
+        names = [reply.person.name for reply in replies]
+        awaited.append(
+            Awaited(
+                subject=meeting,
+                part=_REPLIES_PART,
+                title=f"{meeting.body.name} {meeting.day.text}",
+                thing="svaret på kallelsen",
+                who=join_words(names) if len(names) <= _MAX_NAMED else f"{len(names)} personer",
+                since=today,
+                due_on=meeting.held_on,
+                days=(),
+                place=MEETING_PATH.format(day=meeting.day.slug) + "/svar",
+                build_email=partial(_build_reply_reminder, session, meeting, replies),
+            )
+        )
+    return awaited
+
+
+def _build_reply_reminder(session: Session, meeting: Meeting, replies: list[Reply], _today: date) -> ReminderEmail:
+    summons = sending.list_summons_entities(session, meeting.id)[0]
+    people = [reply.person for reply in replies]
+    return ReminderEmail(
+        [(person.name, person.email) for person in people],
+        notifications.render_reminder(meeting, summons, asks_for_reply=True),
+        issue_personal=lambda: {
+            person.email.lower(): build_reply_url(seal_token(session, meeting, person.id, person.email))
+            for person in people
+        },
+    )

@@ -220,6 +220,7 @@ PAGE_SECTIONS = {
     "opinion_link": "utvecklingsgrupp#lämna-ett-yttrande",
     "outlook": "budget#följ-upp-budgeten",
     "overview": "kom-igang#hitta-i-klubba",
+    "overview.waiting": "kom-igang#följ-påminnelserna",
     "overview.installation": "kom-igang#när-e-post-inte-kommer-fram",
     "packets": "sammantrade#skicka-kallelsen",
     "payees": "utbetalningar#flera-parter-fakturerar",

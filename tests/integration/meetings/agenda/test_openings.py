@@ -333,11 +333,11 @@ class TestReminderFollowsChanges:
         clock.stop("2017-02-21T06:00")
         office, path = as_user(world.director), f"{DAY}/kallelse/paminnelse"
 
-        office.post("/paminnelser/stoppa", data=office.get("/paminnelser").form("/paminnelser/stoppa"))
+        office.post("/paminnelser/stoppa", data=office.get("/oversikt/vantar-pa-andra").form("/paminnelser/stoppa"))
         form = office.get(f"{DAY}/kallelse").form(path)
         assert (form["wanted"], remind_on("2017-02-21")) == ("1", [])
 
         office.post(path, data=form)
-        assert office.get("/paminnelser").form("/paminnelser/stoppa")["stoppad"] == "ja"
+        assert office.get("/oversikt/vantar-pa-andra").form("/paminnelser/stoppa")["stoppad"] == "ja"
         assert remind_on("2017-02-21") != []
         assert "Ingen påminnelse är planerad." in office.get(f"{DAY}/kallelse").words

@@ -35,7 +35,7 @@ def test_the_office_gets_the_task_instead(db_session, world, as_user, outbox, cl
     office = as_user(world.director)
     words = office.get(f"/sammantraden/{meeting.day.slug}/justering").words
     assert ("Kontot är stängt" in words, "Bjud in" in words) == (True, False)
-    assert "Har slutat eller stängt konto" in office.get("/paminnelser").words
+    assert "Har slutat eller stängt konto" in office.get("/oversikt/vantar-pa-andra").words
     assert "Protokoll att justera" in office.get(f"/forbundet/personer/{gone.person_id}/slutar/lamna-over").words
 
 

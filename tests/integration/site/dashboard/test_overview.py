@@ -62,7 +62,7 @@ def create_meeting(session: Session, world: World, day: date, **values: object) 
 def test_overview_with_nothing_planned_shows_empty_states(client: HtmlClient, sign_in: SignIn, world: World) -> None:
     sign_in(client, world.director)
     page = client.get("/oversikt")
-    assert page.heading == "Att göra"
+    assert page.heading == "Översikt"
     assert "Onsdag 15 februari 2017" in page.words
     assert "Inget sammanträde är planerat" in page.words
     assert "Inget har ändrats." in page.words
