@@ -1,7 +1,7 @@
 """The dashboard's queries on other packages' tables."""
 
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, String, and_, case, cast, exists, func, or_, select, true
@@ -215,14 +215,10 @@ def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
     ).outerjoin(Meeting, _is_log_entry_about(Meeting))
 
 
-def list_recent_activities(session: Session, actor: Actor, since: datetime) -> list[Activity]:
-    """List other users' actions since a time that the actor may see, newest first."""
+def list_recent_activities(session: Session, actor: Actor) -> list[Activity]:
+    """List other users' latest actions that the actor may see, newest first."""
     statement = _select_recent_activities(
-        is_office_or_auditor(actor),
-        is_office(actor, None),
-        since=since,
-        user_id=actor.user_id,
-        body_ids=list_own_body_ids(actor),
+        is_office_or_auditor(actor), is_office(actor, None), user_id=actor.user_id, body_ids=list_own_body_ids(actor)
     )
     return db.fetch_all(session, Activity, statement)
 
@@ -233,7 +229,6 @@ def _select_recent_activities(
     drafts_too: bool,  # noqa: FBT001 -- its shape
     /,
     *,
-    since: datetime,
     user_id: int,
     body_ids: list[int],
 ) -> db.Statement:
@@ -248,7 +243,6 @@ def _select_recent_activities(
     return (
         _select_activities()
         .where(
-            AuditEntry.at > since,
             # The first also leaves out automatic actions.
             or_(AuditEntry.user_id != user_id, AuditEntry.user_id.is_(None) & AuditEntry.action.in_(_BY_LINK_ACTIONS)),
             is_visible,

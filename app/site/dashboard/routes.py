@@ -283,7 +283,7 @@ def waiting() -> ViewResponse:
 @pages.get("/oversikt/nytt")
 @requires(domain.FOLLOW_OTHERS)
 def news() -> ViewResponse:
-    """Show other users' actions since the user's previous login."""
+    """Show other users' latest actions."""
     since, activities = _load_recent_activities(limit=_PAGE_SIZE)
     year = clock.today().year
     years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
@@ -308,11 +308,11 @@ def log(year: int) -> ViewResponse:
     return download_xlsx(content, title)
 
 
-def _load_recent_activities(limit: int) -> tuple[datetime | None, list[domain.Activity]]:
-    """Return the user's previous login time and other users' actions since then."""
+def _load_recent_activities(limit: int) -> tuple[datetime, list[domain.Activity]]:
+    """Return the time after which an action is new to the user, and other users' latest actions."""
     session, actor = db.session(), require_actor()
-    since = accounts.find_previous_login_time(session, actor.user_id)
-    rows = queries.list_recent_activities(session, actor, since or clock.now() - _WEEK)
+    since = accounts.find_previous_login_time(session, actor.user_id) or clock.now() - _WEEK
+    rows = queries.list_recent_activities(session, actor)
     return since, domain.deduplicate_activities(rows, limit=limit)
 
 

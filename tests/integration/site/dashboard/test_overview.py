@@ -65,7 +65,7 @@ def test_overview_with_nothing_planned_shows_empty_states(client: HtmlClient, si
     assert page.heading == "Översikt"
     assert "Onsdag 15 februari 2017" in page.words
     assert "Inget sammanträde är planerat" in page.words
-    assert "Inget har ändrats." in page.words
+    assert "Inga händelser ännu." in page.words
 
 
 def test_the_next_meetings_are_shown_with_how_far_they_have_come(
@@ -144,6 +144,10 @@ def log_action(session: Session, meeting: Meeting, action: str, sentence: str, a
     audit_log.record(session, actor=actor, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
 
 
+def list_new_marks(page) -> list[bool]:
+    return [bool(row.xpath(".//span[.='Nytt']")) for row in page.tree.xpath("//ol[@class='activities']/li")]
+
+
 def test_news_shows_others_actions_once_and_omits_own(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
@@ -160,10 +164,14 @@ def test_news_shows_others_actions_once_and_omits_own(
     log_action(db_session, meeting, "meeting.freeze", "låste protokollet", chair)
     sign_in(client, world.chair)
     page = client.get("/oversikt")
-    assert "Nytt sedan du var här senast" in page.words
+    assert list_new_marks(page) == [True, False]
     assert page.words.count("skickade kallelsen ( fre 24 feb 2017 )") == 1
-    for hidden_text in ("äldre kallelse", "utkastet", "låste"):
+    for hidden_text in ("utkastet", "låste"):
         assert hidden_text not in page.words
+
+    clock.move(days=30)
+    sign_in(client, world.chair)
+    assert list_new_marks(client.get("/oversikt/nytt")) == [False, False]
 
 
 def test_office_sees_others_actions_but_not_logins(
@@ -176,8 +184,7 @@ def test_office_sees_others_actions_but_not_logins(
     log_action(db_session, meeting, "publication.taken_down", "tog ned anslaget", None)
     sign_in(client, world.director)
     words = client.get("/oversikt").words
-    assert "Nytt den senaste veckan" in words
-    assert "Bo Almqvist ändrade uppdraget" in words
+    assert "Nytt Bo Almqvist ändrade uppdraget" in words
     assert "tog ned anslaget" not in words  # Automatic, so only in the log
     assert "loggade in med" not in words
 
