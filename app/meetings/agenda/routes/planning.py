@@ -16,7 +16,7 @@ from app.association.register import services as register
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_reasons
-from app.kernel.core.features import filter_shown
+from app.kernel.core.features import Feature, filter_shown
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
@@ -77,7 +77,8 @@ def index() -> ViewResponse:
     entries = [to_calendar_entry(row, today) for row in rows if row != upcoming and may_read(row)]
     imported_links = legacy_routes.list_meeting_links(session, require_actor())
     other_years = {today.year, *dict(imported_links)} if imported_links else set()
-    for list_entries in filter_shown(services.calendar_entries, organisation_queries.get_hidden_features(session)):
+    hidden_features = organisation_queries.get_hidden_features(session)
+    for list_entries in filter_shown(services.calendar_entries, hidden_features):
         for entry in list_entries(session, require_actor(), date(min(year, today.year), 1, 1)):
             other_years |= {today.year, entry.day.year}
             if entry.day.year == year or (year == today.year and entry.day <= today + NEAR_FUTURE):
@@ -92,6 +93,7 @@ def index() -> ViewResponse:
         is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
         today=today,
         groups=group_entries(entries),
+        uses_groups=Feature.APPLICATIONS not in hidden_features,
         may_plan=require_actor().may(PLAN_MEETINGS),
     )
 
