@@ -65,6 +65,6 @@ def init_app(app: Flask) -> None:
     outgoing_files.subscribe(queries.select_point_file_ids)
     app.register_blueprint(meeting_link.pages)
     link_kinds.subscribe(recipients.list_link_kinds)
-    calendar_entries.subscribe(calendar.list_entries)
+    calendar_entries.subscribe(calendar.list_meetings)
     feed_events.subscribe(invitations.list_feed_events)
     outdated.subscribe(queries.is_email_outdated)

@@ -226,7 +226,7 @@ def _build_group_cards(session: Session, actor: Actor, day: date) -> list[Meetin
     if Feature.APPLICATIONS in organisation.get_hidden_features(session):
         return []
     cards: list[MeetingCard] = []
-    for entry in calendar.list_entries(session, actor, day):
+    for entry in calendar.list_meetings(session, actor, day):
         is_next = all(card.name != entry.name for card in cards)
         if entry.is_coming and (is_next or entry.is_summoned):
             _, status = entry.tag

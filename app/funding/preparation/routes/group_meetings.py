@@ -73,7 +73,7 @@ def group_meetings() -> ViewResponse:
     return render_template(
         "funding/preparation/group_meetings.html",
         without_meeting=[round_ for round_ in open_rounds if round_.meeting_id is None],
-        groups=group_entries(calendar.list_entries(session, actor, date.min)),
+        groups=group_entries(calendar.list_meetings(session, actor, date.min)),
         followed_url=url_if_allowed("following.index"),
         may_keep=actor.may(KEEP_GROUPS),
     )

@@ -13,7 +13,7 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain.calendar import CalendarEntry
 
 
-def list_entries(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
+def list_meetings(session: Session, actor: Actor, since: date) -> list[CalendarEntry]:
     """List the meetings that the actor may read from a day on, the earliest first."""
     rows = queries.list_calendar_rows(session, since) if actor.may(READ_GROUPS) else []
     return sorted(_build_entry(row) for row in rows if actor.may(READ_GROUPS, row.meeting.body_id))

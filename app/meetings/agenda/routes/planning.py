@@ -78,8 +78,8 @@ def index() -> ViewResponse:
     imported_links = legacy_routes.list_meeting_links(session, require_actor())
     other_years = {today.year, *dict(imported_links)} if imported_links else set()
     hidden_features = organisation_queries.get_hidden_features(session)
-    for list_entries in filter_shown(services.calendar_entries, hidden_features):
-        for entry in list_entries(session, require_actor(), date(min(year, today.year), 1, 1)):
+    for list_meetings in filter_shown(services.calendar_entries, hidden_features):
+        for entry in list_meetings(session, require_actor(), date(min(year, today.year), 1, 1)):
             other_years |= {today.year, entry.day.year}
             if entry.day.year == year or (year == today.year and entry.day <= today + NEAR_FUTURE):
                 entries.append(entry)
