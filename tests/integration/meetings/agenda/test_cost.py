@@ -14,7 +14,7 @@ from tests.integration.meetings.agenda.samples import DAY, item_id
 
 WORKSPACE = 13
 ATTESTED = 16  # asks also what is left to send and to publish, and whether the notice is shown
-LIST = 6
+LIST = 7  # one of them for the groups' meetings
 
 
 def record_statements(browser, counting, path):
