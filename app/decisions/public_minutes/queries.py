@@ -41,7 +41,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import db, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text import lemmas, search_terms
-from app.meetings.agenda.domain.agenda import ItemKind, StandingPart
+from app.meetings.agenda.domain.agenda import PROCEDURAL_PARTS, ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
@@ -55,7 +55,6 @@ related_cases: Hook[[Session, str], list[str]] = Hook()
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
-_PROCEDURAL = (StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES)
 _TAKES_NOTE = (Outcome.NOTED, Outcome.FILED)
 _REPORTED = (ItemKind.INFORMATION, ItemKind.NOTIFICATION, ItemKind.GROUP_REPORT)
 
@@ -254,7 +253,7 @@ def _list_paragraph_facts(session: Session, meeting_ids: Collection[int]) -> Seq
     statement = select(
         Paragraph.meeting_id,
         Paragraph.number,
-        Paragraph.standing.in_(_PROCEDURAL).label("is_standing"),
+        Paragraph.standing.in_(PROCEDURAL_PARTS).label("is_standing"),
         (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label("takes_note"),
         Paragraph.at_once,
         has_meeting_appeals(Paragraph.meeting_id).label("has_appeals"),

@@ -43,6 +43,8 @@ class StandingPart(StrEnum):
     CLOSING = "closing"
 
 
+# The standing items whose decisions concern only the meeting itself.
+PROCEDURAL_PARTS = (StandingPart.AGENDA, StandingPart.ATTESTERS, StandingPart.PREVIOUS_MINUTES)
 # Patterns for the charter's standing headings; the first match wins.
 _STANDING_PATTERNS = (
     (r"öppn", StandingPart.OPENING),

@@ -21,6 +21,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
 from app.kernel.database.erasure_log import ErasedRow
 from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.agenda import PROCEDURAL_PARTS, StandingPart
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.legacy_minutes.models import EarlierMinutes
@@ -44,6 +45,14 @@ class DecisionRow(NamedTuple):
     case_number: str
     immediate: bool = False  # attested by itself, while its minutes are not
     clauses: tuple[str, ...] = ()
+    standing: StandingPart = StandingPart.NONE
+
+    def is_formality(self, standing_headings: Collection[str]) -> bool:
+        """Whether this is a standing item that decides nothing beyond the meeting's own procedure."""
+        if self.standing is StandingPart.NONE and self.heading not in standing_headings:
+            return False
+        usual_clauses = 1 if self.standing in PROCEDURAL_PARTS else 0
+        return len(self.clauses) <= usual_clauses
 
     @property
     def attested(self) -> bool:
@@ -353,6 +362,7 @@ def _select_decision_paragraphs(*, states: Sequence[MeetingState], first: date, 
             Body.name.label("body_name"),
             Meeting.state,
             Paragraph.heading,
+            Paragraph.standing,
             Paragraph.case_id,
             func.coalesce(Case.number, "").label("case_number"),
             and_(Meeting.state.not_in(ATTESTED), is_attested_immediately()).label("immediate"),

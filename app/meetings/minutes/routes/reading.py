@@ -8,7 +8,7 @@ from functools import partial
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
-from flask import render_template, url_for
+from flask import render_template, request, url_for
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
@@ -129,6 +129,11 @@ def decisions(year: int) -> ViewResponse:
         if years.get(year)
         else []
     )
+    list_rows = _build_decision_list(
+        rows, imported_rows, [*filter(may_read, unlisted)], organisation.get_charter(session), year
+    )
+    main_rows = [list_row for list_row in list_rows if not list_row.is_hidden_by_default]
+    shows_all = request.args.get("visa") == "alla"
     return render_template(
         "meetings/minutes/decisions.html",
         year=year,
@@ -136,9 +141,9 @@ def decisions(year: int) -> ViewResponse:
         number=len(rows) + len(imported_rows),
         several=len({row.body_id for row in rows} | {row.body_id for row in imported_rows}) > 1,
         register=may_read_register,
-        rows=_build_decision_list(
-            rows, imported_rows, [*filter(may_read, unlisted)], organisation.get_charter(session), year
-        ),
+        rows=list_rows if shows_all else main_rows,
+        shows_all=shows_all,
+        standing_count=len(list_rows) - len(main_rows),
     )
 
 
@@ -151,6 +156,7 @@ class _DecisionListRow(NamedTuple):
     clauses: Sequence[str] = ()
     notes: Sequence[ParagraphNote] = ()
     reason: str = ""
+    is_hidden_by_default: bool = False
 
 
 def _build_decision_list(
@@ -163,6 +169,7 @@ def _build_decision_list(
     """Build the rows of the list of decisions, with gaps in the numbering in their places."""
     notes = access.map_notes_by_paragraph(db.session(), [row.paragraph_id for row in rows])
     minutes_urls = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
+    standing_headings = charter.fixed_items.splitlines()
     keyed_rows = []
     for row in rows:
         paragraph_label = format_label(charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year)
@@ -170,7 +177,9 @@ def _build_decision_list(
         if row.immediate:
             href = url_for("minutes.immediate", day=row.held_on, number=row.number)
         clauses = [format_clause(shorten_clause(clause)) for clause in row.clauses]
-        list_row = _DecisionListRow(paragraph_label, row, href, clauses, notes.get(row.paragraph_id, ()))
+        row_notes = notes.get(row.paragraph_id, ())
+        is_hidden = row.is_formality(standing_headings) and not row_notes  # a correction is always shown
+        list_row = _DecisionListRow(paragraph_label, row, href, clauses, row_notes, is_hidden_by_default=is_hidden)
         keyed_rows.append(((row.body_id, row.number), list_row))
     for imported_row in imported_rows:  # their clauses have their own att
         href = url_for("earlier.read", minutes_id=imported_row.minutes_id, _anchor=f"p{imported_row.number}")

@@ -26,6 +26,32 @@ def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(db_session
     assert client.get("/sammantraden/beslut/2015").status_code == 200
 
 
+def test_standing_items_are_hidden_until_asked_for(db_session, world, client, sign_in):
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
+    sign_in(client, world.director)
+
+    page = client.get("/sammantraden/beslut/2016")
+    (show_all,) = page.tree.xpath("//*[@class='page-actions']//a/@href")
+
+    def list_numbers(page):
+        return [int(cell.text_content().split()[-1]) for cell in page.tree.xpath("//tbody//th")]
+
+    assert list_numbers(page) == [5, 6]
+    assert list_numbers(client.get(show_all)) == list(range(1, 9))
+
+
+def test_a_decision_under_a_standing_item_is_no_formality(db_session, world):
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
+
+    rows = frozen.list_decisions(db_session, year=2016, attested_only=True)
+    standing = ["Informationsärenden"]
+    with_decision = [
+        row._replace(clauses=(*row.clauses, "köpa en dator")) for row in rows if row.is_formality(standing)
+    ]
+
+    assert [row.is_formality(standing) for row in with_decision] == [False] * 6
+
+
 def test_the_newest_year_is_shown_first(db_session, world, client, sign_in):
     cycle.create_attested_minutes(db_session, world, date(2015, 11, 18))
     sign_in(client, world.director)
