@@ -198,7 +198,7 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     director.press("Besluta enligt förslagen")
     lock_minutes(director)
     with director.page.expect_download():
-        director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
+        director.page.get_by_role("link", name="Hämta som Word").click()
     counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
     director.press("Registrera att alla har undertecknat", "Efter mötet")
     director.press("Registrera bara anslaget")
@@ -505,7 +505,7 @@ def finish_second_meeting(director, counter):
             buttons.first.click()
     lock_minutes(director)
     with director.page.expect_download():
-        director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
+        director.page.get_by_role("link", name="Hämta som Word").click()
     counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
     director.press("Registrera att alla har undertecknat", "Efter mötet")
     director.choose("Anslaget är uppsatt")

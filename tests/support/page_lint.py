@@ -32,6 +32,7 @@ _RETIRED_LABELS = {
     "Beslutsdag": "Beslutsdatum",
     "Flytta in": "Importera",
     "Huvudman": "Insatsägare",
+    "Hämta som Word-dokument": "Hämta som Word",
     "Inskickning": "Version",
     "Kassera": "Ta bort",
     "Kodapp": "Autentiseringsapp",

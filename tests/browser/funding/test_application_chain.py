@@ -367,7 +367,7 @@ def send_decision_letter(helena):
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
     helena.expect_text(LETTER)
     with helena.page.expect_download() as download:
-        helena.page.get_by_role("link", name="Brevet i Word").click()
+        helena.page.get_by_role("link", name="Hämta som Word").click()
     assert LETTER in extract_docx_text(download.value.path().read_bytes())
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
 

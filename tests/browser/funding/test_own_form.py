@@ -106,7 +106,7 @@ def fill_word_form(anyone, file):
     anyone.link("Läs alla frågor och hämta blanketten", "Frågorna i ansökan")
     anyone.expect_text(QUESTION)
     with anyone.page.expect_download() as download:
-        anyone.page.get_by_role("link", name="Hämta blanketten i Word").click()
+        anyone.page.get_by_role("link", name="Hämta blanketten som Word").click()
     document = docx.Document(download.value.path())
     rows = [row.cells for table in document.tables for row in table.rows]
     boxes = {cells[0].paragraphs[0].text: cells[-1] for cells in rows}

@@ -158,7 +158,7 @@ class Meeting:
             self.director.press("Registrera att anslaget är nedtaget")
 
     def download_minutes(self) -> bytes:
-        return self.open_page("Efter mötet").download("Protokollet som Word")
+        return self.open_page("Efter mötet").download("Hämta protokollet som Word")
 
 
 def _list_questions(person: Person) -> list[paper.ShownNote]:

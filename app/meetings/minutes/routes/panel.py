@@ -104,7 +104,7 @@ def _list_minutes_links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
     state_label, kind = _STATES.get(meeting.state, ("Justerat", "done"))
     links = [
         PanelLink("Läs protokollet", url_for("minutes.read", day=day), state=state_label, kind=kind),
-        PanelLink("Protokollet som Word", url_for("minutes.word", day=day)),
+        PanelLink("Hämta protokollet som Word", url_for("minutes.word", day=day)),
     ]
     is_draft = meeting.state is MeetingState.MINUTES_DRAFTING
     if not is_draft:

@@ -40,6 +40,7 @@ IMAGES = frozenset({files.PNG, files.JPEG})
 INLINE_TYPES = frozenset({files.PDF, files.TXT, files.CSV, *emails.MEDIA_TYPES}) | IMAGES
 """The browser shows these itself, without running anything."""
 
+_PROGRAM_NAMES = {files.DOCX: "Word", files.XLSX: "Excel", files.PPTX: "PowerPoint"}
 _DOCUMENT_CACHE_SIZE = 256  # some 10 to 100 kB each
 
 
@@ -88,7 +89,7 @@ def _list_papers(meeting: Meeting, annexes: Sequence[AnnexRow], page_url: str, *
             f"{annex.number}, {annex.title}",
             f"{page_url}/bilaga/{annex.number}",
             f"?v={annex.sha256[:12]}",
-            annex.filename.rpartition(".")[2].upper(),
+            _PROGRAM_NAMES.get(annex.media_type) or annex.filename.rpartition(".")[2].upper(),
             pdf_sha256 not in {None, annex.sha256},
             file.provision or "",
             _find_document(annex, file, level),

@@ -130,7 +130,7 @@ def test_the_brief_is_read_made_and_registered(client, sign_in, db_session, worl
     sign_in(client, world.director)
     url = preparation_url(application, "/underlag")
     page = client.get(url)
-    assert "inte gjort i Word ännu" in page.words
+    assert "inte skapat ännu" in page.words
     assert client.get(f"{url}.docx").status_code == 404
     response = client.post(url)
 

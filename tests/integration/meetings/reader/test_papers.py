@@ -133,7 +133,7 @@ class TestContents:
         db_session.add(copy)
         page = member.get(PAGE)
         assert f"Läs bilaga {annex.number}" in page.words
-        assert "Hämta som DOCX" in page.words
+        assert "Hämta som Word" in page.words
         answer = member.get(address)
         assert (answer.data, answer.headers["Content-Type"]) == (make.PDF, "application/pdf")
         assert answer.headers["Content-Disposition"].startswith("inline")
