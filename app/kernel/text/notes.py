@@ -80,8 +80,8 @@ def digest_value(value: str) -> str:
 
 
 def format_notes_heading(count: int) -> str:
-    """Format as "Tre saker att läsa"."""
-    return f"{_spell_count(count)} {'sak' if count == 1 else 'saker'} att läsa"
+    """Format as "Tre punkter att kontrollera"."""
+    return f"{_spell_count(count)} {'punkt' if count == 1 else 'punkter'} att kontrollera"
 
 
 def format_unanswered(count: int) -> str:

@@ -72,7 +72,7 @@ class Meeting:
         )
 
     def replace_signer(self, signer: Person, stand_in: Person) -> None:
-        self.open_page("Läs och justera protokollet", f"{signer.name} kan inte justera")
+        self.open_page("Läs och justera protokollet", f"Utse någon annan att justera i stället för {signer.name}")
         self.director.press("Byt och lås på nytt", stand_in_id=stand_in.name, reason="Har förhinder")
 
     def announce_as_public(self) -> None:

@@ -26,6 +26,7 @@ from app.meetings.minutes.domain import roster, terms
 from app.meetings.minutes.domain.duties import changes_settled_duties
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
+from app.meetings.minutes.domain.sentences import list_remote_attendees
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, ModeMark, RosterMark
@@ -365,7 +366,9 @@ class DistanceForm(_RowsForm):
     def of(cls, facts: MinutesFacts, suggestion: str) -> DistanceForm:
         """Return the form filled from the roster; ``suggestion`` is the earlier meeting's basis."""
         rows = [{"attendance_id": p.id, "mode": p.mode, "reason": p.mode_reason} for p in facts.attendees]
-        return cls(data={"is_remote": facts.is_remote, "basis": facts.distance_basis or suggestion, "people": rows})
+        form = cls(data={"is_remote": facts.is_remote, "basis": facts.distance_basis or suggestion, "people": rows})
+        form.basis.flags.optional = not list_remote_attendees(facts.table)  # locking requires it, but saving does not
+        return form
 
     @property
     def service_kwargs(self) -> dict[str, Any]:

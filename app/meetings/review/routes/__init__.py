@@ -404,9 +404,7 @@ def _build_comments_task(commented: queries.Commented) -> Task:
         href = url_for("review.review", day=commented.held_on, version_id=commented.version_id)
     else:
         href = url_for("review.newest" if commented.is_locked else "review.draft", day=commented.held_on)
-    return Task(
-        f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href, rule="avsluta sedan"
-    )
+    return Task(f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href)
 
 
 def _build_late_task(held_on: date, dates: AttestationDates) -> Task:

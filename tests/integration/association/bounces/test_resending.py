@@ -91,7 +91,7 @@ def test_dismissed_and_old_bounces_leave_the_list(office, db_session, bounce, cl
     for _ in range(2):  # Dismissing is idempotent.
         office.post(f"/brev/{message.id}/behovs-inte")
     assert len(audit_log.list_entries(db_session, message)) == 1
-    assert "Alla meddelanden har kommit så långt som de ska" in office.get("/brev").words
+    assert "Inga meddelanden har kommit i retur" in office.get("/brev").words
     assert message.failed_at
 
     siv = create_person_with_email(db_session, WRONG)
