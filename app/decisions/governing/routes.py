@@ -12,6 +12,7 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.decisions.governing import forms, queries
@@ -70,7 +71,8 @@ def index() -> ViewResponse:
         published = {row.document for row in queries.list_published(session, today)}
         withheld = [row.document for row in rows if row.document.is_public and row.document not in published]
     applying = {row.document for row in rows}
-    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
+    board_id = organisation.get_board(session).id
+    seats = organisation.list_seats_on(session, body_id=board_id, day=day)
     return form.render(
         "decisions/governing/index.html",
         day=day,
@@ -78,6 +80,8 @@ def index() -> ViewResponse:
         places=_map_places(rows),
         others=[document for document in documents if document not in applying and (may_keep or document.versions)],
         withheld=withheld,
+        board_id=board_id,
+        may_change_board=require_actor().may(MANAGE_ASSOCIATION),
         seats=sorted(seats, key=lambda seat: list(Role).index(seat.role)),
         may_keep=may_keep,
     )
