@@ -44,7 +44,7 @@ def open_item(visitor: Visitor, heading: str) -> None:
 
 
 def open_more(visitor: Visitor) -> None:
-    """Unfold Mer in the open item."""
+    """Unfold Fler åtgärder in the open item."""
     for summary in visitor.page.locator(".entry-open .entry-more:not([open]) > summary").all():
         summary.click()
 
