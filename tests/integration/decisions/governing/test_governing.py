@@ -94,6 +94,8 @@ def test_a_ledamot_reaches_the_delegationsordning_and_the_members_without_the_me
     (first_press,) = find_links(member, "/oversikt", "Styrdokument och ledamöter")
 
     assert read(member, first_press) == [OLD]
+    assert find_links(office, first_press, "Ändra ledamöter") == [f"/forbundet/organ/{world.board.id}"]
+    assert not find_links(member, first_press, "Ändra ledamöter")
     assert (
         member.get(first_press).tree.xpath("normalize-space(//*[@id='styrelsen']//tbody//th)")
         == world.chair.person.name

@@ -56,6 +56,7 @@ def test_one_page_records_remote_attendees_reasons_and_basis_rule_f16(
     page = client.post(PAGE, data=form, follow_redirects=True)
     assert "har ändrats till" in client.post(PAGE, data=form | {f"{karin}mode": "video"}).words
     assert "Med stöd av styrelsens beslut den 12 februari 2016, § 8." in page.words
+    assert client.get(PAGE).tree.xpath("normalize-space(//label[@for='basis'])") == "Beslutet som tillåter distans"
     facts = opened.facts
     karin_is_heard = "Karin Wallmark deltar på distans med enbart ljud med hänvisning till att bilden inte fungerade."
     assert presence_sentences(facts, 1) == [
