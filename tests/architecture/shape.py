@@ -20,7 +20,7 @@ MODULES = {
     "__init__", "wiring", "domain", "models", "queries", "policies", "services", "forms", "routes",
     "cli", "notifications", "documents", "exchange",
 }  # fmt: skip
-ALSO = {"records/archive": {"schemas"}}
+ALSO = {"records/archive": {"schemas"}, "site/navigation": {"catalogue"}}
 # These have no pages or tables, and name their modules freely.
 LIBRARIES = {f"documents/{name}" for name in ("file_text", "kinds", "letterhead", "pdf", "secret_text", "word")}
 PRIVATE = {"models", "forms", "routes"}

@@ -32,7 +32,7 @@ SHARED = {
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
         kernel/database/s3_storage:_get_api_loader kernel/mail/templating:_environment
-        site/handbook/queries:load_chapter site/handbook/queries:load_search_index
+        site/handbook/queries:load_chapter site/handbook/queries:load_search_index site/navigation/queries:load_index
         kernel/text/lemmas:_dictionary records/archive/documents:_get_jinja_environment
         records/archive/services/__init__:_load_schema imports/existing_data/queries:_map_models_by_table
         records/personal_data/queries:find_naming_table records/personal_data/queries:find_join_path

@@ -12,6 +12,7 @@ from app.kernel.core.limits import HOUR, MINUTE, Limit, network_of
 from app.kernel.http.authz import current_actor
 
 SEARCHES = Limit("search", 120, MINUTE, "För många sökningar har gjorts från ditt nätverk.")
+SUGGESTIONS = Limit("search-suggestion", 300, MINUTE, "För många sökförslag har hämtats från ditt nätverk.")
 SEAL_CHECKS = Limit("seal-check", 100, HOUR, "För många filer har kontrollerats från ditt nätverk.")
 
 _MAX_SENDERS = 5000  # the one that was seen longest ago is forgotten

@@ -1,1 +1,1 @@
-"""The main menu, the user menu and the menu of the public pages."""
+"""The menus, and the pages and handbook sections that the search finds by everyday words."""

@@ -32,6 +32,13 @@ class Kind(StrEnum):
     EARLIER_MEETING = "earliermeeting"  # from before Klubba
     EARLIER_PARAGRAPH = "earlierparagraph"
     FILE = "file"  # the text of a stored file, which the worker reads
+    GOVERNING = "governing"
+    GROUP_MEETING = "groupmeeting"
+    DUTY = "duty"
+
+
+HitKey = tuple[Kind, int]
+NAMED_KINDS = (Kind.PERSON, Kind.INITIATIVE, Kind.APPLICATION, Kind.GOVERNING)  # their headings are names
 
 
 class FileState(StrEnum):
@@ -60,7 +67,7 @@ class Group(NamedTuple):
 
 
 GROUPS = (
-    Group("moten", "Möte", "Möten", (Kind.MEETING, Kind.EARLIER_MEETING)),
+    Group("moten", "Möte", "Möten", (Kind.MEETING, Kind.EARLIER_MEETING, Kind.GROUP_MEETING)),
     Group(
         "beslut",
         "Beslut",
@@ -76,6 +83,8 @@ GROUPS = (
     Group("rapporter", "Rapport", "Rapporter", (Kind.REPORT,)),
     Group("rekvisitioner", "Rekvisition", "Rekvisitioner", (Kind.REQUISITION,)),
     Group("utlysningar", "Utlysning", "Utlysningar", (Kind.CALL,)),
+    Group("styrdokument", "Styrdokument", "Styrdokument", (Kind.GOVERNING,)),
+    Group("uppgifter", "Uppgift", "Egna uppgifter", (Kind.DUTY,)),
     Group("personer", "Person", "Personer", (Kind.PERSON,)),
     Group("protokoll", "Protokoll", "Publicerade protokoll", (Kind.PUBLISHED,)),
 )
@@ -154,6 +163,14 @@ def find_match_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
         else:
             merged.append((start, end))
     return merged
+
+
+def is_named_by(kind: Kind, document: SearchDocument, words: Sequence[WordToken]) -> bool:
+    """Say whether every search word is a whole word in the name of a person, a grant or a styrdokument."""
+    if kind not in NAMED_KINDS:
+        return False
+    keys = {key for token in tokenize(document.heading) for key in token.keys}
+    return all(keys.intersection(word.keys) for word in words)
 
 
 def highlight_hits(text: str, hits: Iterable[Span]) -> list[TextPiece]:

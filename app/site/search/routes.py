@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping
 from http import HTTPStatus
 from typing import Any, NamedTuple
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, jsonify, render_template, request, url_for
 from sqlalchemy.exc import OperationalError
 
 from app.association.register.domain import KEEP_REGISTER
@@ -18,12 +18,14 @@ from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
-from app.kernel.text.lemmas import WordToken
+from app.kernel.text.lemmas import WordToken, tokenize
+from app.site.navigation.routes import Link, find_links, get_index
 from app.site.public.routes import list_announced_grants
 from app.site.search import queries, services
 from app.site.search.domain import (
     GROUP_OF,
     GROUPS,
+    NAMED_KINDS,
     Group,
     Holder,
     Kind,
@@ -32,6 +34,8 @@ from app.site.search.domain import (
     build_excerpt,
     find_match_spans,
     highlight_hits,
+    is_named_by,
+    list_phrases,
 )
 from app.site.search.queries import files, phrases, suggestions
 
@@ -40,7 +44,10 @@ log = logging.getLogger(__name__)
 pages = Blueprint("search", __name__)
 
 _MAX_PAGES = 10_000
+_MAX_NAMES_ABOVE_PAGES, _MAX_NAMES_SUGGESTED = 2, 4
 _TEMPLATE = "site/search/index.html"
+
+Documents = list[tuple[Kind, SearchDocument]]
 
 
 class Hit(NamedTuple):
@@ -78,15 +85,22 @@ def index() -> ViewResponse:
     total = counts_by_group[group] if group else results.numbers.total()
     progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
     announced = _search_announced_grants(words) if words and not actor and page == 1 else []
-    is_empty = words and not results.numbers and not announced
+    has_content = bool(results.numbers or announced)
+    named_hits, links, hits = Documents(), list[Link](), results.hits
+    if page == 1 and not group:
+        named_hits, links, hits = _arrange_first_page(text, words, hits, has_content=has_content)
+    may_be_misspelt = not links or (all(link.is_partial for link in links) and get_index().list_unknown_words(text))
+    is_unanswered = words and not has_content and may_be_misspelt
     url_args: dict[str, Any] = {"q": text, "visa": group.key if group else None}
     return render_template(
         _TEMPLATE,
         text=text,
         has_query=bool(words),
-        hits=[_build_hit(kind, document, words) for kind, document in results.hits],
+        named_hits=[_build_hit(kind, document, words) for kind, document in named_hits],
+        links=links,
+        hits=[_build_hit(kind, document, words) for kind, document in hits],
         announced=announced,
-        suggestion=suggestions.suggest_query(session, actor, text) if is_empty else None,
+        suggestion=suggestions.suggest_query(session, actor, text) if is_unanswered else None,
         has_several_words=len(words) > 1,
         has_phrase=any(word.phrase for word in words),
         hits_read=phrases.MAX_READ if results.is_partial else None,
@@ -101,6 +115,60 @@ def index() -> ViewResponse:
         progress=progress,
         incomplete=files.list_incomplete(session) if progress and not words else [],
     )
+
+
+@pages.get("/sok/forslag")
+@requires(PUBLIC)
+def suggest() -> ViewResponse:
+    """Suggest names, pages and help for a search that is being typed."""
+    try:
+        rate_limits.count_request(rate_limits.SUGGESTIONS)
+    except LimitReached:
+        return "", HTTPStatus.TOO_MANY_REQUESTS
+    session, actor = db.session(), current_actor()
+    text = cleaning.clean_query(request.args.get("q"))
+    words = queries.parse_query(session, text) if actor else []  # the public finds none of the named kinds
+    names = [
+        Link(GROUP_OF[kind].singular, f"{document.name} {document.heading}".strip(), _URL_BUILDERS[kind](document))
+        for kind, document in queries.search_index(session, actor, words, NAMED_KINDS).hits
+        if all(find_match_spans(f"{document.name} {document.heading}", [word]) for word in words)
+    ]
+    links = names[:_MAX_NAMES_SUGGESTED] + find_links(text, has_content=bool(names), is_unfinished=True)
+    return jsonify(suggestions=[{"kind": link.kind, "title": link.title, "href": link.href} for link in links])
+
+
+def _arrange_first_page(
+    text: str, words: list[WordToken], hits: Documents, *, has_content: bool
+) -> tuple[Documents, list[Link], Documents]:
+    """Return the names, the pages and the other hits. Names come first, unless a page has exactly that title."""
+    links = find_links(text, has_content=has_content)
+    if any(link.title.lower() == text.lower() for link in links):
+        return [], links, hits
+    names = [(kind, document) for kind, document in hits if is_named_by(kind, document, words)]
+    if not names and (mentioned := _find_mentioned_name(text, words)):
+        name_words = mentioned[1].heading.lower().split()
+        errand = " ".join(word for word in text.lower().split() if word not in name_words)
+        if errand_links := find_links(errand, has_content=True):
+            names, links = [mentioned], errand_links
+    if links:
+        names = names[:_MAX_NAMES_ABOVE_PAGES]
+    name_keys = {(kind, document.id) for kind, document in names}
+    others = [(kind, document) for kind, document in hits if (kind, document.id) not in name_keys]
+    return (names, links, others) if links else ([], [], names + others)
+
+
+def _find_mentioned_name(text: str, words: list[WordToken]) -> tuple[Kind, SearchDocument] | None:
+    """Find the name in a search that also has an errand, such as "utbetalning Stegen vidare"."""
+    actor = current_actor()
+    if not actor or len(words) <= 1 or list_phrases(words):
+        return None
+    unknown = list(tokenize(" ".join(get_index().list_unknown_words(text))))
+    if len(unknown) < len(words):
+        for kind, document in queries.search_index(db.session(), actor, unknown, NAMED_KINDS).hits:
+            first_word = document.heading.partition(" ")[0]
+            if is_named_by(kind, document, unknown) and find_match_spans(first_word, words):
+                return kind, document
+    return None
 
 
 def _refresh_index() -> bool:
@@ -207,6 +275,9 @@ _URL_BUILDERS: Mapping[Kind, Callable[[SearchDocument], str]] = {
     Kind.REQUISITION: lambda document: url_for(
         "requisitions.show", initiative_id=document.place[0], number=document.place[1]
     ),
+    Kind.GOVERNING: lambda document: url_for("governing.show", document_id=document.id),
+    Kind.GROUP_MEETING: lambda document: url_for("applications.group_meeting", meeting_id=document.id),
+    Kind.DUTY: lambda document: url_for("own_duties.show", duty_id=document.id),
     Kind.CALL: _build_call_url,
     Kind.FILE: _build_file_url,
     Kind.PERSON: lambda document: url_for("accounts.person", person_id=document.id),

@@ -52,6 +52,7 @@ const MODULES = [
   ["[data-reading]", "../meetings/papers-page.js"],
   ["[data-worker]", "../offline/offline.js"],
   ["[data-search]", "../pages/search-shortcut.js"],
+  ["input[data-suggestions]", "../pages/search-suggestions.js"],
   ["[data-import-upload]", "../pages/import-upload.js"],
   ["[data-file-drop]", "../forms/file-drop.js"],
   ["main:has(form[method=post]:not([data-autosave]) :is(textarea, input[type=text]))", "../forms/unsaved-warning.js"],

@@ -51,3 +51,22 @@ def test_the_page_has_no_faults_and_fits(live_server, open_page, axe):
     assert page.locator("h1").inner_text() == "Sök"
     axe(page)
     assert page.evaluate("document.documentElement.scrollWidth") == 320
+
+
+def test_a_suggestion_is_chosen_by_keyboard(live_server, open_page, axe):
+    page = open_page(live_server(make_association), width=1280)
+    page.goto("/sok")
+    field, option = page.get_by_role("combobox", name="Sök i allt"), page.get_by_role("option").first
+
+    field.fill("anslagst")
+    option.wait_for()
+    field.press("Escape")
+    assert (field.get_attribute("aria-expanded"), field.input_value()) == ("false", "anslagst")
+    field.press("ArrowDown")
+    option.wait_for()
+    field.press("ArrowDown")
+    assert field.get_attribute("aria-activedescendant") == option.get_attribute("id")
+    axe(page)
+    field.press("Enter")
+
+    page.wait_for_url("**/anslagstavla")

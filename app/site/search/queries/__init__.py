@@ -22,9 +22,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
 from app.kernel.text.lemmas import MIN_PART_LENGTH, WordToken, list_inner_forms
-from app.site.search.domain import Kind, SearchDocument, find_match_spans, list_phrases, tokenize_query
+from app.site.search.domain import HitKey, Kind, SearchDocument, find_match_spans, list_phrases, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchFilling, SearchWord
-from app.site.search.queries import phrases, sources, terms
+from app.site.search.queries import grants, phrases, sources, terms
 from app.site.search.queries.file_hits import WordPatterns, describe_files
 from app.site.search.queries.readable import build_readable_condition, list_body_ids
 
@@ -55,9 +55,6 @@ def list_stale(session: Session) -> list[tuple[Kind, int]]:
     return [(row.kind, row.subject_id) for row in rows]
 
 
-HitKey = tuple[Kind, int]
-
-
 def search_index(
     session: Session, actor: Actor | None, words: Sequence[WordToken], kinds: Collection[Kind] = (), *, page: int = 1
 ) -> SearchResults:
@@ -72,11 +69,11 @@ def search_index(
     if quoted := list_phrases(words):
         is_partial = counts.total() > phrases.MAX_READ
         hit_keys, passage_ids = _filter_by_phrases(session, search.list_best((), phrases.MAX_READ), quoted)
-        counts = Counter(kind for kind, _ in hit_keys)
-        hit_keys = [(kind, subject_id) for kind, subject_id in hit_keys if kind in kinds or not kinds]
+        counts = Counter(kind for kind, _ in search.map_rows(hit_keys, ()))
     else:
         hit_keys = search.list_best(kinds, end)
-    documents = _load_hit_documents(session, actor, words, hit_keys[end - PAGE_SIZE : end], passage_ids)
+    rows = dict(islice(search.map_rows(hit_keys, kinds).items(), end - PAGE_SIZE, end))
+    documents = _load_hit_documents(session, actor, words, rows, passage_ids)
     hits = [(kind, search.masked_calls.get(hit.id, hit) if kind == Kind.CALL else hit) for kind, hit in documents]
     return SearchResults(hits, counts, is_partial)
 
@@ -96,8 +93,11 @@ class _Search:
         self._params = {"today": clock.today(), **_map_params(session, actor, words)}
         self._hidden: set[HitKey] = set()
         self.masked_calls: dict[int, SearchDocument] = {}
-        ((kinds_text,),) = db.fetch_rows(session, _select_hit_kinds(*self._shape, **self._params))
+        ((kinds_text, grants_text),) = db.fetch_rows(session, _select_hit_kinds(*self._shape, **self._params))
         self.counts = Counter({Kind(kind): n for kind, n in Counter((kinds_text or "").split()).items()})
+        self._homes: dict[HitKey, HitKey] = {}
+        if actor and grants_text:
+            self._merge_grants(actor, grants_text)
         if self.counts[Kind.CALL] and not MANAGE_CALLS.allows(actor) and list_secret_names(session):
             call_ids = [call_id for _, call_id in self.list_best((Kind.CALL,), _MAX_CALLS)]
             self.masked_calls = mask_calls(session, actor, call_ids)
@@ -106,16 +106,37 @@ class _Search:
                     self._hidden.add((Kind.CALL, call.id))
             self.counts -= Counter({Kind.CALL: len(self._hidden)})
 
+    def _merge_grants(self, actor: Actor, grants_text: str) -> None:
+        """Count each grant once, under the kind of its home."""
+        pairs = (pair.split(":") for pair in grants_text.split())
+        hit_keys = {(Kind(kind), int(subject_id)) for kind, subject_id in pairs}
+        self._homes = grants.map_homes(self._session, actor, hit_keys)
+        self.counts += Counter(kind for kind, _ in set(self._homes.values()) - hit_keys)
+        self.counts -= Counter(kind for kind, _ in self._homes)
+
+    def map_rows(self, hit_keys: Iterable[HitKey], kinds: Collection[Kind]) -> dict[HitKey, HitKey]:
+        """Map each row to show, in order, to its best hit. They differ when the hit is a part of a grant."""
+        rows: dict[HitKey, HitKey] = {}
+        for hit_key in hit_keys:
+            kind, subject_id = self._homes.get(hit_key, hit_key)
+            if kind in kinds or not kinds:
+                rows.setdefault((kind, subject_id), hit_key)
+        return rows
+
     def list_best(self, kinds: Collection[Kind], count: int) -> list[HitKey]:
+        """List the hits behind the best ``count`` rows of these kinds."""
+        has_grants = Kind.INITIATIVE in kinds or Kind.APPLICATION in kinds
+        kinds_read = (*kinds, *grants.PARTS) if has_grants else tuple(kinds)
         limit = count
         while True:
             limit *= _FORMS
-            statement = _select_best_hits(*self._shape, tuple(kinds), limit=limit, **self._params)
-            rows = list(db.fetch_rows(self._session, statement))
-            hit_keys = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
+            statement = _select_best_hits(*self._shape, kinds_read, limit=limit, **self._params)
+            matches = list(db.fetch_rows(self._session, statement))
+            hit_keys = list(dict.fromkeys((match.kind, match.subject_id) for match in matches))
             hit_keys = [hit_key for hit_key in hit_keys if hit_key not in self._hidden]
-            if len(hit_keys) >= count or len(rows) < limit:
-                return hit_keys[:count]
+            rows = set(islice(self.map_rows(hit_keys, kinds), count))
+            if len(rows) == count or len(matches) < limit:
+                return [hit_key for hit_key in hit_keys if self._homes.get(hit_key, hit_key) in rows]
 
 
 def mask_calls(session: Session, actor: Actor | None, ids: Collection[int]) -> dict[int, SearchDocument]:
@@ -194,8 +215,13 @@ def _list_word_params(position: int, word: WordToken) -> Iterator[tuple[str, Any
 def _select_hit_kinds(
     actor: Actor | None, bodies: tuple[int, ...], ways: tuple[_MatchMode, ...], *, today: date, **word_params: Any
 ) -> Statement:
-    """Select the kind of every hit as one string; GROUP BY would sort them all."""
-    kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
+    """Select the kind of every hit as one string; GROUP BY would sort them all.
+
+    A second string has "kind:id" of the hits that may belong to a grant.
+    """
+    key = sa.cast(SearchEntry.kind, sa.Text).concat(":").concat(sa.cast(SearchEntry.subject_id, sa.Text))
+    grant_key = case((SearchEntry.kind.in_((*grants.PARTS, Kind.INITIATIVE)), key))
+    kinds = select(func.aggregate_strings(SearchEntry.kind, " "), func.aggregate_strings(grant_key, " "))
     return kinds.where(*_contains_all(ways, word_params), build_readable_condition(actor, bodies, today))
 
 
@@ -306,18 +332,20 @@ def _load_hit_documents(
     session: Session,
     actor: Actor | None,
     words: Sequence[WordToken],
-    hit_keys: Sequence[HitKey],
+    rows: Mapping[HitKey, HitKey],
     passage_ids: Mapping[int, int | None],
 ) -> Iterator[tuple[Kind, SearchDocument]]:
-    ids = _group_by_kind(hit_keys)
+    ids = _group_by_kind({*rows, *rows.values()})
     file_ids = ids.pop(Kind.FILE, None)
     documents_by_kind = {kind: sources.load_documents(session, kind, kind_ids) for kind, kind_ids in ids.items()}
     if file_ids and actor:
         patterns = list(map(_list_passage_patterns, words))
         with_phrase = list(filter(None, map(passage_ids.get, file_ids)))
         documents_by_kind[Kind.FILE] = describe_files(session, actor, file_ids, patterns, with_phrase)
-    for kind, subject_id in hit_keys:
+    for (kind, subject_id), (part_kind, part_id) in rows.items():
         if document := documents_by_kind[kind].get(subject_id):
+            if part_kind != kind and (part := documents_by_kind[part_kind].get(part_id)):
+                document = document._replace(text=part.text or part.heading)  # for the passage that matched
             yield kind, document
 
 

@@ -24,7 +24,7 @@ from sqlalchemy import (
     true,
     union_all,
 )
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
 
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.accounts.models import Person
@@ -32,6 +32,10 @@ from app.association.organisation.models import Body
 from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Record, RecordFile
 from app.decisions.delegated.domain import READ_DELEGATED
+from app.decisions.governing.domain import READ_GOVERNING
+from app.decisions.governing.models import GoverningDocument
+from app.decisions.own_duties.domain import READ_DUTIES
+from app.decisions.own_duties.models import OwnDuty
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.per_capsulam.policies import READ_PER_CAPSULAM
 from app.decisions.public_minutes import queries as public_minutes
@@ -39,7 +43,7 @@ from app.decisions.public_minutes.models import PublishedParagraph, PublishedVer
 from app.documents.files.models import FileVersion
 from app.funding.applications import queries as application_queries
 from app.funding.applications.models import Application, Call, GroupMeeting
-from app.funding.applications.policies import MANAGE_CALLS
+from app.funding.applications.policies import MANAGE_CALLS, READ_GROUPS
 from app.funding.calls import queries as call_queries
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE, InitiativeAccess
@@ -119,11 +123,16 @@ def map_readable_ids(actor: Actor | None, bodies: tuple[int, ...], today: date) 
     )
     ids_by_kind |= _map_readable_legacy_minutes(actor, bodies)
     ids_by_kind[Kind.APPLICATION] = select(Application.id).where(application_queries.build_visibility_filter(actor))
-    ids_by_kind[Kind.INITIATIVE] = select(Initiative.id).where(_build_initiative_condition(actor))
+    ids_by_kind[Kind.INITIATIVE] = select(Initiative.id).where(build_initiative_condition(actor))
     ids_by_kind |= _map_readable_reports_and_requests(actor)
     ids_by_kind[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_build_per_capsulam_condition(actor))
     ids_by_kind[Kind.FILE] = _select_readable_files(actor, bodies)
+    group_ids = [body_id for body_id in bodies if READ_GROUPS.allows(actor, body_id)]
+    group_meetings = _select_unless_secret(GroupMeeting.id, actor).where(GroupMeeting.body_id.in_(group_ids))
     for kind, ids, permission in (
+        (Kind.GROUP_MEETING, group_meetings, READ_GROUPS),
+        (Kind.GOVERNING, _select_unless_secret(GoverningDocument.id, actor), READ_GOVERNING),
+        (Kind.DUTY, _select_unless_secret(OwnDuty.id, actor), READ_DUTIES),
         (Kind.CALL, select(Call.id), MANAGE_CALLS),
         (Kind.PERSON, select(Person.id), SEE_PEOPLE),
         (Kind.DELEGATED, None, READ_DELEGATED),
@@ -134,6 +143,11 @@ def map_readable_ids(actor: Actor | None, bodies: tuple[int, ...], today: date) 
             ids_by_kind[kind] = ids
     # Most of what there is comes first: a database tries the kinds in their order.
     return {kind: ids_by_kind[kind] for kind in (Kind.RECORD, *ids_by_kind) if kind in ids_by_kind}
+
+
+def _select_unless_secret(key: InstrumentedAttribute[int], actor: Actor) -> Ids:
+    """Select a table's ids; those of secret rows only for the register's readers (rule O3)."""
+    return select(key) if READ_REGISTER.allows(actor) else select(key).where(~secrecy.is_secret(key))
 
 
 def _map_readable_agendas(actor: Actor, agenda: ColumnElement[bool], readable_meeting_ids: Ids) -> dict[Kind, Ids]:
@@ -240,7 +254,7 @@ def _map_readable_legacy_minutes(actor: Actor, bodies: tuple[int, ...]) -> dict[
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 
-def _build_initiative_condition(actor: Actor) -> ColumnElement[bool]:
+def build_initiative_condition(actor: Actor) -> ColumnElement[bool]:
     if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
         return true()
     return initiatives.build_owned_filter(actor.person_id) if READ_INITIATIVE.allows(actor) else false()
@@ -251,7 +265,7 @@ def _map_readable_reports_and_requests(actor: Actor) -> dict[Kind, Ids]:
     may_open_marked = (
         true() if READ_REGISTER.allows(actor) else initiatives.build_owned_filter(actor.person_id, writing=True)
     )
-    may_read = _build_initiative_condition(actor)
+    may_read = build_initiative_condition(actor)
     return {
         kind: _hoist(select(key).join(Initiative).where(may_read, or_(may_open_marked, not_(is_confidential))))
         for kind, key, is_confidential in (

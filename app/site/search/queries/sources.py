@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from sqlalchemy import Select, func, literal_column, select
-from sqlalchemy.orm import InstrumentedAttribute, Session
+from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
@@ -14,23 +14,27 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.governing.domain import KIND_LABELS
+from app.decisions.governing.models import GoverningDocument
 from app.decisions.matters.queries.appeals import has_meeting_appeals, map_public_doubts
+from app.decisions.own_duties.models import OwnDuty
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
 from app.documents.files.models import FileVersion
 from app.funding.applications.domain.differences import format_answers
-from app.funding.applications.models import Application, Call, Submission
+from app.funding.applications.models import Application, Call, GroupMeeting, Submission
 from app.funding.initiatives.domain import OwnAnswers
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments.models import PaymentRequest
+from app.funding.preparation.models import GroupPoint
 from app.funding.reports.domain.sheet import is_prose
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.days import format_meeting_number
 from app.kernel.core.money import format_kronor
 from app.kernel.database.db import Base
-from app.kernel.text.swedish import capfirst
+from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda.models import AgendaItem, Meeting, ProposalClause, Summons
 from app.meetings.legacy_minutes.domain import join_text
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
@@ -284,6 +288,30 @@ def _load_people(session: Session, ids: Ids) -> Iterator[SearchDocument]:
         yield SearchDocument(person.id, person.name, note=note, text=_join_texts(person.email, person.telephone))
 
 
+def _load_governing_documents(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for document in session.scalars(select(GoverningDocument).where(GoverningDocument.id.in_(ids))):
+        warning = f"Upphävt från och med den {format_day(document.repealed_on)}." if document.repealed_on else ""
+        yield SearchDocument(document.id, document.name, note=KIND_LABELS[document.kind], warning=warning)
+
+
+def _load_group_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    """Yield groups' meetings with their points and notes. The applications are left out: a member may be recused."""
+    texts: dict[int, list[str]] = defaultdict(list)
+    points = select(GroupPoint).where(GroupPoint.meeting_id.in_(ids)).order_by(GroupPoint.position)
+    for point in session.scalars(points):
+        texts[point.meeting_id] += [point.heading, point.note]
+    meetings = select(GroupMeeting).where(GroupMeeting.id.in_(ids)).options(joinedload(GroupMeeting.body))
+    for meeting in session.scalars(meetings):
+        heading = f"{meeting.name} {format_day(meeting.held_on)}"
+        text = _join_texts(*texts[meeting.id], meeting.other_points, meeting.place)
+        yield SearchDocument(meeting.id, heading, meeting.held_on, text=text)
+
+
+def _load_duties(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for duty in session.scalars(select(OwnDuty).where(OwnDuty.id.in_(ids))):
+        yield SearchDocument(duty.id, duty.heading, text=duty.note)
+
+
 def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     statement: Select[*tuple[Any, ...]] = (
         select(
@@ -371,4 +399,11 @@ SOURCES: Mapping[Kind, Source] = {
     Kind.CALL: Source(Call, _load_calls),
     Kind.PERSON: Source(Person, _load_people),
     Kind.PUBLISHED: Source(PublishedParagraph, _load_published_paragraphs),
+    Kind.GOVERNING: Source(GoverningDocument, _load_governing_documents),
+    Kind.GROUP_MEETING: Source(
+        GroupMeeting,
+        _load_group_meetings,
+        {GroupPoint: ("meeting_id", GroupMeeting.id), Body: ("id", GroupMeeting.body_id)},
+    ),
+    Kind.DUTY: Source(OwnDuty, _load_duties),
 }

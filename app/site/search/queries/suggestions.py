@@ -8,15 +8,16 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.text.lemmas import MAX_TOKEN_LENGTH, tokenize
+from app.kernel.text.lemmas import MAX_TOKEN_LENGTH, WordToken, tokenize
 from app.site.search import queries
-from app.site.search.domain import Kind, tokenize_query
+from app.site.search.domain import Kind, join_divided_words, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchTerm, SearchWord
 from app.site.search.queries.readable import build_readable_condition, list_body_ids
 from app.site.search.queries.terms import build_parameter, select_keys
 
 _MIN_LENGTH, _MAX_LENGTH_DIFFERENCE = 4, 2  # letters
 _MIN_LIKENESS = 0.75  # one wrong letter in four
+_MAX_TRIED = 3  # near words
 
 
 def suggest_query(session: Session, actor: Actor | None, text: str) -> str | None:
@@ -49,7 +50,25 @@ def _find_nearest(session: Session, actor: Actor | None, typed: str) -> str | No
     near = get_close_matches(typed, terms, n=len(terms) + 1, cutoff=_MIN_LIKENESS)
     readable = _filter_readable(session, actor, near) if near else set()
     # The longer of two equally near words comes first: the shorter may be only a stem.
-    return min(readable, key=lambda term: (_count_differences(typed, term), -len(term), term), default=None)
+    for term in sorted(readable, key=lambda term: (_count_differences(typed, term), -len(term), term))[:_MAX_TRIED]:
+        spelling = _find_spelling(session, actor, term)
+        if spelling and SequenceMatcher(None, typed, spelling).ratio() >= _MIN_LIKENESS:
+            return spelling
+    return None
+
+
+def _find_spelling(session: Session, actor: Actor | None, term: str) -> str | None:
+    """Return a term as its hits spell it. The index also has stems such as "medl", which are no words."""
+    words = [WordToken(0, len(term), (term,))]
+    inflected = None
+    for _, document in queries.search_index(session, actor, words).hits:
+        text = join_divided_words(f"{document.heading}\n{document.name}\n{document.note}\n{document.text}")
+        for token in tokenize(text):
+            if term == token.keys[0]:
+                return text[token.start : token.end].lower()
+            if term in token.keys:
+                inflected = inflected or text[token.start : token.end].lower()
+    return inflected
 
 
 def _count_differences(typed: str, term: str) -> int:

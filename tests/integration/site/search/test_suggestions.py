@@ -41,6 +41,7 @@ def test_the_misspelt_words_are_replaced_if_that_gives_hits(db_session, office):
         '"rehabilitring enligt"': '"rehabilitering enligt"',
         "rehabilitring lokalhyra": None,
         "trädgård": None,
+        "lokalhir": "lokalhyra",  # not its stem, which is nearer
     }
 
     assert {text: suggest(office, text) for text in expected} == expected

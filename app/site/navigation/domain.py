@@ -1,0 +1,177 @@
+"""Ranks destinations by how well they answer a query. Pure.
+
+A destination has short phrases: its title, and the errands that it serves. A query word matches a phrase's word in
+full if they share a form, and in part as a synonym or as a part of a compound. Rare words weigh more than common ones.
+
+*Coverage* is the share of the query's weight that a destination matches anywhere, and decides whether it is listed.
+The order also counts its best single phrase, so that "ny ledamot" prefers that errand to a destination that has the
+two words in different ones.
+"""
+
+import math
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from difflib import get_close_matches
+from typing import NamedTuple
+
+from app.kernel.text.lemmas import find_inside, stem, tokenize
+
+# How well a word matches, where another form of the word itself is 1.
+_SYNONYM, _NEAR_SPELLING, _PART, _IN_TEXT = 0.85, 0.8, 0.6, 0.4
+_WEAK_WORD_WEIGHT, _UNKNOWN_WORD_WEIGHT = 0.8, 3.0  # other words weigh from about 1.5 to 6
+_MIN_PART_LENGTH, _MIN_MISSPELT_LENGTH = 4, 6  # letters
+_MIN_LIKENESS = 0.87
+_MAX_WORDS = 8
+_WORD = re.compile(r"[^\W\d_]{2,}")
+
+
+class Destination(NamedTuple):
+    """A page, a setting or a handbook section. It is offered to those who may open the endpoint ``view``."""
+
+    title: str
+    view: str
+    phrases: tuple[str, ...] = ()
+    setting: str = ""  # its name, if this is one of the settings
+    subject: str = ""  # "next meeting", "latest minutes", "this year" or "last year", if the URL needs one
+    note: str = ""  # where it is: the menu entry or the chapter
+    help_path: str = ""
+    text: str = ""  # of a handbook section
+
+
+class Match(NamedTuple):
+    destination: Destination
+    coverage: float
+    score: float
+
+
+class _Phrase(NamedTuple):
+    destination_number: int
+    number: int  # the title is 0
+    word_count: int
+
+
+def _split_words(text: str) -> list[str]:
+    return _WORD.findall(re.sub(r"\be-", "e", text.lower()))
+
+
+def _list_forms(word: str) -> tuple[str, ...]:
+    token = next(tokenize(word), None)
+    return token.keys if token else (word,)  # a stop word matters here, as in "lämna ut"
+
+
+class DestinationIndex:
+    """The destinations by the forms of their words."""
+
+    def __init__(
+        self, destinations: Sequence[Destination], synonyms: Iterable[str], ignored_words: str, weak_words: str
+    ) -> None:
+        self.destinations = destinations
+        self._ignored_words, self._weak_words = set(ignored_words.split()), set(weak_words.split())
+        self._phrases: dict[str, list[_Phrase]] = defaultdict(list)
+        self._texts: dict[str, list[int]] = defaultdict(list)
+        self._synonyms: dict[str, set[str]] = defaultdict(set)
+        for number, destination in enumerate(destinations):
+            self._add(number, destination)
+        for line in synonyms:
+            forms = {form for word in _split_words(line) for form in _list_forms(word)}
+            for form in forms:
+                self._synonyms[form] |= forms
+        self._vocabulary = {*self._phrases, *self._synonyms} - self._weak_words
+
+    def _add(self, destination_number: int, destination: Destination) -> None:
+        for number, text in enumerate((destination.title, *destination.phrases)):
+            words = self._list_words(text)
+            phrase = _Phrase(destination_number, number, len(words))
+            for word in words:
+                for form in _list_forms(word):
+                    self._phrases[form].append(phrase)
+        # Stems will do for the text. Looking up all of the handbook in the dictionary would delay the first search.
+        for word in self._list_words(destination.text):
+            self._texts[stem(word)].append(destination_number)
+
+    def _list_words(self, text: str) -> list[str]:
+        return [word for word in dict.fromkeys(_split_words(text)) if word not in self._ignored_words]
+
+    def find(self, query: str, *, allow_typos: bool = False, is_unfinished: bool = False) -> list[Match]:
+        """List the destinations that match any of the words, in no order. An unfinished query may end within a word."""
+        words = self._list_words(query)[:_MAX_WORDS]
+        if not is_unfinished:
+            words = [part for word in words for part in self._split_compound(word)]
+        total_weight = 0.0
+        candidates: set[int] = set()
+        weight_by_destination: dict[int, float] = defaultdict(float)
+        weights_by_phrase: dict[_Phrase, list[float]] = defaultdict(list)
+        for word in words:
+            forms = self._map_forms(word, allow_typos=allow_typos, is_unfinished=is_unfinished and word == words[-1])
+            phrases, destinations = self._look_up(word, forms)
+            weight = self._weigh(word, destinations.values())
+            total_weight += weight
+            for phrase, quality in phrases.items():
+                weights_by_phrase[phrase].append(weight * quality)
+            for number, quality in destinations.items():
+                weight_by_destination[number] += weight * quality
+            if word not in self._weak_words or self._weak_words.issuperset(words):
+                candidates.update(destinations)
+
+        best_phrase: dict[int, float] = defaultdict(float)
+        for phrase, weights in weights_by_phrase.items():
+            share_of_phrase = min(1, len(weights) / phrase.word_count)
+            likeness = sum(weights) / total_weight * (1 + share_of_phrase) / 2
+            best_phrase[phrase.destination_number] = max(best_phrase[phrase.destination_number], likeness)
+        matches = []
+        for number in sorted(candidates):
+            coverage = weight_by_destination[number] / total_weight
+            matches.append(Match(self.destinations[number], coverage, coverage + best_phrase[number]))
+        return matches
+
+    def list_unknown_words(self, query: str) -> list[str]:
+        """List the words that no phrase has. They may be names, or misspelt."""
+        return [word for word in self._list_words(query) if word not in self._weak_words and not self._is_known(word)]
+
+    def _is_known(self, word: str) -> bool:
+        return not self._vocabulary.isdisjoint(_list_forms(word))
+
+    def _split_compound(self, word: str) -> tuple[str, ...]:
+        """Split an unknown word into two known ones, if it can be: "lösenordsbyte"."""
+        if not self._is_known(word):
+            for position in range(len(word) - _MIN_PART_LENGTH, _MIN_PART_LENGTH - 1, -1):
+                first, last = word[:position], word[position:]
+                if self._vocabulary & {first, first.removesuffix("s")} and self._is_known(last):
+                    return first, last
+        return (word,)
+
+    def _map_forms(self, word: str, *, allow_typos: bool, is_unfinished: bool) -> dict[str, float]:
+        """Map the indexed forms that a word matches to the quality of the match."""
+        own_forms = _list_forms(word)
+        qualities: dict[str, float] = {}
+        root = stem(word)
+        if len(root) >= _MIN_PART_LENGTH:
+            qualities = {form: _PART for form in self._vocabulary if root in form and find_inside(form, [root])}
+        if is_unfinished:
+            qualities |= {form: _NEAR_SPELLING for form in self._vocabulary if form.startswith(word)}
+        if not qualities and len(word) >= _MIN_MISSPELT_LENGTH and not self._is_known(word):
+            parts = [form for form in self._vocabulary if form in word and len(form) >= _MIN_MISSPELT_LENGTH]
+            qualities = dict.fromkeys(parts, _PART)
+            if allow_typos:
+                alike = [form for form in self._vocabulary if form[0] == word[0]]
+                qualities |= dict.fromkeys(get_close_matches(word, alike, cutoff=_MIN_LIKENESS), _NEAR_SPELLING)
+        for form in own_forms:
+            qualities |= dict.fromkeys(self._synonyms.get(form, ()), _SYNONYM)
+        return qualities | dict.fromkeys(own_forms, 1.0)
+
+    def _look_up(self, word: str, forms: dict[str, float]) -> tuple[dict[_Phrase, float], dict[int, float]]:
+        """Return the quality of a word's best match in each phrase, and in each destination."""
+        phrases: dict[_Phrase, float] = {}
+        destinations = {number: _IN_TEXT for form in _list_forms(word) for number in self._texts.get(form, ())}
+        for form in sorted(forms, key=forms.__getitem__):  # a better match overwrites a worse
+            for phrase in self._phrases.get(form, ()):
+                phrases[phrase] = destinations[phrase.destination_number] = forms[form]
+        return phrases, destinations
+
+    def _weigh(self, word: str, qualities: Iterable[float]) -> float:
+        """Return the word's inverse document frequency, given how well it matches each destination."""
+        if word in self._weak_words:
+            return _WEAK_WORD_WEIGHT
+        count = sum(quality > _PART for quality in qualities)
+        return math.log1p(len(self.destinations) / count) if count else _UNKNOWN_WORD_WEIGHT

@@ -1,0 +1,64 @@
+"""Reads the catalogue and the handbook at the first search, and finds the meeting that a destination is about."""
+
+import tomllib
+from collections.abc import Iterator, Mapping
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain.settings import BY_HEADING
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.domain import NOT_OVER
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.policies import READ_MEETINGS
+from app.meetings.minutes.domain.terms import ATTESTED
+from app.site.handbook import queries as handbook
+from app.site.navigation.domain import Destination, DestinationIndex
+
+_SETTINGS_VIEW = "association.settings"
+_MEETINGS_TRIED = 10  # the nearest ones may be another body's
+
+
+def read_catalogue() -> dict[str, Any]:
+    return tomllib.loads(Path(__file__).with_name("catalogue.toml").read_text("utf-8"))
+
+
+@cache
+def load_index(menu_pages: tuple[Destination, ...]) -> DestinationIndex:
+    """Index the menu's pages, the catalogue, the settings and the handbook."""
+    catalogue = read_catalogue()
+    destinations = list(menu_pages)
+    for title, page in catalogue["pages"].items():
+        phrases = tuple(page["words"].split(","))
+        destinations.append(Destination(title, page["view"], phrases, subject=page.get("subject", "")))
+    for heading, settings in BY_HEADING.items():
+        destinations.append(Destination(heading, _SETTINGS_VIEW, setting=next(iter(settings)), note="Inställningar"))
+        for name, setting in settings.items():
+            phrases = tuple(catalogue["settings"].get(name, "").split(","))
+            destinations.append(Destination(setting.label, _SETTINGS_VIEW, phrases, setting=name, note=heading))
+    destinations += _list_help_sections(catalogue["help"], catalogue["help_views"])
+    return DestinationIndex(destinations, catalogue["synonyms"], catalogue["ignored_words"], catalogue["weak_words"])
+
+
+def _list_help_sections(words: Mapping[str, Mapping[str, str]], views: Mapping[str, str]) -> Iterator[Destination]:
+    for chapter in map(handbook.load_chapter, handbook.list_chapter_names()):
+        for section in (chapter.introduction, *chapter.sections):
+            view = views.get(f"{chapter.name}#{section.anchor}") or views.get(chapter.name, "handbook.chapter")
+            phrases = tuple(words.get(chapter.name, {}).get(section.heading, "").split(","))
+            note = chapter.title if section.anchor else ""
+            yield Destination(section.heading, view, phrases, note=note, help_path=section.path, text=section.text)
+
+
+def find_meeting(session: Session, actor: Actor | None, *, is_coming: bool) -> Meeting | None:
+    """Return the actor's next meeting, or else the latest one with signed minutes."""
+    meetings = select(Meeting).limit(_MEETINGS_TRIED)
+    if is_coming:
+        meetings = meetings.where(Meeting.state.in_(NOT_OVER), Meeting.held_on >= clock.today())
+        meetings = meetings.order_by(Meeting.held_on, Meeting.id)
+    else:
+        meetings = meetings.where(Meeting.state.in_(ATTESTED)).order_by(Meeting.held_on.desc(), Meeting.id)
+    return next((meeting for meeting in session.scalars(meetings).all() if READ_MEETINGS.allows(actor, meeting)), None)
