@@ -13,11 +13,13 @@ from app.funding.casework.queries.tasks import select_unregistered_case_ids
 from app.funding.casework.routes import (
     after_meeting,
     applicant_page,
+    home,
     intake,
     lists,
     open_data,
     registering,
     tasks,
+    timeline,
     workspace,
 )
 from app.funding.casework.services import court
@@ -31,8 +33,11 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(registering.pages)
     errors.register_messages(registration.SENTENCES)
     cli.init_app(app)
+    app.add_template_global(home.build_initiative_home)
+    app.add_template_global(home.find_case_home)
+    app.add_template_global(timeline.list_upcoming, "list_grant_upcoming")
+    app.add_template_global(timeline.list_history, "list_grant_history")
     register.matter_panels.subscribe(workspace.build_matter_panel)
-    register.case_panels.subscribe(workspace.build_application_panel)
     register.case_deadlines.subscribe(tasks.map_case_deadlines)
     register.unregistered_cases.subscribe(select_unregistered_case_ids)
     hooks.tasks.subscribe(tasks.list_preparation_tasks)

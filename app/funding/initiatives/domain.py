@@ -10,6 +10,7 @@ from app.funding.applications.domain import InitiativeDirection
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.hooks import Task
 from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.swedish import format_day
 
 
 class InitiativeState(StrEnum):
@@ -56,7 +57,7 @@ class InitiativeAccess:
 class InitiativePanel:
     """A part of an initiative's page: a template that is rendered with ``values``.
 
-    The page's own parts have the orders 20 (money), 40 (goals) and 80 (decisions). A panel with one
+    The page's own parts have the orders 20 (money) and 40 (goals). A panel with one
     of those orders replaces that part. ``tasks`` come first on the page.
     """
 
@@ -137,6 +138,21 @@ def get_status_label(state: InitiativeState, ends_on: date, today: date) -> str:
     if state is InitiativeState.RUNNING and ends_on < today:
         return "Slutredovisas"
     return "Beviljad" if state is InitiativeState.AGREED else STATE_WORDS[state]
+
+
+_STATE_MARKS = {
+    InitiativeState.AGREED: "coming",
+    InitiativeState.RUNNING: "current",
+    InitiativeState.ENDED: "done",
+    InitiativeState.CANCELLED: "skipped",
+}
+
+
+def get_signed_status(state: InitiativeState, starts_on: date, ends_on: date, today: date) -> tuple[str, str]:
+    """Return the status of a grant with a signed agreement as (icon, label)."""
+    if state is InitiativeState.AGREED and today < starts_on:
+        return "coming", f"Startar {format_day(starts_on)}"
+    return _STATE_MARKS[state], get_status_label(state, ends_on, today)
 
 
 NO_DAY = date.min

@@ -11,12 +11,11 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
-from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import decisions_published, map_decision_urls
+from app.association.register.domain import DecisionCited
+from app.association.register.services import decisions_published
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import get_applicant_status_label
 from app.funding.applications.domain.form import FOLLOW_UP_METHODS
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives import domain, forms, queries, services
@@ -31,6 +30,7 @@ from app.funding.ledger.queries import (
     read_initiative,
     sum_granted,
 )
+from app.funding.reports.queries import get_schedule
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
@@ -40,24 +40,17 @@ from app.kernel.core.features import Feature, filter_shown
 from app.kernel.core.hooks import PanelLink, sort_tasks
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
-from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.kernel.text.sensitive import mask_personal_numbers
 
 if TYPE_CHECKING:
-    from app.association.register.models import Case
     from app.funding.applications.models import Application
 
 pages = Blueprint("followup", __name__, url_prefix="/insatser")
 public = Blueprint("initiatives", __name__, url_prefix="/beviljade-insatser")
 
-STATE_MARKS = {
-    InitiativeState.AGREED: "coming",
-    InitiativeState.RUNNING: "current",
-    InitiativeState.ENDED: "done",
-    InitiativeState.CANCELLED: "skipped",
-}
+_MONEY_ORDER = 20
 _PAGE_SIZE = 50
 _LAST_MONTH_OF_YEAR_END = 3  # until then, the office is reporting last year
 
@@ -79,7 +72,7 @@ def index() -> ViewResponse:
         initiatives=page_initiatives,
         page=page,
         page_count=page_count,
-        status=_get_status,
+        status=get_status,
         granted=granted,
         may_create=actor.may(domain.HANDLE_INITIATIVE),
         has_grants=any(not initiative.is_own for initiative in initiatives),
@@ -102,7 +95,7 @@ def new_project() -> ViewResponse:
 @pages.get("/<int:initiative_id>")
 @requires(domain.READ_INITIATIVE)
 def initiative(initiative_id: int) -> ViewResponse:
-    """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
+    """Show an initiative's summary: its next steps, history, money and goals."""
     session = db.session()
     shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
     actor, access = require_actor(), queries.load_access(session, shown_initiative)
@@ -112,13 +105,15 @@ def initiative(initiative_id: int) -> ViewResponse:
     hidden = get_hidden_features(session) - ({Feature.APPLICATIONS} if shown_initiative.is_own else set())
     builders = filter_shown(services.initiative_panels, hidden)
     panels += filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders))
+    tasks = [task for panel in panels for task in panel.tasks]
+    tasks += report_panels.list_initiative_tasks(session, shown_initiative, actor)
     return render_template(
         f"funding/initiatives/{'own' if shown_initiative.is_own else 'granted'}.html",
         doubts=list_doubts(db.session(), shown_initiative.application_ids),
         initiative=shown_initiative,
-        status=_get_status(shown_initiative),
+        funds=next((panel.values for panel in panels if panel.order == _MONEY_ORDER), None),
         panels=_render_panels(shown_initiative, panels),
-        tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
+        tasks=sort_tasks(tasks),
         today=clock.today(),
         may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
         events=[
@@ -126,6 +121,18 @@ def initiative(initiative_id: int) -> ViewResponse:
             *_list_import_entries(session, shown_initiative),
         ],
         **values,
+    )
+
+
+@pages.get("/<int:initiative_id>/rapporter")
+@requires(domain.READ_INITIATIVE)
+def reports(initiative_id: int) -> ViewResponse:
+    """List an initiative's reports with their states."""
+    session = db.session()
+    shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
+    periods = get_schedule(session, shown_initiative).periods
+    return render_template(
+        "funding/initiatives/reports.html", initiative=shown_initiative, periods=periods, today=clock.today()
     )
 
 
@@ -151,26 +158,22 @@ def _build_own_money_panel(session: Session, project: Initiative) -> InitiativeP
     }
     incomes = {year: income for year, (_, income) in ledgers.items() if income}
     values = {"measures": measures, "amounts": amounts, "incomes": incomes}
-    return InitiativePanel(20, "funding/initiatives/_own_money.html", values)
+    return InitiativePanel(_MONEY_ORDER, "funding/initiatives/_own_money.html", values)
 
 
 def _build_grant_values(session: Session, shown_initiative: Initiative, actor: Actor) -> _PageValues:
     """Build a granted initiative's part of the page: its decisions, changes and people."""
     access = queries.load_access(session, shown_initiative)
-    grants = queries.list_grants(session, shown_initiative)
-    decision_urls = map_decision_urls(session, actor, {grant.application.decision_cited for grant in grants})
     ids = shown_initiative.application_ids
     changes = [
         *agreement_queries.list_changes_under_way(session, ids),
         *agreement_queries.list_draft_changes(session, ids),
     ]
     readable_ids = application_queries.filter_readable_ids(session, actor, [*ids, *(change.id for change in changes)])
-    decisions = {"grants": grants, "places": decision_urls, "opens": readable_ids}
-    if shown_initiative.budgeted_from:
-        decisions["budgeted"] = read_initiative(session, shown_initiative).list_entries(Measure.GRANTED)
+    ledger = read_initiative(session, shown_initiative) if shown_initiative.budgeted_from else None
     may_extend = actor.may(domain.EXTEND_INITIATIVE, access)
-    return [_GOALS_PANEL, InitiativePanel(80, "funding/initiatives/_grants.html", decisions)], {
-        "steps": _build_step_rows(shown_initiative),
+    return [_GOALS_PANEL], {
+        "budgeted": ledger.list_entries(Measure.GRANTED) if ledger else (),
         "extends": may_extend and _can_be_changed(session, shown_initiative, actor),
         "changes": [_build_change_link(change) for change in changes if change.id in readable_ids],
         "describes": services.can_be_described(session, shown_initiative),
@@ -203,12 +206,12 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     panels = [results] if results else []
     if open_data_queries.get_masked_application_ids(session).isdisjoint(grant.application_id for grant in grants):
         money = {"ledger": read_initiative(session, shown_initiative), "measures": Measure}
-        panels.insert(0, InitiativePanel(20, "funding/initiatives/_money.html", money))
+        panels.insert(0, InitiativePanel(_MONEY_ORDER, "funding/initiatives/_money.html", money))
     return render_template(
         "funding/initiatives/public.html",
         initiative=shown_initiative,
         owner=mask_personal_numbers(shown_initiative.owner),
-        word=_get_status_label(shown_initiative),
+        word=domain.get_status_label(shown_initiative.state, shown_initiative.ends_on, clock.today()),
         grants=grants[::-1],
         unsigned=[grant for grant in grants if grant.application_id in unsigned],
         pages={
@@ -252,14 +255,11 @@ def map_public_links(session: Session, application_ids: Collection[int]) -> dict
     return links
 
 
-def _get_status_label(shown_initiative: Initiative) -> str:
-    return domain.get_status_label(shown_initiative.state, shown_initiative.ends_on, clock.today())
-
-
-def _get_status(shown_initiative: Initiative) -> tuple[str, str]:
-    if shown_initiative.is_own:
-        return domain.get_own_status(shown_initiative.starts_on, shown_initiative.ends_on, clock.today())
-    return STATE_MARKS[shown_initiative.state], _get_status_label(shown_initiative)
+def get_status(initiative: Initiative) -> tuple[str, str]:
+    """Return today's status as (icon, label)."""
+    if initiative.is_own:
+        return domain.get_own_status(initiative.starts_on, initiative.ends_on, clock.today())
+    return domain.get_signed_status(initiative.state, initiative.starts_on, initiative.ends_on, clock.today())
 
 
 def _can_be_changed(session: Session, shown_initiative: Initiative, actor: Actor) -> bool:
@@ -269,13 +269,10 @@ def _can_be_changed(session: Session, shown_initiative: Initiative, actor: Actor
 
 
 def _build_change_link(application: Application) -> PanelLink:
-    awaits_agreement = application.awaits_agreement
     return PanelLink(
         application.kind_words,
         url_for("applications.workspace", application_id=application.id),
         note="Gäller när den nya överenskommelsen är undertecknad",
-        state="Beviljad" if awaits_agreement else get_applicant_status_label(application.state),
-        kind="current",
     )
 
 
@@ -294,41 +291,27 @@ def _list_import_entries(session: Session, shown_initiative: Initiative) -> list
     return [entry for entry in entries if entry.action == "initiative.moved_in"][:1]
 
 
+def find_readable_initiative(session: Session, application_id: int, actor: Actor) -> Initiative | None:
+    """Return the initiative that an application's money goes to, if the actor may read it."""
+    initiative = queries.find_initiative_for_application(session, application_id)
+    if initiative and actor.may(domain.READ_INITIATIVE, queries.load_access(session, initiative)):
+        return initiative
+    return None
+
+
 def build_initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:
-    """Link to the initiative that an application's money goes to, if the actor may read it."""
-    linked_initiative = queries.find_initiative_for_application(session, application_id)
-    if linked_initiative is None or not actor.may(
-        domain.READ_INITIATIVE, queries.load_access(session, linked_initiative)
-    ):
+    """Link to an application's initiative, if the actor may read it."""
+    linked_initiative = find_readable_initiative(session, application_id, actor)
+    if linked_initiative is None:
         return None
+    mark, label = get_status(linked_initiative)
     return PanelLink(
         linked_initiative.name,
         url_for("followup.initiative", initiative_id=linked_initiative.id),
         note=f"{linked_initiative.owner}, {format_kronor(sum_granted(session, linked_initiative))}",
-        state=_get_status_label(linked_initiative),
-        kind=STATE_MARKS[linked_initiative.state],
+        state=label,
+        kind=mark,
     )
-
-
-def build_initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Build the case page's panel that links to the case's initiative."""
-    application_id = queries.find_application_id_for_case(session, case.id)
-    link = build_initiative_link(session, application_id, actor) if application_id else None
-    return CasePanel("Insats", (link,)) if link else CasePanel()
-
-
-def _build_step_rows(shown_initiative: Initiative) -> list[dict[str, str]]:
-    order = [state for state in InitiativeState if state is not InitiativeState.CANCELLED]
-    if shown_initiative.state is InitiativeState.CANCELLED:
-        first, *rest = ({"label": domain.STATE_WORDS[state], "date": ""} for state in order)
-        return [first | {"state": "done"}, *(step_row | {"state": "skipped"} for step_row in rest)]
-    labels = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if shown_initiative.moved_in else {})
-    agreed_on = (
-        shown_initiative.first_application.decided_on if shown_initiative.moved_in else shown_initiative.grant.signed_on
-    )
-    days = (agreed_on, shown_initiative.starts_on, shown_initiative.ends_on)
-    dates = {labels[state]: str(day or "") for state, day in zip(order, days, strict=True)}
-    return ui.stepper(dates, order.index(shown_initiative.state))
 
 
 def _list_start_blockers(shown_initiative: Initiative) -> list[str]:

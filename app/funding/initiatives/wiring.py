@@ -2,7 +2,6 @@
 
 from flask import Flask
 
-from app.association.register.services import case_panels
 from app.association.register.services.readers import files_naming
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secret_text.queries import other_passages
@@ -16,7 +15,6 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(routes.public)
     agreement_signed.subscribe(services.on_agreement_signed)
-    case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
     files_naming.subscribe(queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)

@@ -21,4 +21,3 @@ def init_app(app: Flask) -> None:
     annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)
     initiative_panels.subscribe(panels.build_results_panel)
-    initiative_panels.subscribe(panels.build_reports_panel)

@@ -314,19 +314,6 @@ class ApplicantFacts:
     last_decision: domain.DecisionKind | None = None
 
 
-def get_status_label(facts: ApplicantFacts) -> str:
-    """Return the status label shown to the applicant (rule DEC)."""
-    if facts.declined:
-        return domain.DECLINED_WORD
-    if facts.state is _S.DECIDED and facts.agreement in {AgreementState.OFFERED, AgreementState.SIGNED}:
-        return "Överenskommelse"
-    if facts.outcome and facts.state is _S.CLOSED:  # The granted initiative continues.
-        return domain.OUTCOME_WORDS[facts.outcome]
-    return domain.get_applicant_status_label(
-        facts.state, completion_open=facts.completion_open, last_decision=facts.last_decision
-    )
-
-
 def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
     """Build the applicant's progress steps with past and expected dates."""
     days = _list_applicant_step_days(facts)

@@ -8,7 +8,9 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from app.funding.applications import domain
-from app.funding.applications.domain import ENDED, PENDING, changes, get_applicant_status_label
+from app.funding.applications.domain import ENDED, PENDING, changes
+from app.funding.casework.domain.status import StatusFacts, get_grant_status
+from app.funding.initiatives.domain import InitiativeState, get_signed_status
 from app.kernel.core.clock import local_date
 from app.kernel.text.table_writer import Cell, Ore
 
@@ -93,6 +95,12 @@ class ApplicationListRow(NamedTuple):
     declined_on: date | None = None
     last_decision: domain.DecisionKind | None = None
     topic: str | None = None
+    # Of the initiative that it is signed into, if the viewer may read that.
+    initiative_id: int | None = None
+    initiative_state: InitiativeState | None = None
+    initiative_starts_on: date | None = None
+    initiative_ends_on: date | None = None
+    extends_id: int | None = None
 
     @property
     def title(self) -> str:
@@ -101,28 +109,24 @@ class ApplicationListRow(NamedTuple):
 
     @property
     def word(self) -> str:
-        """The office's status label: declined by the applicant, else outcome, else state."""
+        """The application's own label, for the export: declined by the applicant, else outcome, else state."""
         if self.declined_on:
             return domain.DECLINED_WORD
         return domain.OUTCOME_WORDS[self.outcome] if self.outcome else domain.OFFICE_WORDS[self.state]
 
-    @property
-    def applicants_word(self) -> str:
-        """Return the state as the applicant sees it (rule DEC)."""
-        if self.outcome:
-            return self.word
-        return get_applicant_status_label(
-            self.state, completion_open=self.completion_open, last_decision=self.last_decision
+    def get_status(self, today: date, *, for_applicant: bool) -> tuple[str, str]:
+        """Return the grant's status as (icon, label), as its own pages show it."""
+        state, starts_on, ends_on = self.initiative_state, self.initiative_starts_on, self.initiative_ends_on
+        signed_status = get_signed_status(state, starts_on, ends_on, today) if state and starts_on and ends_on else None
+        facts = StatusFacts(
+            state=self.state,
+            outcome=self.outcome,
+            is_declined=self.declined_on is not None,
+            completion_open=self.completion_open,
+            last_decision=self.last_decision,
+            initiative_status=signed_status,
         )
-
-    @property
-    def mark(self) -> str:
-        """The status icon that goes with the label."""
-        if self.outcome is domain.ApplicationOutcome.REJECTED:
-            return "rejected"
-        if self.outcome and not self.declined_on:
-            return "done"
-        return "skipped" if self.state in ENDED else "current"
+        return get_grant_status(facts, for_applicant=for_applicant)
 
 
 EXPORT_HEAD = (

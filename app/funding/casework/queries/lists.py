@@ -27,6 +27,9 @@ from app.funding.casework.domain.lists import (
 )
 from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
+from app.funding.initiatives.domain import sees_only_own
+from app.funding.initiatives.models import Initiative, InitiativeExtension
+from app.funding.initiatives.queries import build_owned_filter
 from app.funding.ledger.queries import sum_granted_here
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
@@ -39,8 +42,13 @@ PAGE_SIZE = 50
 _MAX_PIPELINE_CARDS = 200  # more cards than this are found in the table
 
 
-def _select_list_columns() -> Select[*tuple[Any, ...]]:
-    return select(
+def _select_list_columns(actor: Actor) -> Select[*tuple[Any, ...]]:
+    is_its_initiative = or_(
+        Initiative.application_id == Application.id, Initiative.id == InitiativeExtension.initiative_id
+    )
+    if sees_only_own(actor):
+        is_its_initiative &= build_owned_filter(actor.person_id)
+    columns = select(
         Application.id,
         func.coalesce(Case.number, "").label("number"),
         Application.name,
@@ -72,7 +80,17 @@ def _select_list_columns() -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
         .label("last_decision"),
         queries.TOPIC.label("topic"),
-    ).outerjoin(Case, Case.id == Application.case_id)
+        Initiative.id.label("initiative_id"),
+        Initiative.state.label("initiative_state"),
+        Initiative.starts_on.label("initiative_starts_on"),
+        Initiative.ends_on.label("initiative_ends_on"),
+        Application.extends_id,
+    )
+    return (
+        columns.outerjoin_from(Application, Case, Case.id == Application.case_id)
+        .outerjoin(InitiativeExtension, InitiativeExtension.application_id == Application.id)
+        .outerjoin(Initiative, is_its_initiative)
+    )
 
 
 def list_applications(
@@ -89,7 +107,7 @@ def list_applications(
 @prepared
 def _select_page(actor: Actor, filters: ApplicationFilter, page: int | None) -> Statement:
     statement = (
-        _select_list_columns()
+        _select_list_columns(actor)
         .where(build_visibility_filter(actor), *_iter_filter_conditions(filters))
         .order_by(Application.submitted_at.desc().nulls_first(), Application.id.desc())
     )
@@ -135,7 +153,7 @@ def list_undecided(session: Session, actor: Actor) -> list[ApplicationListRow]:
 
 def _select_undecided(actor: Actor) -> Statement:
     return (
-        _select_list_columns()
+        _select_list_columns(actor)
         .where(build_visibility_filter(actor), Application.state.in_(COLUMNS))
         .order_by(Application.submitted_at, Application.id)
         .limit(_MAX_PIPELINE_CARDS)

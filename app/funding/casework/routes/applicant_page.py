@@ -28,7 +28,7 @@ from app.funding.casework.domain import journey
 from app.funding.casework.domain.journey import ApplicantAction, ApplicantFacts, NextStep
 from app.funding.casework.queries import workspace
 from app.funding.casework.queries.lists import list_open_call_rows
-from app.funding.initiatives import routes as initiative_routes
+from app.funding.casework.routes.home import build_application_home
 from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
@@ -39,14 +39,6 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.web import ViewResponse
 
-STATE_MARKS = {
-    domain.ApplicationState.DRAFT: "draft",
-    domain.ApplicationState.DECIDED: "done",
-    domain.ApplicationState.CLOSED: "done",
-    domain.ApplicationState.WITHDRAWN: "skipped",
-    domain.ApplicationState.DISMISSED: "skipped",
-}
-_ACTIONS_REQUIRED = {ApplicantAction.COMPLETE, ApplicantAction.SIGN}
 _NEXT_STEP_BY_ACTION = {
     ApplicantAction.SUBMIT: NextStep(
         "Granska och skicka in", "applications.submit", "Inget saknas. Läs igenom ansökan och skicka in den."
@@ -117,8 +109,7 @@ def render_applicant_page(session: Session, application: Application, access: do
         former=is_former,
         requests=payment_routes.list_former_request_links(session, application.id, actor) if is_former else (),
         application=application,
-        word=journey.get_status_label(facts),
-        mark=_get_status_icon(application, action),
+        grant=build_application_home(application, access, for_applicant=True, last_decision=facts.last_decision),
         steps=journey.build_applicant_steps(facts),
         next=step or _build_next_step(session, application, action, facts, leads=can_submit),
         outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name) if application.outcome else None,
@@ -127,7 +118,6 @@ def render_applicant_page(session: Session, application: Application, access: do
         decision=decision,
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
         comparison=ruling_queries.build_comparison(session, application),
-        initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
         put_off=effect if application.state in domain.UNDECIDED and facts.last_decision else None,
         may_decline=can_submit and application.awaits_agreement and may_decline(session, actor, application),
         decision_links=_list_decision_links(session, application, facts, action),
@@ -144,15 +134,6 @@ def render_applicant_page(session: Session, application: Application, access: do
         may_attach=may_write and access.can_edit_page(FILES),
         may_withdraw=can_submit and application.state not in domain.SETTLED,
     )
-
-
-def _get_status_icon(application: Application, action: ApplicantAction) -> str:
-    if action in _ACTIONS_REQUIRED:
-        return "warning"
-    if application.declined_on:
-        return "skipped"
-    is_rejected = application.outcome is domain.ApplicationOutcome.REJECTED
-    return "rejected" if is_rejected else STATE_MARKS.get(application.state, "current")
 
 
 def _load_rejection_details(session: Session, application: Application) -> dict[str, Any] | None:

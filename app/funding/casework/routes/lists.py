@@ -62,6 +62,7 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         views=lists.list_saved_views(session, actor.person_id),
         calls=lists.list_open_call_rows(session, clock.today()),
         sees_others=sees_others,
+        today=clock.today(),
         upload_limit=settings().max_upload,
         may_apply=actor.may(policies.APPLY),
         may_export=actor.may(policies.EXPORT_APPLICATIONS),

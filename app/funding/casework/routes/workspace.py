@@ -1,4 +1,4 @@
-"""One application on one page, and what applications show on the page of a case."""
+"""One application on one page, and its links on an agenda and in the minutes."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ from app.funding.casework.domain.journey import (
 from app.funding.casework.queries import workspace as workspace_queries
 from app.funding.casework.queries.workspace import HandlingProgress
 from app.funding.casework.routes.applicant_page import (
-    STATE_MARKS,
     build_collaborator_rows,
     build_question_rows,
     render_applicant_page,
 )
+from app.funding.casework.routes.home import build_application_home
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.routes import own_opinion
@@ -61,7 +61,6 @@ from app.kernel.http.web import ViewResponse
 from app.kernel.text.stepper import Step
 
 if TYPE_CHECKING:
-    from app.association.register.models import Case
     from app.funding.preparation.forms import OpinionForm
 
 
@@ -187,23 +186,6 @@ def _iter_problem_links(application: Application, access: Access, content: Conte
         }
 
 
-def build_application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
-    """Build the case page's panel that links to the case's application."""
-    application = queries.find_application_for_case(session, case.id)
-    if application is None or not actor.may(
-        policies.READ_APPLICATION, access := queries.load_access(session, application)
-    ):
-        return CasePanel()
-    link = PanelLink(
-        application.name or "Ansökan utan namn",
-        url_for("applications.workspace", application_id=application.id),
-        note=application.organisation,
-        state=_get_status(application, access)[1],
-        kind="current",
-    )
-    return CasePanel("Ansökan", (link,))
-
-
 @dataclass(frozen=True, slots=True)
 class _ShownRound:
     """A round, and what the user may see of it."""
@@ -301,9 +283,6 @@ def _build_office_links(session: Session, application: Application) -> list[Pane
     return links
 
 
-_MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
-
-
 @routes.pages.get(routes.ONE)
 @requires(policies.READ_APPLICATION)
 def workspace(application_id: int) -> ViewResponse:
@@ -360,13 +339,12 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         pending=is_pending,
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
         undecided=is_pending or is_on_agenda,
-        state=_get_status(application, access),
+        grant=build_application_home(application, access),
         steps=progress and _build_step_rows(application, access, progress),
         next=progress and _build_next_step_links(application, access, progress, completion_requests, latest_round),
         missing=list(_iter_attention_items(application, access, content, completion_requests))
         if can_handle and is_pending
         else None,
-        initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
         granted=_format_granted(application, _find_decision_url(session, application, actor)),
         submissions=queries.list_submissions(session, application.id),
         requests=[row for row in _build_completion_rows(application, access, completion_requests) if row["href"]],
@@ -400,19 +378,6 @@ def _build_file_rows(session: Session, application: Application, access: Access)
         }
         for file in queries.list_effective_attachments(session, access)
     ]
-
-
-def _get_status(application: Application, access: Access) -> tuple[str, str]:
-    """Return the application's status as (icon, label)."""
-    mark = _MARKS.get(application.state, "current")
-    if application.declined_on:
-        return "skipped", domain.DECLINED_WORD
-    if application.outcome is not None:
-        label = domain.OUTCOME_WORDS[application.outcome]
-        return mark if application.outcome in GRANTED else "rejected", label
-    if access.completion_open and application.state in domain.PENDING:
-        return "warning", "Väntar på komplettering"
-    return mark, domain.OFFICE_WORDS[application.state]
 
 
 def _find_decision_url(session: Session, application: Application, actor: Actor) -> str:

@@ -32,7 +32,7 @@ def choose(initiative_id: int) -> ViewResponse:
         str(body.id): body.name for body in bodies if body.kind is BodyKind.PREPARATORY
     }
     if form.run_on_submit(set_following_group, initiative=initiative):
-        return flash_and_redirect("Valet av grupp är sparat.", "followup.initiative", initiative_id=initiative_id)
+        return flash_and_redirect("Valet av grupp är sparat.", "followup.reports", initiative_id=initiative_id)
     return form.render("funding/reports/following_choose.html", initiative=initiative)
 
 

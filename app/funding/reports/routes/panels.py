@@ -26,7 +26,7 @@ from app.kernel.text import sensitive
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
-_RESULTS, _REPORTS = 40, 50  # in the places of the page's own goals and report days
+_RESULTS = 40  # in the place of the page's own goals
 
 
 def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -83,16 +83,11 @@ def _list_owner_tasks(session: Session, actor: Actor, schedules: Iterable[Schedu
     ]
 
 
-def build_reports_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
-    """Build the panel that lists an initiative's reports with their states."""
-    schedule, today = queries.get_schedule(session, initiative), clock.today()
-    tasks = () if actor.may(HANDLE_REPORTS) else tuple(_list_owner_tasks(session, actor, [schedule], today))
-    return InitiativePanel(
-        _REPORTS,
-        "funding/reports/_reports.html",
-        {"periods": schedule.periods, "today": today, "may_manage": actor.may(HANDLE_REPORTS)},
-        tasks,
-    )
+def list_initiative_tasks(session: Session, initiative: Initiative, actor: Actor) -> list[Task]:
+    """List the reports that the actor has to send for one initiative, as its owner."""
+    if actor.may(HANDLE_REPORTS):
+        return []
+    return _list_owner_tasks(session, actor, [queries.get_schedule(session, initiative)], clock.today())
 
 
 def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:

@@ -18,13 +18,14 @@ from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, InitiativeDirection
-from app.funding.applications.models import Application
+from app.funding.applications.models import Application, Preparation
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.kernel.core.actor import Role
+from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Meeting
 from tests.factories import board, cycle
@@ -299,8 +300,8 @@ def test_office_views_starts_and_ends_initiative(new_client, sign_in, db_session
     assert "600\xa0000\xa0kr" in page
     detail_html = office.get(f"/insatser/{initiative.id}").text
     assert "Ansök om förlängning eller ändring" in detail_html
-    assert "Slutrapport" in detail_html
-    assert "Insatsen kan starta 3 april 2017." in detail_html
+    assert "Slutrapport" in office.get(f"/insatser/{initiative.id}/rapporter").text
+    assert "Startar 3 april 2017" in detail_html
     clock.stop("2017-04-03T08:00")
     sign_in(office, world.director)
     office.post(f"/insatser/{initiative.id}", data={"do": "start"})
@@ -356,14 +357,54 @@ def test_an_auditor_follows_a_krona_to_its_paragraph_its_case_and_back(
     application = initiative.application
     label, initiative_url = application.paragraph_label, f"/insatser/{initiative.id}"
 
-    paragraph = _find_link_url(auditor.get(initiative_url), label)
+    paragraph = _find_link_url(auditor.get(initiative_url), f"Beslut {label}")
     assert paragraph == f"/sammantraden/{application.decided_on}/protokoll"
     case = _find_link_url(auditor.get(paragraph), initiative.case.number)
     page = auditor.get(case, follow_redirects=True)
-    assert page.heading.startswith(initiative.case.number)
-    assert _find_link_url(page, initiative.name, "/insatser/") == initiative_url
+    assert page.heading == initiative.name
+    assert _find_link_url(page, "Sammanfattning") == initiative_url
     assert _find_link_url(auditor.get(f"/ansokningar/{application.id}"), label) == paragraph
-    assert _find_link_url(auditor.get(initiative_url), initiative.case.number) == case
+    assert _find_link_url(auditor.get(initiative_url), "Handlingar") == page.request.path
+
+
+def _read_home(page) -> tuple[str, str, dict[str, str]]:
+    """Return the heading, the status and the tabs."""
+    status = page.tree.xpath("normalize-space(//*[@class='workspace-line']/span)")
+    tabs = {link.text: link.get("href") for link in page.tree.xpath("//nav[contains(@class, 'grant-tabs')]//a")}
+    return page.heading, status, tabs
+
+
+def _read_list_row(page) -> tuple[str, str]:
+    """Return the link and the status of a list's only row."""
+    [href] = page.tree.xpath("//*[@data-label='Insats']//a/@href")
+    return href, page.tree.xpath("normalize-space(//td[@data-label='Status'])")
+
+
+@pytest.mark.slow
+@pytest.mark.both_databases
+def test_every_tab_and_list_has_the_same_status(as_user, db_session, world, initiative):
+    owner = create_login(db_session, _owner(db_session, initiative))
+    create_seat(db_session, owner.person, Role.APPLICANT)
+    url, status = f"/insatser/{initiative.id}", "Startar 3 april 2017"
+    labels = ["Sammanfattning", "Ansökan", "Ekonomi", "Rapporter", "Handlingar"]
+
+    for user, tab_count in ((world.director, 5), (Role.AUDITOR, 5), (world.chair, 4), (owner, 4)):
+        client = as_user(user)
+        _, _, tabs = _read_home(client.get(url))
+        assert list(tabs) == labels[:tab_count]
+        for href in tabs.values():
+            assert _read_home(client.get(href)) == ("Vägen vidare", status, tabs)
+        for path in ("/ansokningar", "/insatser"):
+            assert _read_list_row(client.get(path)) == (url, status)
+
+
+@pytest.mark.slow
+def test_a_group_member_reads_only_the_application(as_user, db_session, world, initiative):
+    db_session.add(Preparation(application=initiative.application, number=9, body=world.group, assigned_at=now()))
+    member, url = as_user(world.group_users[0]), f"/ansokningar/{initiative.application_id}"
+
+    assert _read_home(member.get(url)) == ("Vägen vidare", "Beviljad", {})
+    assert _read_list_row(member.get("/ansokningar")) == (url, "Beviljad")
 
 
 def test_owners_initiative_page_has_no_forbidden_links(new_client, sign_in, db_session, world, initiative):
@@ -379,7 +420,7 @@ def test_owners_initiative_page_has_no_forbidden_links(new_client, sign_in, db_s
     assert not [href for href in hrefs if client.get(href, follow_redirects=True).status_code >= 400]
     # What was granted is public once it is announced, so the § leads there.
     label = initiative.application.paragraph_label
-    assert _find_link_url(page, label).startswith("/beslut/")
+    assert _find_link_url(page, f"Beslut {label}").startswith("/beslut/")
 
 
 def _find_link_url(page, text: str, prefix: str = "/") -> str:

@@ -154,6 +154,7 @@ def test_every_route_of_an_initiative_answers_for_an_own_project(app, office):
     assert shown[office.dialogue.id] == {
         "followup.initiative",
         "followup.describe",
+        "followup.reports",
         "books.initiative",
         "following.choose",
     }

@@ -15,8 +15,8 @@ from app.funding.casework.domain.journey import (
     ApplicantFacts,
     build_applicant_steps,
     get_next_applicant_action,
-    get_status_label,
 )
+from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.rulings.domain import OUTCOME_SENTENCES
 
 S = ApplicationState
@@ -93,16 +93,14 @@ def test_a_request_for_completion_shows_at_the_step():
         (replace(SENT, completion_open=True), "Behöver kompletteras"),
         (replace(SENT, state=S.READY_FOR_BOARD), "Under beredning"),
         (replace(SENT, state=S.ON_AGENDA), "Väntar på beslut"),
-        (DECIDED, "Beslutad"),
-        (replace(DECIDED, agreement=AgreementState.DRAFT), "Beslutad"),
-        (replace(DECIDED, agreement=AgreementState.OFFERED), "Överenskommelse"),
-        (replace(DECIDED, agreement=AgreementState.SIGNED), "Överenskommelse"),
+        (DECIDED, "Beviljad"),
         (replace(DECIDED, state=S.CLOSED), "Beviljad"),
         (replace(SENT, state=S.WITHDRAWN), "Återtagen"),
     ],
 )
 def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(progress, word):
-    assert get_status_label(progress) == word
+    facts = StatusFacts(progress.state, progress.outcome, completion_open=progress.completion_open)
+    assert get_grant_status(facts, for_applicant=True)[1] == word
 
 
 @pytest.mark.parametrize(

@@ -64,13 +64,15 @@ def test_filters_become_query_string_without_empty_values():
     ],
 )
 def test_a_state_is_a_word_and_a_shape_and_an_outcome_goes_before_it(values, word, mark):
-    assert (listed(**values).word, listed(**values).mark) == (word, mark)
+    assert listed(**values).get_status(date.min, for_applicant=False) == (mark, word)
 
 
 def test_the_applicant_sees_no_more_than_that_it_is_prepared_rule_dec():
-    assert listed(state=ApplicationState.READY_FOR_BOARD).applicants_word == "Under beredning"
+    assert (
+        listed(state=ApplicationState.READY_FOR_BOARD).get_status(date.min, for_applicant=True)[1] == "Under beredning"
+    )
     decided = listed(state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
-    assert decided.applicants_word == "Delvis beviljad"
+    assert decided.get_status(date.min, for_applicant=True)[1] == "Delvis beviljad"
 
 
 def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
