@@ -7,6 +7,7 @@ import xlsxwriter
 
 NAMESPACES = (
     'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main" '
+    'xmlns:m="http://schemas.openxmlformats.org/officeDocument/2006/math" '
     'xmlns:mc="http://schemas.openxmlformats.org/markup-compatibility/2006"'
 )
 STYLES = (
@@ -17,6 +18,33 @@ STYLES = (
 
 def run(text: str, properties: str = "") -> str:
     return f'<w:r><w:rPr>{properties}</w:rPr><w:t xml:space="preserve">{text}</w:t></w:r>'
+
+
+def symbol(font: str, code: str) -> str:
+    return f'<w:r><w:sym w:font="{font}" w:char="{code}"/></w:r>'
+
+
+def field(code: str, result: str = "", form: str = "") -> str:
+    data = f"<w:ffData>{form}</w:ffData>" if form else ""
+    separator = '<w:r><w:fldChar w:fldCharType="separate"/></w:r>' if result else ""
+    return (
+        f'<w:r><w:fldChar w:fldCharType="begin">{data}</w:fldChar></w:r><w:r><w:instrText>{code}</w:instrText></w:r>'
+        f'{separator}{result}<w:r><w:fldChar w:fldCharType="end"/></w:r>'
+    )
+
+
+def list_item(text: str, level: int = 0) -> str:
+    """An item of the list that ``numbering`` defines."""
+    return paragraph(f'<w:pPr><w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="90"/></w:numPr></w:pPr>', run(text))
+
+
+def numbering(*levels: tuple[str, str]) -> str:
+    definitions = "".join(
+        f'<w:lvl w:ilvl="{level}"><w:start w:val="1"/><w:numFmt w:val="{kind}"/><w:lvlText w:val="{label}"/></w:lvl>'
+        for level, (kind, label) in enumerate(levels)
+    )
+    instance = '<w:num w:numId="90"><w:abstractNumId w:val="90"/></w:num>'
+    return f'<w:abstractNum w:abstractNumId="90">{definitions}</w:abstractNum>{instance}'
 
 
 def paragraph(*runs: str) -> str:
@@ -42,7 +70,7 @@ def placeholder(text: str) -> str:
     return f"<w:sdt>{properties}<w:sdtContent>{run(text)}</w:sdtContent></w:sdt>"
 
 
-def word_file(*blocks: str, footnote: str = "") -> bytes:
+def word_file(*blocks: str, footnote: str = "", **parts: str) -> bytes:
     file = BytesIO()
     with zipfile.ZipFile(file, "w") as archive:
         body = f"<w:document {NAMESPACES}><w:body>{''.join(blocks)}</w:body></w:document>"
@@ -50,6 +78,8 @@ def word_file(*blocks: str, footnote: str = "") -> bytes:
         archive.writestr("word/styles.xml", f"<w:styles {NAMESPACES}>{STYLES}</w:styles>")
         notes = f"<w:footnote>{paragraph(run(footnote))}</w:footnote>"
         archive.writestr("word/footnotes.xml", f"<w:footnotes {NAMESPACES}>{notes}</w:footnotes>")
+        for name, xml in parts.items():
+            archive.writestr(f"word/{name}.xml", f"<w:{name} {NAMESPACES}>{xml}</w:{name}>")
     return file.getvalue()
 
 

@@ -8,11 +8,12 @@ from pathlib import Path
 import docx
 from docx.opc.packuri import PackURI
 from docx.opc.part import Part
-from docx.oxml import OxmlElement
+from docx.oxml import OxmlElement, parse_xml
 from docx.oxml.ns import qn
 from docx.text.paragraph import Paragraph
 
 from app.documents.pdf.libreoffice import find_executable
+from tests.factories.office_xml import NAMESPACES
 
 
 class WordFile:
@@ -40,6 +41,15 @@ class WordFile:
         added = Paragraph(deepcopy(self.find(like or after)._p), self.document)
         added.text = text
         self.find(after)._p.addnext(added._p)
+        return self
+
+    def add_xml(self, xml: str, *, after: str, numbering: str = "") -> "WordFile":
+        anchor = self.find(after)._p
+        for block in reversed(parse_xml(f"<all {NAMESPACES}>{xml}</all>")):
+            anchor.addnext(block)
+        lists = self.document.part.numbering_part.element
+        position = len(lists.findall(qn("w:abstractNum")))
+        lists[position:position] = list(parse_xml(f"<all {NAMESPACES}>{numbering}</all>"))
         return self
 
     def delete(self, first: str, *, until: str = "") -> "WordFile":
@@ -75,11 +85,11 @@ def _track(tag, run):
     return change
 
 
-def save_in_libreoffice(content: bytes, folder: Path) -> bytes:
+def save_in_libreoffice(content: bytes, folder: Path, target: str = "docx") -> bytes:
     file = folder / "edited.docx"
     file.write_bytes(content)
     program = [find_executable(), f"-env:UserInstallation={(folder / 'profile').as_uri()}", "--headless"]
     subprocess.run(
-        [*program, "--convert-to", "docx", "--outdir", folder / "saved", file], check=True, capture_output=True
+        [*program, "--convert-to", target, "--outdir", folder / "saved", file], check=True, capture_output=True
     )
-    return (folder / "saved" / file.name).read_bytes()
+    return (folder / "saved" / f"edited.{target.partition(':')[0]}").read_bytes()

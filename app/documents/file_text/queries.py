@@ -142,7 +142,7 @@ def _has_paragraphs(archive: zipfile.ZipFile) -> bool:
 def _join_blocks(blocks: tuple[word_reader.Block, ...]) -> str:
     """Join Word blocks into text, including struck-through text, which is still readable."""
     return "\n".join(
-        " ".join([block.text, *(text.replace(PAGE_MARK, "") for text in block.struck)])
+        " ".join([*block.label.strip("-").split(), block.text, *(text.replace(PAGE_MARK, "") for text in block.struck)])
         if isinstance(block, word_reader.Paragraph)
         else _join_table([[_join_blocks(cell.blocks) for cell in row] for row in block.rows])
         for block in blocks

@@ -8,6 +8,7 @@ from docx.document import Document as WordDocument
 from docx.opc.part import XmlPart
 
 from app.documents.word.ooxml import NAMESPACES, Element, find, parse_part, qname
+from app.kernel.text.word_runs import read_typed_paragraph
 
 _XMLNS = " ".join(f'xmlns:{prefix}="{uri}"' for prefix, uri in NAMESPACES.items())
 EMU_PER_TWIP = 635  # a twip is a twentieth of a point, the unit of page measurements
@@ -39,9 +40,7 @@ def is_on(element: Element, path: str) -> bool:
 
 def plain_text(root: Element) -> str:
     """Return the text with one line per paragraph."""
-    return "\n".join(
-        "".join(text.text or "" for text in find(paragraph, ".//w:t")) for paragraph in root.iter(qname("w:p"))
-    )
+    return "\n".join(map(read_typed_paragraph, root.iter(qname("w:p"))))
 
 
 def has_even_pages(document: WordDocument) -> bool:

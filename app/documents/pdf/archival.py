@@ -24,6 +24,7 @@ from lxml import etree
 from app.documents.pdf.libreoffice import ConversionError, find_missing_characters, to_pdf
 from app.documents.pdf.word_text import UNREADABLE, find_main_part
 from app.kernel.text.safe_xml import parse_untrusted_xml
+from app.kernel.text.word_runs import read_typed_paragraph
 
 if TYPE_CHECKING:
     import pikepdf
@@ -147,7 +148,7 @@ def _read_source(content: bytes) -> _Source:
         title=" ".join((properties.findtext(_TITLE) or "").split()),
         created=created if _TIMESTAMP.fullmatch(created) else "",
         beginning=_first_words(document),
-        text="".join(part.text or "" for part in document.iter(f"{_W}t")),
+        text="".join(map(read_typed_paragraph, document.iter(f"{_W}p"))),
         headers=tuple(map(_parse_xml, headers)),
         charts=_chart_alt_texts(document),
         has_borders=document.find(f".//{_W}pBdr") is not None,
@@ -164,7 +165,7 @@ def _parse_xml(xml: bytes) -> etree._Element:
 def _first_words(document: etree._Element) -> str:
     """Return the normalized start of the first paragraph that has text."""
     for paragraph in document.iter(f"{_W}p"):
-        text = _normalize("".join(part.text or "" for part in paragraph.iter(f"{_W}t")))
+        text = _normalize(read_typed_paragraph(paragraph))
         if text:
             return text[:_PREFIX_LENGTH]
     return ""

@@ -1,5 +1,6 @@
 """Read the comments and footnotes of a Word file."""
 
+import re
 import zipfile
 from collections import defaultdict
 from dataclasses import replace
@@ -8,12 +9,14 @@ from app.documents.word.ooxml import Element
 from app.kernel.text.cleaning import clean_line, clean_text
 from app.kernel.text.office_archive import parse_part
 from app.kernel.text.word_lines import Remark
+from app.kernel.text.word_reader import mark_raised
+from app.kernel.text.word_runs import iter_runs, name_pictures, read_run
 from app.kernel.text.word_styles import W
 
 _W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
 _W15 = "{http://schemas.microsoft.com/office/word/2012/wordml}"
-_SIGNS = {f"{W}br": " ", f"{W}tab": " ", f"{W}noBreakHyphen": "-"}
 _MAX_MARKED_PIECES = 200  # a range that is never closed would hold the rest of the file
+_MAX_OPEN_RANGES = 50
 
 
 def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Remark]]:
@@ -47,9 +50,10 @@ def read_threads(archive: zipfile.ZipFile, body: Element) -> dict[str, list[Rema
 def _map_marked_words(body: Element) -> dict[str, tuple[str, ...]]:
     ranges: dict[str, list[Element]] = defaultdict(list)
     open_ids: set[str] = set()
-    for element in body.iter(f"{W}commentRangeStart", f"{W}commentRangeEnd", f"{W}p", f"{W}t", f"{W}delText", *_SIGNS):
+    for element in body.iter(f"{W}commentRangeStart", f"{W}commentRangeEnd", f"{W}p", f"{W}r"):
         if element.tag == f"{W}commentRangeStart":
-            open_ids.add(element.get(f"{W}id", ""))
+            if len(open_ids) < _MAX_OPEN_RANGES:
+                open_ids.add(element.get(f"{W}id", ""))
         elif element.tag == f"{W}commentRangeEnd":
             open_ids.discard(element.get(f"{W}id", ""))
         else:
@@ -58,7 +62,7 @@ def _map_marked_words(body: Element) -> dict[str, tuple[str, ...]]:
             open_ids = {each for each in open_ids if len(ranges[each]) < _MAX_MARKED_PIECES}
     marked = {}
     for comment_id, pieces in ranges.items():
-        remaining = [piece for piece in pieces if piece.tag != f"{W}delText"]
+        remaining = [piece for piece in pieces if next(piece.iterancestors(f"{W}del"), None) is None]
         marked[comment_id] = tuple((_join(remaining) or _join(pieces)).splitlines())
     return marked
 
@@ -76,10 +80,15 @@ def read_footnotes(archive: zipfile.ZipFile) -> dict[tuple[str, str], str]:
 def _read_text(holder: Element) -> str:
     pieces: list[Element] = []
     for paragraph in holder.iter(f"{W}p"):
-        pieces += [paragraph, *paragraph.iter(f"{W}t", *_SIGNS)]
+        pieces += [paragraph, *iter_runs(paragraph)]
     return _join(pieces)
 
 
 def _join(pieces: list[Element]) -> str:
-    signs = {f"{W}p": "\n", **_SIGNS}
-    return clean_text("".join(signs.get(str(piece.tag), piece.text or "") for piece in pieces))
+    texts = []
+    for piece in pieces:
+        if piece.tag == f"{W}p":
+            texts.append("\n")
+        else:
+            texts.append(re.sub("[\t\n]", " ", mark_raised(read_run(piece), [piece])))
+    return clean_text(name_pictures("".join(texts)))

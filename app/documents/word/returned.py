@@ -3,8 +3,10 @@
 import re
 import zipfile
 import zlib
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from urllib.parse import quote, unquote
 
 from lxml import etree
 
@@ -13,13 +15,19 @@ from app.documents.word.remarks import read_footnotes, read_threads
 from app.documents.word.stamps import Origin, read_origin
 from app.kernel.text import unread, word_reader
 from app.kernel.text.cleaning import clean_inline, clean_line
+from app.kernel.text.editor_tree import BREAK, flatten_breaks
+from app.kernel.text.notation import is_amount
 from app.kernel.text.office_archive import open_archive
+from app.kernel.text.rewording import format_item
 from app.kernel.text.word_lines import Line, Remark
+from app.kernel.text.word_runs import PICTURE, read_run
 from app.kernel.text.word_styles import W
 
 # The reader returns plain text, so comments, notes and authors travel in it between private characters.
-_MARK = re.compile("\ue0fd([a-z]+) ([^\ue0fe]*)\ue0fe")
-_OPPOSITES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins", "delText": "t"}
+_MARK = re.compile("\ue0fd([a-z]+) ([\\w%.~/-]*)\ue0fe")
+_OPPOSITES = {"ins": "del", "del": "ins", "moveTo": "del", "moveFrom": "ins"}
+_MAX_MARK_LENGTH = 255
+_LAYOUT_COLUMNS = 2  # a label and its text
 _DAMAGE = (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error, EOFError, RuntimeError)
 
 
@@ -46,45 +54,47 @@ def read_returned(content: bytes) -> ReturnedFile:
 
 
 def _read(archive: zipfile.ZipFile) -> ReturnedFile:
-    is_tracked = False
     threads: dict[str, list[Remark]] = {}
 
     def prepare(root: Element) -> None:
-        nonlocal is_tracked
-        is_tracked = next(root.iter(*(W + name for name in _OPPOSITES)), None) is not None
         threads.update(read_threads(archive, root))
         _mark_authors(root)
         _mark_references(root)
 
-    document = word_reader.read_document(archive, prepare=prepare)
+    document = word_reader.read_document(archive, with_links=True, prepare=prepare)
     if document is None:
         raise NotWordError("filen är inget Word-dokument (.docx)")
-    earlier = word_reader.read_document(archive, prepare=_reject_changes) if is_tracked else None
+    earlier = None
+    if document.has_tracked_changes:
+        earlier = word_reader.read_document(archive, with_links=True, prepare=_reject_changes)
     lines = _list_lines(document, threads, read_footnotes(archive))
     return ReturnedFile(read_origin(archive), lines, _list_lines(earlier, {}, {}) if earlier else ())
 
 
-def _format_mark(kind: str, value: str) -> str:
-    return f"\ue0fd{kind} {clean_line(value)}\ue0fe"
+def _build_mark(kind: str, value: str) -> Element:
+    """Return a run of its own, so that the mark is not read as raised text or in a symbol font."""
+    run = etree.Element(f"{W}r")
+    etree.SubElement(run, f"{W}t").text = f"\ue0fd{kind} {quote(clean_line(value[:_MAX_MARK_LENGTH]))}\ue0fe"
+    return run
 
 
 def _mark_authors(root: Element) -> None:
-    for insertion in root.iter(f"{W}ins", f"{W}moveTo"):
-        for text in insertion.iter(f"{W}t"):
-            text.text = (text.text or "") + _format_mark("author", insertion.get(f"{W}author", ""))
+    for run in list(root.iter(f"{W}r")):
+        insertion = next(run.iterancestors(f"{W}ins", f"{W}moveTo", f"{W}ruby"), None)
+        if insertion is not None and insertion.get(f"{W}author") and read_run(run).strip(f"{PICTURE}\n"):
+            run.addnext(_build_mark("author", insertion.get(f"{W}author", "")))
 
 
 def _mark_references(root: Element) -> None:
     """Put the id of each note and comment into its paragraph; a comment's also where its words are deleted."""
     for kind in ("footnote", "endnote"):
-        for reference in list(root.iter(f"{W}{kind}Reference")):
-            reference.tag = f"{W}t"
-            reference.text = _format_mark(kind, reference.get(f"{W}id", ""))
+        for run in root.findall(f".//{W}r"):
+            for reference in run.iterchildren(f"{W}{kind}Reference"):
+                run.addnext(_build_mark(kind, reference.get(f"{W}id", "")))
     for reference in list(root.iter(f"{W}commentReference")):
         paragraph = next(reference.iterancestors(f"{W}p"), None)
         if paragraph is not None:
-            run = etree.SubElement(paragraph, f"{W}r")
-            etree.SubElement(run, f"{W}t").text = _format_mark("comment", reference.get(f"{W}id", ""))
+            paragraph.append(_build_mark("comment", reference.get(f"{W}id", "")))
 
 
 def _reject_changes(root: Element) -> None:
@@ -97,41 +107,57 @@ def _list_lines(
     document: word_reader.Document, threads: Mapping[str, Sequence[Remark]], notes: Mapping[tuple[str, str], str]
 ) -> list[Line]:
     unplaced = dict(threads)
+    remarks: dict[int, list[Remark]] = defaultdict(list)  # by line
+    footnotes: dict[int, list[str]] = defaultdict(list)
     others = [each for each in document.unread if not each.startswith(word_reader.NOTES_LABEL)]
     lines = [Line(" ".join([f"{unread.HEADING}:", *(others or ["inget."])]))]
     for line in _iter_lines(document.body):
-        marks = _MARK.findall(line.text)
-        text = clean_inline(_MARK.sub("", line.text)).strip(" ")
+        marks = [(kind, unquote(value)) for kind, value in _MARK.findall(line.text)]
+        text = clean_inline(flatten_breaks(_MARK.sub("", line.text))).strip(" ")
         if text.strip():
             authors = tuple(value for kind, value in marks if kind == "author" and value)
             lines.append(replace(line, text=text, authors=authors))
         for kind, value in marks:
-            last = lines[-1]
             if kind == "comment":
-                lines[-1] = replace(last, remarks=(*last.remarks, *unplaced.pop(value, ())))
+                remarks[len(lines) - 1] += unplaced.pop(value, ())
             elif (kind, value) in notes:
-                lines[-1] = replace(last, footnotes=(*last.footnotes, notes[kind, value]))
+                footnotes[len(lines) - 1].append(notes[kind, value])
     for thread in unplaced.values():
-        lines[0] = replace(lines[0], remarks=(*lines[0].remarks, *thread))
-    return lines
+        remarks[0] += thread
+    return [replace(line, remarks=tuple(remarks[at]), footnotes=tuple(footnotes[at])) for at, line in enumerate(lines)]
 
 
 def _iter_lines(blocks: Sequence[word_reader.Block]) -> Iterator[Line]:
     for block in blocks:
         if isinstance(block, word_reader.Paragraph):
             for index, text in enumerate(block.text.split("\n")):
-                yield Line(text, block.style, block.heading, "" if index else block.label)
+                yield Line(text, block.style, block.heading, "" if index else block.label, level=block.level)
         else:
             for row in block.rows:
                 yield from _iter_row(row)
 
 
 def _iter_row(row: Sequence[word_reader.Cell]) -> Iterator[Line]:
-    """Yield a row as one line, unless a cell has several paragraphs."""
+    """Yield a row as one line, unless it only lays out running text."""
     cells = [[each for each in word_reader.iter_paragraphs(cell.blocks) if each.text.strip()] for cell in row]
-    if any(len(cell) > 1 for cell in cells):
+    if any(len(cell) > 1 for cell in cells) and _is_layout(cells):
         for cell in row:
             yield from _iter_lines(cell.blocks)
     elif filled := [cell[0] for cell in cells if cell]:
-        text = "\t".join(cell[0].text.replace("\n", " ") if cell else "" for cell in cells)
-        yield Line(text, filled[0].style, filled[0].heading)
+        yield Line("\t".join(map(_join_cell, cells)), filled[0].style, filled[0].heading)
+
+
+def _is_layout(cells: Sequence[Sequence[word_reader.Paragraph]]) -> bool:
+    """Tell a template's frame around the §§ from a table in their text."""
+    if all(cell[0].style.startswith("tabell") for cell in cells if cell):
+        return False
+    has_heading = any(paragraph.heading or paragraph.text.startswith("§") for cell in cells for paragraph in cell)
+    has_amount = any(is_amount(_MARK.sub("", cell[0].text)) for cell in cells[1:] if cell)
+    return has_heading or (sum(map(bool, cells)) <= _LAYOUT_COLUMNS and not has_amount)
+
+
+def _join_cell(paragraphs: Sequence[word_reader.Paragraph]) -> str:
+    if len(paragraphs) == 1:
+        return paragraphs[0].text.replace("\n", BREAK)
+    lines = (format_item(paragraph.label) + paragraph.text for paragraph in paragraphs)
+    return BREAK.join(lines).replace("\n", BREAK).replace("\t", " ")

@@ -15,10 +15,10 @@ from app.documents.word import ooxml, preprocessor
 from app.documents.word.ooxml import Element, NotWordError, Parts, Properties, Token, qname
 from app.documents.word.renderer import render
 from app.documents.word.vocabulary import Flag, Rows, Text, Value, Vocabulary
+from app.kernel.text.word_runs import read_typed_paragraph
 
 SIGNING_MARKS = ("Justering (sign)", "Utdragsbestyrkande")
 _SINGLE_BRACES = re.compile(r"\{\s*([#?^/]?\w[\w.]*)\s*\}")
-_HYPHEN = qname("w:noBreakHyphen")
 _STORY_NAMES = {"main+xml": "brödtexten", "header+xml": "sidhuvud", "footer+xml": "sidfot"}
 _PAGE_PREFIXES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna sidor": "even_page_"}
 _TRIAL_PROPERTIES = Properties("Prov", "", "", "", datetime(2000, 1, 1, tzinfo=UTC))
@@ -253,7 +253,7 @@ def find_missing_texts(texts: Iterable[str], *, document: bytes, reference: byte
 def _extract_text(document: bytes) -> str:
     parts = ooxml.open_parts(document)
     paragraphs = (
-        "".join(text.text or "" if text.tag == ooxml.TEXT else "-" for text in paragraph.iter(ooxml.TEXT, _HYPHEN))
+        read_typed_paragraph(paragraph)
         for story in parts.stories
         for paragraph in ooxml.parse_story(parts.blobs[story]).iter(ooxml.PARAGRAPH)
     )

@@ -204,6 +204,12 @@ def build_block(kind: str, letters: Sequence[Letter]) -> Block:
     return {kind: text, **({"utseende": formats} if formats else {})}
 
 
+def flatten_breaks(text: str) -> str:
+    """Put a text on one line, with the separators that its line breaks are stored as."""
+    trimmed = BREAK.join(filter(None, (line.strip(" ") for line in text.split(BREAK))))
+    return _BETWEEN_NUMBERS.sub(_NUMBER_SEPARATOR, trimmed).replace(BREAK, _SPACE)
+
+
 def _spell_out_breaks(letters: Sequence[Letter]) -> tuple[Sequence[Letter], list[Block]]:
     """Return the letters with a separator for each line break, and the formats of those separators."""
     text = _join_text(letters)

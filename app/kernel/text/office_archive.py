@@ -50,6 +50,6 @@ def read_links(archive: zipfile.ZipFile, path: str) -> dict[str, tuple[str, str]
 def count_large_pictures(part: etree._Element) -> int:
     """Count the pictures larger than a logo, which may hold a table or a page of text."""
     return sum(
-        float(size.get("cx", 0)) > _LOGO_WIDTH and float(size.get("cy", 0)) > _LOGO_HEIGHT
+        float(size.get("cx") or 0) > _LOGO_WIDTH and float(size.get("cy") or 0) > _LOGO_HEIGHT
         for size in part.iterfind(".//{*}pic/{*}spPr/{*}xfrm/{*}ext")
     )

@@ -25,3 +25,4 @@ class Line:
     remarks: tuple[Remark, ...] = ()
     authors: tuple[str, ...] = ()  # of its tracked changes
     footnotes: tuple[str, ...] = ()  # and endnotes
+    level: int = 0  # in its list

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import re
 import zipfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from itertools import groupby, islice
+from itertools import groupby, pairwise
+from typing import NamedTuple
 
 from lxml import etree
 
@@ -18,22 +19,16 @@ from app.kernel.text import unread
 from app.kernel.text.contrast import COVERED_MARK, has_words, join_marks
 from app.kernel.text.office_archive import count_large_pictures, parse_part, read_links
 from app.kernel.text.swedish import pluralize
+from app.kernel.text.word_links import LINK_ID, format_address, iter_addresses, read_targets
+from app.kernel.text.word_runs import PICTURE, SKIPPED_TAGS, get_font, iter_runs, name_pictures, read_run, read_typed
 from app.kernel.text.word_shading import is_covered
-from app.kernel.text.word_styles import Numbering, Styles, W, get_value
+from app.kernel.text.word_styles import ON, Numbering, Styles, W, find_property, get_integer, get_list_level, get_value
 
 PAGE_MARK = "\ue0ff"  # a private character
 NOTES_LABEL = "Fotnoter och slutkommentarer"
-_SKIPPED_TAGS = {
-    f"{W}del",
-    f"{W}moveFrom",
-    # A second copy of a drawing, for older programs.
-    "{http://schemas.openxmlformats.org/markup-compatibility/2006}Fallback",
-}
-_SPECIAL_CHARS = {f"{W}tab": "\t", f"{W}br": "\n", f"{W}cr": "\n", f"{W}noBreakHyphen": "-"}
-_CHECK_MARKS = {"F078", "F0FB", "F0FC", "F0FD", "F0FE"}  # in Wingdings
+_TRACKED_TAGS = (f"{W}ins", f"{W}del", f"{W}moveFrom", f"{W}moveTo")
 _MAX_COLUMNS = 63  # Word's own limit
-_ON = {"1", "true", "on"}
-_LINK_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
+_MAX_NUDGE = 2  # half points; converters move ordinary text this far from the line
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +43,7 @@ class Paragraph:
     heading: bool = False  # by its style
     in_text_box: bool = False
     style: str = ""  # its name, in lower case
+    level: int = 0  # in its list
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,67 +77,61 @@ class Document:
     margins: tuple[Block, ...]
     notes: tuple[Block, ...]
     unread: tuple[str, ...]
+    has_tracked_changes: bool
 
 
 def read_document(
     archive: zipfile.ZipFile,
     *,
     mark_pages: bool = False,
-    mark_raised: bool = False,
+    mark_notes: bool = False,
+    with_links: bool = False,
     prepare: Callable[[etree._Element], None] | None = None,
 ) -> Document | None:
     """Read a Word file's body, margins and notes; return None if it is not a Word file.
 
-    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began. With ``mark_raised``, raised
-    and lowered text is set apart, and notes have their numbers. ``prepare`` may change the body's XML first.
+    With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began. With ``mark_notes``, notes have
+    their numbers. ``with_links`` puts each address after its words. ``prepare`` may change the body's XML first.
     """
     names = sorted(archive.namelist())
     main = next((name for name in names if re.fullmatch(r"word/document\d*\.xml", name)), None)
     if main is None:
         return None
-    reader, root = _Reader(archive, mark_raised=mark_raised), parse_part(archive, main)
+    reader = _Reader(archive, mark_notes=mark_notes, with_links=with_links)
+    root = parse_part(archive, main)
     if prepare:
         prepare(root)
-    _join_paragraphs(root)
     unprinted = _list_unprinted_margins(archive, main, root)
     for page_break in list(root.iter(f"{W}lastRenderedPageBreak")) if mark_pages else ():
         page_break.tag, page_break.text = f"{W}t", PAGE_MARK
 
     def read_parts(pattern: str) -> tuple[Block, ...]:
-        parts = (parse_part(archive, name) for name in names if re.fullmatch(pattern, name) and name not in unprinted)
-        return tuple(block for part in parts for block in reader.iter_blocks(part))
+        paths = dict.fromkeys(name for name in names if re.fullmatch(pattern, name) and name not in unprinted)
+        return tuple(block for path in paths for block in reader.read_part(path, parse_part(archive, path)))
 
-    body = tuple(reader.iter_blocks(root))
+    body = reader.read_part(main, root)
     margins = read_parts(r"word/(header|footer)\d*\.xml")
     notes = read_parts(r"word/(foot|end)notes\.xml")
-    return Document(body, margins, notes, tuple(_list_unread(root, notes)))
+    return Document(body, margins, notes, tuple(_list_unread(root, notes)), reader.has_tracked_changes)
 
 
 def _list_unprinted_margins(archive: zipfile.ZipFile, main: str, root: etree._Element) -> set[str]:
     """Return the headers and footers for first or even pages that are switched off. Word keeps their text."""
-    has_even = get_value(parse_part(archive, "word/settings.xml"), "evenAndOddHeaders") in _ON
+    has_even = get_value(parse_part(archive, "word/settings.xml"), "evenAndOddHeaders") in ON
     link_ids = {}  # a section inherits those that it does not name
     printed = set()
     for section in root.iter(f"{W}sectPr"):
         for reference in section.iterchildren(f"{W}headerReference", f"{W}footerReference"):
-            link_ids[reference.tag, reference.get(f"{W}type", "")] = reference.get(_LINK_ID)
-        is_on = {"first": get_value(section, "titlePg") in _ON, "even": has_even}
+            pages = reference.get(f"{W}type", "")
+            link_ids[reference.tag, pages if pages in {"first", "even"} else "default"] = reference.get(LINK_ID)
+        is_on = {"first": get_value(section, "titlePg") in ON, "even": has_even}
         printed |= {link_id for (_, pages), link_id in link_ids.items() if is_on.get(pages, True)}
     links = read_links(archive, main).items()
     return {path for link_id, (kind, path) in links if kind in {"header", "footer"} and link_id not in printed}
 
 
-def _join_paragraphs(root: etree._Element) -> None:
-    """Move the text before a paragraph mark that is tracked as deleted into the next paragraph."""
-    for mark in list(root.iter(f"{W}del", f"{W}moveFrom")):
-        holders = list(islice(mark.iterancestors(), 3))
-        if [holder.tag for holder in holders] != [f"{W}rPr", f"{W}pPr", f"{W}p"]:
-            continue
-        paragraph, following = holders[-1], next(holders[-1].itersiblings(f"{W}p", f"{W}tbl"), None)
-        has_text = any(map(_read_run, _iter_nearest(paragraph, f"{W}r")))
-        if has_text and following is not None and following.tag == f"{W}p":
-            start = 0 if following.find(f"{W}pPr") is None else 1
-            following[start:start] = [child for child in paragraph if child.tag != f"{W}pPr"]
+def _has_deleted_mark(paragraph: etree._Element) -> bool:
+    return any(get_value(paragraph, f"pPr/rPr/{change}") for change in ("del", "moveFrom"))
 
 
 def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str]:
@@ -151,7 +141,7 @@ def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str
     """
     if quotes := unread.quote_all(paragraph.text for paragraph in iter_paragraphs(notes)):
         yield f"{NOTES_LABEL}: {quotes}."
-    etree.strip_elements(root, *_SKIPPED_TAGS)
+    etree.strip_elements(root, *SKIPPED_TAGS)
 
     def count(*tags: str) -> int:
         return sum(1 for _ in root.iter(*tags))
@@ -180,23 +170,21 @@ def iter_paragraphs(blocks: tuple[Block, ...]) -> Iterator[Paragraph]:
 def has_hidden_text(part: etree._Element, styles: Styles) -> bool:
     """Say whether a part has text that Word does not display, by its own format or its style."""
     return any(
-        _read_run(run).strip() and styles.is_on("vanish", run, paragraph)
+        read_run(run).replace(PICTURE, "").strip() and styles.is_on("vanish", run, paragraph)
         for paragraph in part.iter(f"{W}p")
-        for run in paragraph.iter(f"{W}r")
+        for run in iter_runs(paragraph)
     )
 
 
 def has_covered_text(part: etree._Element, styles: Styles) -> bool:
     """Say whether a part has text that is blacked out with a highlight or shading."""
     return any(
-        _has_covered_words(run, paragraph, styles)
-        for paragraph in part.iter(f"{W}p")
-        for run in _iter_nearest(paragraph, f"{W}r")
+        _has_covered_words(run, paragraph, styles) for paragraph in part.iter(f"{W}p") for run in iter_runs(paragraph)
     )
 
 
 def _has_covered_words(run: etree._Element, paragraph: etree._Element, styles: Styles) -> bool:
-    return has_words(_read_run(run)) and is_covered(run, paragraph, styles)
+    return has_words(read_run(run)) and is_covered(run, paragraph, styles)
 
 
 def _iter_nearest(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
@@ -204,20 +192,8 @@ def _iter_nearest(parent: etree._Element, *tags: str) -> Iterator[etree._Element
     for child in parent:
         if child.tag in tags:
             yield child
-        elif child.tag not in _SKIPPED_TAGS:
+        elif child.tag not in SKIPPED_TAGS:
             yield from _iter_nearest(child, *tags)
-
-
-def _read_run(run: etree._Element) -> str:
-    return "".join(map(_read_run_child, run))
-
-
-def _read_run_child(element: etree._Element) -> str:
-    if element.tag == f"{W}t":
-        return element.text or ""
-    if element.get(f"{W}char", "").upper() in _CHECK_MARKS:
-        return "☒"
-    return _SPECIAL_CHARS.get(str(element.tag), "")
 
 
 def _name_note(kind: str, number: str) -> str:
@@ -226,45 +202,83 @@ def _name_note(kind: str, number: str) -> str:
 
 def set_apart(text: str, *, lowered: bool) -> str:
     """Write raised or lowered text so that it cannot be taken for a part of the number beside it."""
-    if not (core := text.strip()):
+    if not (core := text.strip().strip(PAGE_MARK + PICTURE).strip()):
         return text
     digits = str.maketrans("0123456789", "₀₁₂₃₄₅₆₇₈₉" if lowered else "⁰¹²³⁴⁵⁶⁷⁸⁹")
     return text.replace(core, core.translate(digits) if core.isdigit() else f"[{core}]")
 
 
+def mark_raised(text: str, holders: Iterable[etree._Element]) -> str:
+    """Set a run's text apart if it is raised or lowered. ``holders`` are the run and its styles."""
+    for holder in holders:
+        align = get_value(holder, "rPr/vertAlign")
+        position = get_integer(holder, "rPr/position", 0)
+        if align in {"superscript", "subscript"} or (abs(position) > _MAX_NUDGE and text.strip().isdigit()):
+            return set_apart(text, lowered=align == "subscript" or position < -_MAX_NUDGE)
+        if align:
+            break
+    return text
+
+
 def _is_placeholder(run: etree._Element) -> bool:
     control = next(run.iterancestors(f"{W}sdt"), None)
-    return get_value(control, "sdtPr/showingPlcHdr") in _ON
+    return get_value(control, "sdtPr/showingPlcHdr") in ON
+
+
+class _Piece(NamedTuple):
+    """A run that is displayed."""
+
+    run: etree._Element
+    text: str
+    address: str
+    is_struck: bool
 
 
 class _Reader:
     """Goes through a document once, since every automatic number follows from those before it."""
 
-    def __init__(self, archive: zipfile.ZipFile, *, mark_raised: bool) -> None:
-        self._mark_raised = mark_raised
+    def __init__(self, archive: zipfile.ZipFile, *, mark_notes: bool, with_links: bool) -> None:
+        self.has_tracked_changes = False
+        self._archive = archive
+        self._mark_notes = mark_notes
+        self._with_links = with_links
+        self._targets: dict[str | None, str] = {}  # of the links in the part that is being read
         self._note_marks: dict[str, dict[str | None, str]] = {"footnote": {}, "endnote": {}}
         self._styles = Styles(parse_part(archive, "word/styles.xml"))
         self._numbering = Numbering(parse_part(archive, "word/numbering.xml"))
 
+    def read_part(self, path: str, root: etree._Element) -> tuple[Block, ...]:
+        self.has_tracked_changes |= next(root.iter(*_TRACKED_TAGS), None) is not None
+        self._targets = read_targets(self._archive, path)
+        return tuple(self.iter_blocks(root))
+
     def iter_blocks(self, parent: etree._Element, *, boxed: bool = False) -> Iterator[Block]:
-        for element in _iter_nearest(parent, f"{W}p", f"{W}tbl"):
+        pieces: list[_Piece] = []
+        for element, following in pairwise([*_iter_nearest(parent, f"{W}p", f"{W}tbl", f"{W}altChunk"), parent]):
             if element.tag == f"{W}p":
-                yield from self._iter_paragraph(element, boxed=boxed)
+                pieces += self._iter_pieces(element)
+                if _has_deleted_mark(element) and (following.tag == f"{W}p" or not pieces):
+                    continue  # its text begins the next paragraph, and it takes no number
+                yield from self._iter_paragraph(element, pieces, boxed=boxed)
+                pieces = []
+            elif element.tag == f"{W}altChunk":
+                yield Paragraph(read_run(element))
             else:
                 rows = _iter_nearest(element, f"{W}tr")
                 yield Table(tuple(tuple(self._iter_cells(row, boxed=boxed)) for row in rows))
 
     def _iter_cells(self, row: etree._Element, *, boxed: bool) -> Iterator[Cell]:
-        column = min(int(get_value(row, "trPr/gridBefore") or 0), _MAX_COLUMNS)
+        column = max(0, min(get_integer(row, "trPr/gridBefore", 0), _MAX_COLUMNS))
         for cell in _iter_nearest(row, f"{W}tc"):
-            span = max(1, min(int(get_value(cell, "tcPr/gridSpan") or 1), _MAX_COLUMNS))
+            span = max(1, min(get_integer(cell, "tcPr/gridSpan", 1), _MAX_COLUMNS))
             continues = get_value(cell, "tcPr/vMerge") not in {None, "restart"}
             yield Cell(tuple(self.iter_blocks(cell, boxed=boxed)), column, span, continues)
             column += span
 
     def _read_marked(self, run: etree._Element) -> str:
-        text = _read_run(run)
-        for kind, marks in self._note_marks.items():
+        styles = self._styles.list_chain(get_value(run, "rPr/rStyle"))
+        text = read_run(run, next(filter(None, map(get_font, styles)), ""))
+        for kind, marks in self._note_marks.items() if self._mark_notes else ():
             reference = run.find(f"{W}{kind}Reference")
             if reference is not None and not text:  # a text there is the author's own mark
                 mark = marks.setdefault(reference.get(f"{W}id"), str(len(marks) + 1))
@@ -272,49 +286,58 @@ class _Reader:
             if run.find(f"{W}{kind}Ref") is not None:
                 mark = next((marks.get(note.get(f"{W}id"), "") for note in run.iterancestors(f"{W}{kind}")), "")
                 return f"[{_name_note(kind, mark)}]{text}" if mark else text
-        for holder in (run, *self._styles.list_chain(get_value(run, "rPr/rStyle"))):
-            align, position = get_value(holder, "rPr/vertAlign"), get_value(holder, "rPr/position") or "0"
-            if align in {"superscript", "subscript"} or (position != "0" and text.strip().isdigit()):
-                return set_apart(text, lowered=align == "subscript" or position.startswith("-"))
-            if align:
-                break
-        return text
+        return mark_raised(text, [run, *styles])
 
-    def _iter_paragraph(self, paragraph: etree._Element, *, boxed: bool) -> Iterator[Block]:
-        """Yield the paragraph, and then the contents of its text boxes."""
-
-        def is_on(switch: str, run: etree._Element | None) -> bool:
-            return self._styles.is_on(switch, run, paragraph)
-
-        def read(run: etree._Element) -> str:
-            text = self._read_marked(run) if self._mark_raised else _read_run(run)
+    def _iter_pieces(self, paragraph: etree._Element) -> Iterator[_Piece]:
+        runs = list(iter_runs(paragraph))
+        for run, address in zip(runs, iter_addresses(runs, self._targets), strict=True):
+            if self._styles.is_on("vanish", run, paragraph) or _is_placeholder(run):
+                continue
+            text = self._read_marked(run)
             if _has_covered_words(run, paragraph, self._styles):
-                return re.sub(rf"[^\s{PAGE_MARK}]+", COVERED_MARK, text)
-            return text
+                text = re.sub(rf"[^\s{PAGE_MARK}]+", COVERED_MARK, text)
+            is_struck = any(self._styles.is_on(switch, run, paragraph) for switch in ("strike", "dstrike"))
+            yield _Piece(run, text, address if self._with_links else "", is_struck)
 
-        runs = [run for run in _iter_nearest(paragraph, f"{W}r") if not (is_on("vanish", run) or _is_placeholder(run))]
-        if not runs and is_on("vanish", paragraph.find(f"{W}pPr")):
+    def _iter_paragraph(self, paragraph: etree._Element, pieces: list[_Piece], *, boxed: bool) -> Iterator[Block]:
+        """Yield the paragraph, and then the contents of its text boxes."""
+        if not pieces and self._styles.is_on("vanish", find_property(paragraph, "pPr"), paragraph):
             return  # with its mark hidden it takes neither a line nor a number
-        pieces = [
-            (struck, join_marks("".join(map(read, group))))
-            for struck, group in groupby(runs, lambda r: is_on("strike", r) or is_on("dstrike", r))
-        ]
+        passages = [(struck, _join_pieces(group)) for struck, group in groupby(pieces, lambda piece: piece.is_struck)]
         holders = [paragraph, *self._styles.list_chain(get_value(paragraph, "pPr/pStyle"))]
         names = [(get_value(style, "name") or "").lower() for style in holders[1:]]
-        worded = [run for run in runs if run.findtext(f"{W}t", "").strip()]
+        worded = [piece.run for piece in pieces if read_typed(piece.run).strip()]
         yield Paragraph(
-            _join_unstruck(pieces),
-            struck=tuple(text.strip() for struck, text in pieces if struck and text.strip()),
+            _join_unstruck(passages),
+            struck=tuple(text.strip() for struck, text in passages if struck and text.strip()),
             label=self._numbering.count_paragraph(holders),
             is_list_item=get_value(paragraph, "pPr/numPr/numId") not in {None, "0"},
-            bold=bool(worded) and all(is_on("b", run) for run in worded),
+            bold=bool(worded) and all(self._styles.is_on("b", run, paragraph) for run in worded),
             heading=any(name.startswith(("heading", "rubrik", "title")) for name in names),
             in_text_box=boxed,
             style=names[0] if names else "",
+            level=get_list_level(holders),
         )
-        for run in runs:
-            for box in _iter_nearest(run, f"{W}txbxContent"):
+        for piece in pieces:
+            for box in _iter_text_boxes(piece.run):
                 yield from self.iter_blocks(box, boxed=True)
+
+
+def _iter_text_boxes(run: etree._Element) -> Iterator[etree._Element]:
+    """Yield a run's own text boxes. A run within it is read by itself."""
+    for element in _iter_nearest(run, f"{W}txbxContent", f"{W}r") if run.tag == f"{W}r" else ():
+        if element.tag != f"{W}r":
+            yield element
+
+
+def _join_pieces(pieces: Iterable[_Piece]) -> str:
+    """Join runs, with each link's address after its words. An address could reveal words that are covered."""
+    texts = []
+    for address, link in groupby(pieces, lambda piece: piece.address):
+        text = "".join(piece.text for piece in link)
+        words = text.rstrip(f"{PICTURE} \t\n")
+        texts += [words, "" if COVERED_MARK in words else format_address(words, address), text[len(words) :]]
+    return name_pictures(join_marks("".join(texts)))
 
 
 def _join_unstruck(pieces: list[tuple[bool, str]]) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from lxml import etree
 
 from app.kernel.text.contrast import BLACK, WHITE, is_illegible, parse_brightness
-from app.kernel.text.word_styles import Styles, W, get_first_value, get_value
+from app.kernel.text.word_styles import Styles, W, find_property, get_first_value, get_value
 
 _HIGHLIGHTS = {"black": "000000", "darkBlue": "000080", "darkRed": "800000", "darkGray": "808080", "white": "FFFFFF"}
 
@@ -33,7 +33,7 @@ def is_covered(run: etree._Element, paragraph: etree._Element, styles: Styles) -
 def _find_shading(holders: Iterable[etree._Element], properties: str) -> float | None:
     """Return the brightness of the first shading: a fill, with a share of a pattern's colour over it."""
     for holder in holders:
-        shading = holder.find(f"{W}{properties}/{W}shd")
+        shading = find_property(holder, f"{properties}/shd")
         if shading is None:
             continue
         pattern = shading.get(f"{W}val", "").replace("solid", "pct100")

@@ -62,8 +62,10 @@ def _is_large(content: bytes) -> bool:
 
 def _read_word(content: bytes) -> FileText | None:
     with open_archive(content) as archive:
-        document = word_reader.read_document(archive, mark_raised=True)
-    return collect(_iter_document(document)) if document and document.body else None
+        document = word_reader.read_document(archive, mark_notes=True, with_links=True)
+    if not document or not document.body:
+        return None
+    return replace(collect(_iter_document(document)), has_tracked_changes=document.has_tracked_changes)
 
 
 def _read_workbook(content: bytes) -> FileText | None:
@@ -90,9 +92,9 @@ def _iter_word_blocks(blocks: Iterable[word_reader.Block], *, in_cell: bool = Fa
             rows = (tuple(_iter_word_cells(row)) for row in block.rows)
             if filled := tuple(row for row in rows if any(cell.blocks for cell in row)):
                 yield Block(rows=filled)
-        elif block.text.strip():
+        elif block.text.strip() or (block.label not in {"", "-"} and not block.struck):
             label = "•" if block.label == "-" else block.label
-            text = f"{label} {block.text.strip()}" if label else block.text.rstrip().lstrip(" \n")
+            text = f"{label} {block.text.strip()}".rstrip() if label else block.text.rstrip().lstrip(" \n")
             yield Block(text, is_heading=block.heading and not in_cell)
 
 

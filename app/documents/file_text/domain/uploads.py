@@ -13,6 +13,7 @@ MAX_PASSAGES = 400
 
 _FULL_LINE = 55  # characters; a shorter line has ended by itself
 _LIST_ITEM = re.compile(r"[•·▪–-]\s|\d+[.)]\s")
+_TRACKED = "Filen har spårade ändringar. Vad som är struket och tillagt visas bara på sidorna."
 _SENTENCE_ENDS = (".", ":", "!", "?")
 _NUMBER = re.compile(r"[−+-]?\d[\d\s.,]*(?:%|[tm]?kr)?")
 
@@ -74,6 +75,7 @@ class FileText:
     problem: str = ""
     may_be_covered: bool = False  # by shapes, which only its PDF copy can tell
     has_covered_words: bool = False  # of a PDF; they are left out
+    has_tracked_changes: bool = False
 
     def fill_in(self, scanned: ScannedText) -> list[Block]:
         """Return the blocks with the scanned pages' text in its places; none if nothing has been read."""
@@ -101,6 +103,7 @@ class FileText:
         else:
             origin = "Texten är maskinläst ur filen. Det är sidorna i filen som gäller."
         sentences = (
+            _TRACKED if self.has_tracked_changes else "",
             origin,
             "Bilder, diagram och personnummer syns bara i filen.",
             "Alla sidor är inte inlästa ännu." if is_waiting else "",

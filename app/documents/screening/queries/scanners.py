@@ -28,7 +28,8 @@ from app.kernel.text.sensitive import SensitiveKind, scan_text
 from app.kernel.text.swedish import join_words, list_ranges
 from app.kernel.text.table_reader import read_sheets
 from app.kernel.text.word_reader import has_covered_text, has_hidden_text
-from app.kernel.text.word_styles import Styles
+from app.kernel.text.word_runs import read_typed_paragraph
+from app.kernel.text.word_styles import Styles, W
 
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
@@ -176,7 +177,10 @@ def _scan_xml_part(name: str, root: etree._Element) -> Iterator[Found]:
     for element in elements:
         # Excel keeps text in a shared string table; such a cell's value is only an index.
         if etree.QName(element).localname in _TEXT_TAGS and not _is_shared_string_index(element):
-            yield from _scan_text("".join(map(str, element.itertext())))
+            stored = "".join(map(str, element.itertext()))  # with deleted text and field codes
+            yield from _scan_text(stored)
+            if element.tag == f"{W}p" and (typed := read_typed_paragraph(element)) != stored:
+                yield from _scan_text(typed)  # where a tab or a symbol parts a number from its neighbour
 
 
 def _is_shared_string_index(element: etree._Element) -> bool:

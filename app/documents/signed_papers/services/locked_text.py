@@ -11,6 +11,7 @@ from io import BytesIO
 from operator import or_
 
 from app.documents.word.ooxml import PARAGRAPH, Element, find, find_text, parse_part, qname
+from app.kernel.text.word_runs import read_typed, read_typed_paragraph
 from app.kernel.text.word_styles import Numbering, Styles
 
 _WORD = re.compile(r"[^\W\d_]+|\d+|§+")
@@ -19,13 +20,11 @@ _PARAGRAPH_NUMBER = re.compile(r"(?:\S+\s)?§\s*(\d+)")
 _HEADING_STYLE = re.compile(r"(?i)heading|rubrik\d")
 _PRINTED = (
     ".//w:r[not(w:rPr/w:vanish[not(@w:val = '0' or @w:val = 'false')])]"
-    "/*[self::w:t or self::w:tab or self::w:br or self::w:noBreakHyphen]"
-    "[not(ancestor::w:txbxContent)]"
+    "[not(ancestor::w:txbxContent or ancestor::w:del)]"
 )
 _COMPUTED = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:footnoteReference"
 _SIGNATURES = re.compile(r"(?i)underskrift|namnteckning|namnförtydligande|signatur")
 _LAYOUT = re.compile(r"[\s•◦▪■●○·\ue000-\uf8ff]|_{2,}|\.{4,}")  # spaces, bullets, lines to write on, leaders
-_SIGNS = {qname("w:t"): "", qname("w:noBreakHyphen"): "-"}
 _START = "Inledningen"
 
 
@@ -128,7 +127,7 @@ def read_locked_text(docx: bytes) -> LockedText | None:
 
 def _read_margin(margin: Element) -> str:
     """Read a header or a footer with its text boxes."""
-    boxed = ("".join(text.text or "" for text in find(p, ".//w:t")) for p in find(margin, ".//w:txbxContent//w:p"))
+    boxed = map(read_typed_paragraph, find(margin, ".//w:txbxContent//w:p"))
     return " ".join([*map(_read, margin.iter(PARAGRAPH)), *boxed])
 
 
@@ -174,4 +173,4 @@ def _is_heading(paragraph: Element) -> bool:
 
 
 def _read(paragraph: Element) -> str:
-    return "".join(piece.text or _SIGNS.get(piece.tag, " ") for piece in find(paragraph, _PRINTED))
+    return "".join(map(read_typed, find(paragraph, _PRINTED)))

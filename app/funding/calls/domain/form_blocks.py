@@ -10,7 +10,9 @@ from app.documents.word.stamps import Origin, read_origin
 from app.funding.calls.domain.word_form import Block, Notice, Unread
 from app.kernel.core.errors import DomainError
 from app.kernel.text import word_reader
+from app.kernel.text.editor_tree import BREAK, flatten_breaks
 from app.kernel.text.office_archive import LimitError, open_archive
+from app.kernel.text.rewording import format_item
 
 _STRUCK_THROUGH_NOTICE = "Texten är överstruken och är inte med."
 _TEXT_BOX_NOTICE = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."
@@ -24,7 +26,7 @@ def read_blocks(content: bytes) -> list[Block]:
     """
     try:
         with open_archive(content) as archive:
-            document = word_reader.read_document(archive)
+            document = word_reader.read_document(archive, with_links=True)
     except LimitError as error:
         raise DomainError("paper.too_long", field="file", cause=error) from None
     except (zipfile.BadZipFile, ValueError, etree.LxmlError, zlib.error):
@@ -60,6 +62,9 @@ def _iter_lines(cell: word_reader.Cell) -> Iterator[str]:
     """Yield a cell's lines, with lists and nested tables as if pasted into a text field."""
     for block in cell.blocks:
         if isinstance(block, word_reader.Table):
-            yield from ("\t".join(row).replace("\n", " ") for row in _read_table(block))
+            for row in _read_table(block):
+                yield "\t".join(flatten_breaks(text.replace("\n", BREAK)) for text in row)
+        elif block.text and (block.is_list_item or block.label == "-" or (block.label and "list" in block.style)):
+            yield format_item(block.label or "-", block.level, bullet="-") + block.text
         else:
-            yield f"- {block.text}" if block.text and (block.is_list_item or block.label == "-") else block.text
+            yield block.text  # without the number that a template's style may give a question

@@ -306,7 +306,7 @@ class _PageReader:
         )
         if not shares_line and measure_likeness(earlier, text) < _ALIKE:
             return {}
-        reworded = reword(earlier, text.splitlines())
+        reworded = reword(earlier, text.splitlines(), has_all_labels=True)
         return {question.name: reworded} if count_characters(reworded) <= question.limit else {}
 
     def _read_rows(self, question: Field, rows: Table) -> None:
@@ -527,7 +527,7 @@ def _list_guesses(choices: Mapping[str, str], text: str) -> list[tuple[str, str]
 
 
 def _strip_marks(line: str) -> str:
-    return _normalise(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
+    return cleaning.strip_list_marker(_normalise(_CROSS.sub("", line, count=1).replace(_BOX, "")))
 
 
 def _is_exact(line: str, alternative: str) -> bool:

@@ -2,7 +2,7 @@
 
 import time
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from flask import current_app
@@ -25,6 +25,7 @@ class _Source:
     sha256: str
     media_type: str
     deadline: float = field(compare=False)
+    is_copy_of_tracked: bool = False
 
 
 def compute_deadline() -> float:
@@ -37,7 +38,8 @@ def find_text(annex: AnnexRow, pdf_sha256: str | None, deadline: float) -> FileT
         text = _read(_Source(annex.sha256, annex.media_type, deadline))
         if text and not text.may_be_covered:
             return text
-        copy = _read(_Source(pdf_sha256, files.PDF, deadline)) if pdf_sha256 else None
+        is_tracked = bool(text and text.has_tracked_changes)
+        copy = _read(_Source(pdf_sha256, files.PDF, deadline, is_tracked)) if pdf_sha256 else None
         # The file's own text has better tables, but needs a copy that was read whole and has nothing covered.
         if text and copy and not (copy.has_covered_words or copy.has_scans or copy.is_cut or copy.problem):
             return text
@@ -51,7 +53,8 @@ def _read(source: _Source) -> FileText | None:
         raise TimeoutError
     from app.documents.file_text import documents  # noqa: PLC0415 -- the parsers are large, and loaded where needed
 
-    return documents.read_file(get_storage().get(source.sha256), source.media_type)
+    text = documents.read_file(get_storage().get(source.sha256), source.media_type)
+    return replace(text, has_tracked_changes=True) if text and source.is_copy_of_tracked else text
 
 
 def get_template() -> Template:

@@ -7,9 +7,10 @@ from difflib import SequenceMatcher
 from enum import StrEnum
 from itertools import groupby
 
-from app.kernel.text.rewording import ITEM, Pair, fold_line, measure_likeness, pair_lines
+from app.kernel.text.rewording import ITEM, Pair, fold_line, format_item, measure_likeness, pair_lines
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_lines import Line, Remark
+from app.kernel.text.word_links import WRITTEN_ADDRESS
 from app.meetings.review.domain import word_clauses, word_layout
 from app.meetings.review.domain.rebasing import SAME_LINE, iter_rebased
 from app.meetings.review.domain.word_layout import COVER, Keys, Layout, Section
@@ -223,6 +224,7 @@ class _SectionComparer:
             line.text for line in (*self._returned, *self._untracked) if self._keys.of(line) not in self._secret
         ]
         own_words = fold_line(" ".join(quotable).replace("\t", " "))
+        own_words += " " + WRITTEN_ADDRESS.sub("", own_words)
         for index, line in enumerate(self._returned):
             key = self._keys.of(line)
             passage = line.text if (index or paragraph_id) and key not in self._secret else ""
@@ -442,13 +444,15 @@ class _SectionComparer:
             elif self._find_field(_get_old(pairs, positions[-1] + 1))[0] is target:
                 run.append(pairs[positions[-1] + 1])
         before, after = [], []
+        above = None
         for i, j in run:
             own = self._find_field(i)[1]
             before += [own] if own else []
             if j is None or (target is Target.CLAUSE and self._is_lead_in(self._new[j])):
                 continue
             old = None if i is None else self._old[i]
-            words = self._strip_frame(target, own, old, self._new[j])
+            words = self._strip_frame(target, own, old, self._new[j], above)
+            above = old
             after.append(self._read_clause(words, old, self._new[j]) if target is Target.CLAUSE else words)
         if before == after or not all(after) or replace_lines(self._present.fields[target], before, after) is None:
             return None
@@ -460,9 +464,9 @@ class _SectionComparer:
         is_running_text = old and word_clauses.is_clause(old) and clause == words and _is_sentence_in_place_of(old, new)
         return "" if is_running_text or (self._present.has_ruling and word_clauses.reads_as_ruling(clause)) else clause
 
-    def _strip_frame(self, target: Target, own: str, old: Line | None, new: Line) -> str:
+    def _strip_frame(self, target: Target, own: str, old: Line | None, new: Line, above: Line | None) -> str:
         """Return a line without what the template prints around the field; nothing if that has changed."""
-        mark = ITEM if new.label and target in {Target.BACKGROUND, Target.NOTES} else ""
+        mark = _format_mark(new, old or above) if target in {Target.BACKGROUND, Target.NOTES} else ""
         if old is None:
             return mark + new.text
         before, found, after = self._keys.strip_label(old).partition(_fold_item(own) if old.label else fold_line(own))
@@ -472,6 +476,17 @@ class _SectionComparer:
         is_framed = text.startswith(before) and text.endswith(after)
         words = text.removeprefix(before).removesuffix(after) if is_framed else ""
         return words and mark + _restore_signs(words, new.text)
+
+
+def _format_mark(line: Line, printed: Line | None) -> str:
+    """Return a list item's label, or ``ITEM`` if it is in the same kind of list as the printed line."""
+    if line.label and printed and _classify_list(printed) == _classify_list(line):
+        return ITEM
+    return format_item(line.label, line.level)
+
+
+def _classify_list(line: Line) -> tuple[str, int]:
+    return re.sub(r"[a-z]+", "a", re.sub(r"\d+", "1", line.label)), line.level
 
 
 def _is_sentence_in_place_of(old: Line, new: Line) -> bool:

@@ -203,5 +203,5 @@ def test_text_is_read_through_what_word_wraps_it_in():
     cell._tc.append(parse_xml(point))
     first, second = cell.add_table(1, 2).rows[0].cells
     first.text, second.text = "Kvinnor", "12"
-    assert read_blocks(docx_to_bytes(document)) == [[["\n- ESF-stöd☒\nKvinnor\t12\n"]]]
+    assert read_blocks(docx_to_bytes(document)) == [[["\n- ESF-stöd☑\nKvinnor\t12\n"]]]
     assert read_blocks(docx_to_bytes(document)[:-100]) == []

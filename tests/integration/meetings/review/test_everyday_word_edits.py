@@ -7,13 +7,14 @@ from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls, qn
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes.domain import endings
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.decisions import store_decision
-from tests.factories import cycle, immediately
+from tests.factories import cycle, immediately, office_xml
 from tests.integration.meetings.review.test_word_files import (
     MEETING,
     REVIEW,
@@ -46,6 +47,30 @@ def decide(session, heading, *clauses, **draft):
 
 def list_open(session, meeting):
     return [row.edit.new_text or row.edit.old_text for row in list_comments(session, meeting) if row.open]
+
+
+def test_numbers_links_and_rows_survive(db_session, meeting, office):
+    link = {"stycke": "Se planen om tåg.", "utseende": [{"fran": 3, "till": 9, "lank": "https://a.example/plan#2"}]}
+    get_paragraph(db_session, "Resan").background = RichText.from_blocks([link])
+    file = fetch(office)
+    upload(office, file.save())
+    assert list_comments(db_session, meeting) == []
+
+    steps = office_xml.list_item("Boka") + office_xml.list_item("Rum", 1) + office_xml.list_item("Res")
+    added = office_xml.paragraph(office_xml.field('HYPERLINK "https://b.example/tid"', office_xml.run("Tider")))
+    levels = office_xml.numbering(("decimal", "%1."), ("lowerLetter", "%2."))
+    file.add_xml(steps + added, after="om tåg", numbering=levels).replace("tåg", "buss")
+    upload(office, file.add("500", after="90 000").save())
+    apply_all(office, db_session, meeting)
+
+    assert get_paragraph(db_session, "Resan").background.blocks == [
+        link | {"stycke": "Se planen om buss."},
+        {"punkt": "Boka", "nummer": 1},
+        {"punkt": "Rum", "nummer": 1, "bokstav": True, "niva": 1},
+        {"punkt": "Res", "nummer": 2},
+        {"stycke": "Tider (https://b.example/tid)"},
+    ]
+    assert get_paragraph(db_session, "Nya lokaler").background.blocks[-1]["stycke"] == "År\tHyra\n2017\t90 000; 500"
 
 
 def test_nine_of_ten_ordinary_edits_apply_with_one_button(db_session, meeting, office):

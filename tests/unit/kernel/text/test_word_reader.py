@@ -48,6 +48,12 @@ def test_a_text_box_is_read_once_after_its_paragraph():
     assert [(p.text, p.in_text_box) for p in paragraphs] == [("före", 0), ("ruta", 1), ("efter", 0)]
 
 
+def test_a_text_box_in_an_unknown_element_is_read_once():
+    paragraphs = read_paragraphs(paragraph(f"<w:future>{text_box('ruta')}</w:future>"))
+
+    assert [p.text for p in paragraphs] == ["[okänt tecken]", "ruta"]
+
+
 def picture(width_cm, height_cm):
     size = f'<ext cx="{width_cm * 360_000}" cy="{height_cm * 360_000}"/>'
     return f"<w:r><w:drawing><pic><spPr><xfrm>{size}</xfrm></spPr></pic></w:drawing></w:r>"

@@ -13,7 +13,7 @@ from app.kernel.text.cleaning import clean_line
 from app.meetings.legacy_minutes.domain import EarlierAttendee, EarlierCapacity
 
 _FORMATTING_HINT_PATTERN = re.compile(r"(?i)fet ?stil|kursiv|understruk|överstruk")
-_BOX = re.compile(r"[☐☒☑]\s*|[\[(][ xX]?[\])]\s*")
+_BOX = re.compile(r"[☐☒☑✓✗]\s*|[\[(][ xX]?[\])]\s*")
 _EMPTY_BOX = re.compile(r"☐|[\[(] ?[\])]")
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
 _NAME = rf"{_WORD}(?: (?:(?:von|af|de|van|der|la|el|al) )*(?:{_WORD}|[A-ZÅÄÖ]\.?(?= )))+"
@@ -29,7 +29,7 @@ _A_PARTY = re.compile(rf"(?:, | )(?=(?:{PARTY_PATTERN.pattern})(?!\w))")
 # Two columns that have been copied out of a PDF stand on one line.
 _NEXT_NAME = re.compile(rf"(, (?:vice )?(?:ordf\w*\.?|ledamot|ersättare)|§ ?\d[\d ,–-]*) +(?={_NAME})")
 _POLITICAL_PARTY_PATTERN = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
-_TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
+_TICKED = re.compile(r"[xX✓✔✗☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
 _SERVES_FOR = re.compile(r"(?i)(?:tjänstgör\w*|ersättare|i stället) för|ersätter")
 _ABSENT = r"frånv|förhind|(?:ej|inte) närv|\bsjuk\b"
