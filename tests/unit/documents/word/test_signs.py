@@ -117,3 +117,10 @@ def test_a_personnummer_is_found_after_a_figure_and_a_tab():
     content = word_file(paragraph(run("123"), "<w:r><w:tab/></w:r>", run("19121212-1212")))
 
     assert len(list_found(content, DOCX)) == 1
+
+
+def test_a_form_in_an_unknown_version_of_zip_counts_as_corrupt():
+    content = bytearray(word_file(paragraph(run("Svar"))))
+    content[content.rindex(b"PK\x01\x02") + 6] = 119
+
+    assert read_blocks(bytes(content)) == []
