@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.association.register.services.readers import files_naming
+from app.association.saved_mail.queries import initiative_names
 from app.decisions.public_minutes.queries import case_names, related_cases
 from app.documents.secret_text.queries import other_passages
 from app.funding.agreements.services import agreement_signed
@@ -16,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.public)
     agreement_signed.subscribe(services.on_agreement_signed)
     case_names.subscribe(queries.list_case_names)
+    initiative_names.subscribe(queries.list_names_with_case_ids)
     files_naming.subscribe(queries.list_files_naming)
     related_cases.subscribe(queries.list_related_cases)
     other_passages.subscribe(queries.list_name_passages)

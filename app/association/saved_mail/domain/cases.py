@@ -4,14 +4,19 @@ Authorities number their cases alike, so a number in a subject chooses a case on
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from app.kernel.text.swedish import join_words
 
 _LABEL = r"(?:dnr|diarienummer|diarienr|ärende|ärendenummer|ärendenr|ref|referens|beteckning)"
-_CALLED_OURS = re.compile(rf"\b(?:er|ert|din|ditt|förbundets) {_LABEL}[.: ]*$", re.IGNORECASE)
+_OURS = rf"\b(?:er|ert|din|ditt|förbundets) {_LABEL}"
+_CALLED_OURS = re.compile(rf"{_OURS}[.: ]*$", re.IGNORECASE)
 _FILLER = re.compile(rf"\b(?:{_LABEL}|sv|re|vb|fwd?|ang|angående|om|extern)\b")
+_OUR_NUMBER = re.compile(rf"{_OURS}[.: ]+(\S+(?: \S+)?)", re.IGNORECASE)
+# Shorter headings ("Remiss"), and those of requests for records, recur in unrelated cases.
+_MIN_HEADING_LENGTH = 10
+_RECURRING_HEADING = re.compile(r"begäran om (allmän|utlämn|att få)")
 
 
 class Candidate(NamedTuple):
@@ -27,6 +32,14 @@ class Lead(NamedTuple):
     why: str
 
 
+class NameMatch(NamedTuple):
+    """A case whose heading, or whose initiative's name, is in a subject."""
+
+    case: Candidate
+    name: str
+    is_distinct: bool = True  # a heading of one word may only say what kind of case it is
+
+
 class CaseProposal(NamedTuple):
     """With ``among`` it is a question. Without that or a case, a new case is proposed."""
 
@@ -35,8 +48,47 @@ class CaseProposal(NamedTuple):
     among: tuple[int, ...] = ()
 
 
-def propose_case(subject: str, named: Sequence[Candidate], lead: Lead | None) -> CaseProposal:
-    """``named`` are the cases whose numbers stand in the subject."""
+def match_names(subject: str, cases: Sequence[Candidate], initiatives: Iterable[tuple[int, str]]) -> list[NameMatch]:
+    """List the cases that a subject names. ``initiatives`` are pairs of a case's id and an initiative's name.
+
+    A name must stand there whole, word for word. An initiative's name does not count in lower case, since many are
+    everyday phrases ("Nästa steg"). A match that is part of a longer one is dropped.
+    """
+    typed = _pad_words(subject)
+    folded = typed.casefold()
+    case_by_id = {case.id: case for case in cases}
+    matches = {}
+    for case in cases:
+        heading = _pad_words(case.heading).casefold()
+        if heading in folded and len(heading.strip()) >= _MIN_HEADING_LENGTH and not _RECURRING_HEADING.search(heading):
+            matches[case.id] = NameMatch(case, case.heading, is_distinct=len(heading.split()) > 1)
+    for case_id, name in initiatives:
+        words = _pad_words(name).casefold()
+        if case_id in case_by_id and folded.count(words) > typed.count(words):
+            matches.setdefault(case_id, NameMatch(case_by_id[case_id], name))
+    phrases = {match: _pad_words(match.name).casefold() for match in matches.values()}
+    return [
+        match
+        for match, phrase in phrases.items()
+        if not any(phrase in other and phrase != other for other in phrases.values())
+    ]
+
+
+def _pad_words(text: str) -> str:
+    """Return the words with a space on both sides of each, so that ``in`` compares whole words."""
+    return " ".join(["", *re.findall(r"\w+", text), ""])
+
+
+def extract_our_numbers(text: str) -> str:
+    """Return the words that follow the first "ert dnr", or the like, in a message's text."""
+    match = _OUR_NUMBER.search(text)
+    return match[1] if match else ""
+
+
+def propose_case(
+    subject: str, named: Sequence[Candidate], lead: Lead | None, matches: Sequence[NameMatch] = ()
+) -> CaseProposal:
+    """``named`` are the cases whose numbers stand in the subject. A lead, or a number that is ours, beats a name."""
     others = [case for case in named if lead is None or case.id != lead.case.id]
     numbers = join_words(case.number for case in others)
     if lead and others:
@@ -44,11 +96,16 @@ def propose_case(subject: str, named: Sequence[Candidate], lead: Lead | None) ->
         return _ask(why, [lead.case, *others])
     if lead:
         return CaseProposal(lead.case.id, f"Ärendet föreslås eftersom {lead.why}.")
-    ours = [case for case in named if _is_ours(subject, case)]
+    by_name = [match.case for match in matches]
+    ours = [case for case in named if _is_ours(subject, case)] or [case for case in named if case in by_name]
     if len(ours) == 1:
         return CaseProposal(ours[0].id, f"Ärendet föreslås eftersom ämnesraden nämner {ours[0].number}.")
     if named:
-        return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", named)
+        return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*named, *by_name])
+    if len(matches) == 1 and matches[0].is_distinct:
+        return CaseProposal(matches[0].case.id, f"Ärendet föreslås eftersom ämnesraden nämner ”{matches[0].name}”.")
+    if matches:
+        return _ask("ämnesraden kan passa mer än ett ärende", by_name)
     return CaseProposal(None, "Klubba hittar inget ärende som meddelandet hör till.")
 
 

@@ -2,22 +2,37 @@
 
 from collections.abc import Collection, Sequence
 from email.utils import parseaddr
+from itertools import chain
 
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.register import queries as register
+from app.association.register.domain import CaseState
 from app.association.register.models import Record, RecordFile
+from app.association.saved_mail.domain.cases import Candidate, NameMatch, match_names
 from app.association.saved_mail.domain.proposals import Office
 from app.documents.files.domain import EMAIL_KIND
 from app.documents.files.models import AttachedFile, Document, FileVersion
 from app.documents.screening.domain import MessageFinding, MessageScreening
 from app.documents.screening.queries.messages import screen_messages
 from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.text.emails import Message
 from app.kernel.text.sensitive import list_numbers_and_masks, truncated_personal_numbers
+
+initiative_names: Hook[[Session], list[tuple[int, str]]] = Hook()
+"""Answers with pairs of a case's id and the name of its initiative or application."""
+
+
+def list_name_matches(session: Session, subject: str) -> list[NameMatch]:
+    """List the open cases that a subject names."""
+    choices = register.list_case_choices(session)
+    cases = [Candidate(case.id, case.number, case.heading) for case in choices if case.state is CaseState.OPEN]
+    return match_names(subject, cases, chain(*initiative_names(session)))
 
 
 def select_message_ids() -> Select[int]:

@@ -12,9 +12,12 @@ from sqlalchemy.orm import Session
 
 from app.association.bounces import queries as bounces
 from app.association.register import queries as register
+from app.association.register.domain import RecordDirection
 from app.association.register.routes import build_filing_form
 from app.association.saved_mail import services
-from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lead, propose_case
+from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lead, extract_our_numbers, propose_case
+from app.association.saved_mail.domain.proposals import Proposal
+from app.association.saved_mail.queries import list_name_matches
 from app.association.saved_mail.queries.kinship import Kinship, Tie, find_kinship
 from app.association.saved_mail.services.deeds import Deed, list_deeds
 from app.kernel.core.errors import DomainError
@@ -45,10 +48,12 @@ class Filing:
         self.bounced = bounces.find_bounced(session, message)
         subject = f"{message.subject}\n{self.proposal.letter.subject}"
         named = list(map(_to_candidate, register.list_cases_in_text(session, subject)))
-        likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, None).case_id
+        matches = list_name_matches(session, subject)
+        cited = _find_cited_case(session, self.proposal)
+        likely_id = dropped_on or self.kinship.case_id or propose_case(subject, named, cited, matches).case_id
         self.deeds = list_deeds(session, require_actor(), self.proposal, sha256, likely_id)
-        lead = _find_lead(session, self.kinship, self.deeds)
-        self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead)
+        lead = _find_lead(session, self.kinship, self.deeds) or cited
+        self.case = CaseProposal(dropped_on, "") if dropped_on else propose_case(subject, named, lead, matches)
         values = asdict(self.proposal.facts) | dict.fromkeys(self.proposal.unknown) | {"case_id": self.case.case_id}
         if request.method != "POST":  # a post without the field has chosen nothing
             values["deed"] = next((deed.key for deed in self.deeds if deed.is_stated), "")
@@ -106,6 +111,15 @@ def redirect_to_answer(record: Record, **query: Any) -> ViewResponse | None:
 
 def _to_candidate(case: Case) -> Candidate:
     return Candidate(case.id, case.number, case.heading)
+
+
+def _find_cited_case(session: Session, proposal: Proposal) -> Lead | None:
+    """In the office's own e-mail, "ert dnr" is the recipient's number."""
+    numbers = extract_our_numbers(proposal.letter.text)
+    if not numbers or proposal.facts.direction is not RecordDirection.IN:
+        return None
+    cases = register.list_cases_in_text(session, numbers)
+    return Lead(_to_candidate(cases[0]), "texten anger förbundets diarienummer") if len(cases) == 1 else None
 
 
 def _find_lead(session: Session, kinship: Kinship, deeds: Sequence[Deed]) -> Lead | None:

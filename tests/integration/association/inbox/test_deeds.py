@@ -258,3 +258,16 @@ def test_a_bounce_that_half_matches_is_linked_by_its_button(summons, meeting, of
     assert office.post(path, data=values | {"deed": key}).status_code == 303
     db_session.expire_all()
     assert summons.failed_at is None
+
+
+def test_an_applications_name_or_our_number_in_the_text_proposes_its_case(request_, office, db_session):
+    application = request_.application
+    post = [
+        build_eml(subject=f"Fråga om {application.name}"),
+        build_eml(f"Svaret bifogas. Ert dnr {application.case.number}."),
+        build_eml(f"Vårt dnr {application.case.number}."),
+    ]
+
+    chosen = [open_message(office, db_session, content)[1]["case_id"] for content in post]
+
+    assert chosen == [str(application.case_id), str(application.case_id), ""]

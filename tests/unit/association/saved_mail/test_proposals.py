@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.association.saved_mail.domain.cases import Candidate, Lead, propose_case
+from app.association.saved_mail.domain.cases import Candidate, Lead, match_names, propose_case
 from app.association.saved_mail.domain.proposals import Office, propose_record
 from app.kernel.text.emails import read_message
 from tests.support.emails import build_eml, build_msg
@@ -115,3 +115,31 @@ def test_ten_forwards_are_followed_and_then_the_office_is_asked(forwards, sender
     proposal = propose_record(message, OFFICE, date(2017, 3, 20))
 
     assert (proposal.letter.sender.name, proposal.unknown) == (sender, unknown)
+
+
+HEADINGS = ["Ansökan", "Utvärdering av Nästa steg", "Remiss", "Begäran om allmän handling", "Protokollsutdrag"]
+
+
+@pytest.mark.parametrize(
+    ("subject", "case_id", "among"),
+    [
+        ("Fråga om Nästa Steg", 1, ()),
+        ("Vad är nästa steg?", None, ()),
+        ("Nästa stege", None, ()),
+        ("Anbud: utvärdering av Nästa steg", 2, ()),
+        ("Remiss om bussar", None, ()),
+        ("Begäran om allmän handling", None, ()),
+        ("Protokollsutdrag § 4", None, (5,)),
+        ("Hyra av lokal för Nästa steg", None, (27, 1)),
+        ("Offert, hyra av lokal (dnr 2026/0027)", 27, ()),
+        ("Nästa steg, KS 2026/0027", None, (27, 1)),
+        ("", None, ()),
+    ],
+)
+def test_a_name_in_the_subject_proposes_its_case(subject, case_id, among):
+    cases = [RENT, *(Candidate(key, f"2026/{key}", heading) for key, heading in enumerate(HEADINGS, start=1))]
+    matches = match_names(subject, cases, [(1, "Nästa steg"), (3, ""), (99, "Anbud")])
+
+    proposal = propose_case(subject, [RENT] if RENT.number in subject else [], None, matches)
+
+    assert (proposal.case_id, proposal.among) == (case_id, among)
