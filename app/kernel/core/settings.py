@@ -28,6 +28,12 @@ def has_public_address() -> bool:
     return environment.is_public(settings().base_url)
 
 
+def reads_mail_to(address: str) -> bool:
+    """Return whether e-mail to this address reaches the mailbox that Klubba reads."""
+    mailbox = settings().imap
+    return mailbox is not None and mailbox.username.casefold() == address.casefold()
+
+
 def get_extension(name: str) -> object:
     """Return what a package's ``init_app`` has stored for the current application."""
     return current_app.extensions[name]

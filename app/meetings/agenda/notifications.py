@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
+from app.kernel.core.settings import reads_mail_to
 from app.kernel.database.secrecy import Approval
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
@@ -48,20 +49,31 @@ class Mailing:
     def papers_link(self) -> str:
         return self.link if self.own_link else self.link + TO_THE_PAPERS
 
+    @property
+    def reads_replies(self) -> bool:
+        """Whether a calendar's reply, which goes to the organiser, reaches Inkommet."""
+        return reads_mail_to(self.organiser)
+
 
 def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = "") -> tuple[str, str]:
     """Return the method and the iCalendar object for one recipient (RFC 5546, ADR 37).
 
     The UID is the meeting's own through all versions; SEQUENCE grows with each.
     """
+    event = _build_event(meeting, mailing, reply_link, cancelled=mailing.kind is SummonsKind.CANCELLATION)
+    return address_event(event, mailing, person, asks_reply=bool(reply_link) and mailing.reads_replies)
+
+
+def address_event(event: Event, mailing: Mailing, person: Convenee, *, asks_reply: bool) -> tuple[str, str]:
+    """Add the organiser and the recipient to an event, and return the method and the iCalendar object."""
     invited = person.email.casefold() != mailing.organiser.casefold()
     method = "REQUEST" if invited else "PUBLISH"  # an organiser cannot be invited
     if mailing.kind is SummonsKind.CANCELLATION:
         method = "CANCEL"
     calendar = days.new_calendar("sammantraden", method)
-    event = _build_event(meeting, mailing, reply_link, cancelled=method == "CANCEL")
+    event.add("organizer", f"mailto:{mailing.organiser}", parameters={"CN": mailing.association})
     if invited:
-        event.add("attendee", _build_attendee(person), encode=False)
+        event.add("attendee", _build_attendee(person, asks_reply=asks_reply), encode=False)
     calendar.add_component(event)
     return method, days.serialize_calendar(calendar)
 
@@ -87,30 +99,29 @@ def build_calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> 
 
 
 def _build_event(meeting: Meeting, mailing: Mailing, reply_link: str, *, cancelled: bool) -> Event:
-    """Build the e-mail's calendar event, with organiser, description and links.
+    """Build the e-mail's calendar event, with description and links.
 
     The recipient's own link to the papers is left out, since calendars are shared.
     """
     event = build_calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
-    reply = reply_link and render_text("meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link)
+    reply = reply_link and render_text(
+        "meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link, mailing=mailing
+    )
     link = "" if mailing.own_link else mailing.link  # calendars are shared
     if description := "\n\n".join(filter(None, [reply, meeting.announced_details, meeting.digital_link, link])):
         event.add("description", description)
     event.add("transp", "OPAQUE")
     if link:
         event.add("url", link)
-    organiser = vCalAddress(f"mailto:{mailing.organiser}")
-    organiser.params["CN"] = vText(mailing.association)
-    event["organizer"] = organiser
     return event
 
 
-def _build_attendee(person: Convenee) -> vCalAddress:
+def _build_attendee(person: Convenee, *, asks_reply: bool) -> vCalAddress:
     attendee = vCalAddress(f"mailto:{person.email}")
     attendee.params["CN"] = vText(person.name)
     attendee.params["ROLE"] = vText("REQ-PARTICIPANT" if person.required else "OPT-PARTICIPANT")
     attendee.params["PARTSTAT"] = vText("NEEDS-ACTION")
-    attendee.params["RSVP"] = vText("FALSE")  # Klubba has no mailbox that would read the reply
+    attendee.params["RSVP"] = vText("TRUE" if asks_reply else "FALSE")
     return attendee
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import date, datetime, time
 from email import message_from_bytes, policy
 from zoneinfo import ZoneInfo
@@ -12,6 +13,8 @@ import vobject
 from icalendar import Calendar
 from sqlalchemy import text
 
+from app.association.organisation.queries import get_association
+from app.config import ImapSettings
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
 from app.meetings.agenda.services import planning, summoning
@@ -181,3 +184,19 @@ def test_cancellation_keeps_the_original_organizer(db_session, world, director, 
 
     organisers = {str(get_event(c)["organizer"]) for c in parse_calendars(outbox()[sent_count:])}
     assert organisers == {f"mailto:{original_organizer}"}
+
+
+@pytest.mark.parametrize(("mailbox", "rsvp"), [("Kansli@forbund.example", "TRUE"), ("annan@forbund.example", "FALSE")])
+def test_a_reply_is_asked_for_only_if_it_reaches_inkommet(
+    db_session, world, seed, outbox, app, monkeypatch, mailbox, rsvp
+):
+    imap = ImapSettings("127.0.0.1", mailbox, "x")  # never connected to
+    monkeypatch.setitem(app.extensions, "settings", replace(app.extensions["settings"], imap=imap))
+    get_association(db_session).email = "kansli@forbund.example"
+
+    make.send_summons(db_session, world, seed, reply_link=build_reply_url)
+
+    message = outbox()[0]
+    event = vobject.readOne(message.calendar).vevent
+    assert event.attendee.params["RSVP"] == [rsvp]
+    assert {"kommer inte fram" in text for text in (message.body, event.description.value)} == {rsvp == "FALSE"}
