@@ -1,9 +1,10 @@
-"""E-mails about a meeting. Their calendar parts all have the meeting's UID."""
+"""E-mails about a meeting. Their calendar parts have the same UIDs as the feed's events."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 from icalendar import Calendar, Event, vCalAddress, vText
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
 
 TO_THE_PAPERS = "/las-handlingar/kallelse"
 """Follows the address of a meeting's page, and leads to its papers."""
+_SHORTEST_SITTING = timedelta(hours=1)  # in a calendar, when the planned end is earlier in the day
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +97,22 @@ def build_calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> 
     event.add("summary", summary)
     event.add("location", meeting.place)
     event.add("status", "CANCELLED" if cancelled else "CONFIRMED")
+    return event
+
+
+def build_resumed_event(
+    meeting: Meeting, day_number: int, begins: datetime, *, cancelled: bool, private: bool
+) -> Event:
+    """Build the event of a day that the meeting is adjourned to. A ``private`` one has the video link."""
+    event = build_calendar_event(meeting, f"{meeting.body.name} återupptar sammanträdet", cancelled=cancelled)
+    for name in ("uid", "dtstart", "dtend", "location"):
+        event.pop(name)
+    event.add("uid", f"day-{day_number}-{meeting.calendar_uid}")
+    event.add("dtstart", begins)
+    event.add("dtend", max(meeting.hours.ends, begins + _SHORTEST_SITTING))
+    event.add("location", "På distans" if meeting.is_remote else meeting.place)
+    if private and meeting.digital_link:
+        event.add("description", meeting.digital_link)
     return event
 
 

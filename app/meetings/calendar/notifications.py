@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import TYPE_CHECKING
 
 from icalendar import Event
@@ -11,15 +11,12 @@ from icalendar import Event
 from app.association.organisation.domain import Charter
 from app.kernel.core import clock, days
 from app.meetings.agenda.domain import MeetingState, describe_state
-from app.meetings.agenda.services import build_calendar_event
+from app.meetings.agenda.services import build_calendar_event, build_resumed_event
 from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import Adjournment
-
-
-_SHORTEST_SITTING = timedelta(hours=1)  # in a calendar, when the planned end is earlier in the day
 
 
 def build_feed(
@@ -71,14 +68,8 @@ def _build_sitting_events(meeting: Meeting, adjournments: Sequence[Adjournment],
         events[-1].pop("dtend", None)
         events[-1].add("dtend", datetime.combine(row.starts_on or meeting.held_on, row.starts_at, clock.STOCKHOLM))
         resumed = datetime.combine(row.resumes_on or meeting.held_on, row.ends_at, clock.STOCKHOLM)
-        event = _build_meeting_event(meeting, private=private)
-        for name in ("uid", "summary", "dtstart", "dtend"):
-            event.pop(name)
-        event.add("uid", f"day-{number}-{meeting.calendar_uid}")
-        event.add("summary", f"{meeting.body.name} återupptar sammanträdet")
-        event.add("dtstart", resumed)
-        event.add("dtend", max(meeting.hours.ends, resumed + _SHORTEST_SITTING))
-        events.append(event)
+        is_off = meeting.state is MeetingState.CANCELLED
+        events.append(build_resumed_event(meeting, number, resumed, cancelled=is_off, private=private))
     return events
 
 

@@ -64,6 +64,7 @@ class Resumption:
     item_ids: frozenset[int]  # the agenda items that remain
     is_called_off: bool
     is_emailed: bool  # Klubba tells people now
+    day_number: int  # 2 after the first adjournment
 
 
 Channel = tuple[Audience, bool]

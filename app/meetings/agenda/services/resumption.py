@@ -1,20 +1,24 @@
 """Telling people when an adjourned meeting goes on, or that it does not."""
 
+from datetime import datetime
+
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import format_genitive
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail.templating import queue_rendered, render_email
 from app.kernel.text.swedish import format_time, pluralize
-from app.meetings.agenda.domain import format_day_with_weekday
+from app.meetings.agenda.domain import SummonsKind, format_day_with_weekday
 from app.meetings.agenda.domain.telling import Resumption
 from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.notifications import address_event, build_resumed_event
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.services.summoning import MEETING_PATH
+from app.meetings.agenda.services.summoning import MEETING_PATH, build_summons_email
 
 resumption_changed: Hook[[Session, Actor | None, Meeting, Resumption], None] = Hook()
 """Called for the sake of ``other_holders``. The subscriber e-mails those whose item remains, if that is asked for."""
@@ -37,19 +41,26 @@ def _email_called(session: Session, actor: Actor | None, meeting: Meeting, resum
         remote_link=meeting.digital_link,
         link=absolute_url(MEETING_PATH.format(day=meeting.day.slug)),
     )
-    sender = organisation_queries.get_association(session).name
+    kind = SummonsKind.CANCELLATION if resumption.is_called_off else SummonsKind.REVISED
+    mailing = build_summons_email(session, meeting, kind, link="", previous_summons=None)
+    begins = datetime.combine(resumption.day, resumption.at, clock.STOCKHOLM)
     called = sending.load_convened(session, meeting).everybody
     people = [person for person in called if organisation_queries.may_email(session, person.email)]
     for person in people:
-        queue_rendered(
+        message = queue_rendered(
             session,
             email,
-            sender=sender,
+            sender=mailing.association,
             address=person.email,
             name=person.name,
             subject_type=Meeting.__tablename__,
             subject_id=meeting.id,
         )
+        event = build_resumed_event(
+            meeting, resumption.day_number, begins, cancelled=resumption.is_called_off, private=True
+        )
+        # Klubba keeps replies only for the first day.
+        message.calendar_method, message.calendar = address_event(event, mailing, person, asks_reply=False)
     news = "att sammanträdet inte återupptas" if resumption.is_called_off else "när sammanträdet återupptas"
     sentence = f"meddelade {pluralize(len(people), 'en person', 'personer')} {news}"
     audit_log.Recorder("meeting")(session, actor, meeting, "resumption_told", sentence)

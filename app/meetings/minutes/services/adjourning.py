@@ -174,7 +174,16 @@ def _announce(session: Session, actor: Actor | None, meeting: Meeting, row: Adjo
     if row.resumes_on is None or row.resumes_on < clock.today():
         return
     item_ids = frozenset(each.agenda_item_id for each in _list_moved(session, row) if each.agenda_item_id)
-    news = Resumption(row.resumes_on, row.ends_at, item_ids, row.is_called_off, is_emailed=tell and not row.is_known)
+    days = [other.resumes_on for other in writing.list_day_adjournments(session, [meeting.id])]
+    earlier_days = [day for day in days if day and day < row.resumes_on]
+    news = Resumption(
+        row.resumes_on,
+        row.ends_at,
+        item_ids,
+        row.is_called_off,
+        is_emailed=tell and not row.is_known,
+        day_number=len(earlier_days) + 2,
+    )
     resumption.announce_resumption(session, actor=actor, meeting=meeting, resumption=news)
     row.is_known = row.is_known or tell
 

@@ -6,12 +6,15 @@ import json
 from datetime import date, time, timedelta
 
 import pytest
+import vobject
 from icalendar import Calendar
 from sqlalchemy import select
 
 from app.association.organisation.models import Seat
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
+from app.kernel.database.storage import get_storage
+from app.kernel.mail.message import build_message
 from app.kernel.mail.outbox import messages_about
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.domain.not_held import NotHeldCause
@@ -24,6 +27,7 @@ from app.meetings.minutes.queries.writing import list_day_adjournments, list_unt
 from app.meetings.minutes.services import adjourning, freezing, not_held, outcomes, redating, taking_back
 from app.meetings.minutes.services.session import close_meeting, remove_adjournment
 from tests.factories import cycle
+from tests.integration.meetings.agenda.test_calendar_clients import CalendarClient
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 from tests.integration.meetings.minutes.test_ways_out import DAY, act, list_waiting, plan, refusal
 
@@ -93,6 +97,26 @@ def test_called_are_told_once_or_a_task_is_due(sitting, db_session, world, clien
     }
     assert [message.recipient for message in messages].count(world.chair.person.email) == 1
     assert list_untold_resumptions(db_session, cycle.HELD) == []
+
+
+def test_the_new_day_is_added_moved_and_cancelled_in_a_calendar(sitting, world, outbox) -> None:
+    def read_calendar():
+        calendar = CalendarClient()
+        for row in outbox():
+            if row.calendar and row.recipient == world.board_users[4].person.email:
+                calendar.receive(bytes(build_message(row, sender="klubba@forbund.example", storage=get_storage())))
+        assert len({event.organizer.value for event in calendar.events.values()}) == 1
+        return {uid: event.dtstart.value for uid, event in calendar.events.items()}
+
+    for day in (RESUMED, RESUMED + timedelta(days=1)):
+        row = act(sitting, adjourning.adjourn_to_day, **build_values(sitting, resumes_on=day, tell=True))
+        feed = build_feed([sitting.meeting], adjournments=[row], name="Förbundet", charter=None, private=True)
+        assert list(read_calendar()) == [event.uid.value for event in vobject.readOne(feed.decode()).vevent_list]
+        assert [start.date() for start in read_calendar().values()] == [cycle.HELD, day]
+
+    act(sitting, adjourning.call_off_resumption, tell=True)
+
+    assert list(read_calendar()) == [sitting.meeting.calendar_uid]
 
 
 def test_feed_has_an_event_for_each_day(sitting) -> None:
