@@ -125,6 +125,7 @@ SENTENCES = {
     "group.notes_sent": "Mötet har hållits, och anteckningarna är skickade. Skapa ett nytt möte för en kommande dag.",
     "group.reported": "Mötet har hållits, och rapporten är diarieförd. Skapa ett nytt möte för en kommande dag.",
     "group.before_summons": "Datumet ligger före den dag då kallelsen skickades. Kontrollera årtalet.",
+    "group.no_reply": "Du kan inte svara på kallelsen här. Kontakta kansliet.",
     "group.has_been": "Mötet har redan varit. Flytta det om datumet är fel.",
     "group.hours_missing": "Fyll i både när mötet börjar och när det slutar. Kalenderinbjudan behöver tiderna.",
     "group.ends_before_start": "Mötet måste sluta senare än det börjar.",

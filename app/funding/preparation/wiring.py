@@ -7,6 +7,7 @@ from app.association.organisation.services.closing import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register import services as register
+from app.association.saved_mail.services import deeds
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, queries
@@ -23,7 +24,7 @@ from app.funding.preparation.routes import (
     summoning,
 )
 from app.funding.preparation.services import agenda as agenda_services
-from app.funding.preparation.services import calendar, invitations, leavers, recipients
+from app.funding.preparation.services import calendar, invitations, leavers, recipients, replies_by_mail
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.briefs import list_outdated_briefs, renew_briefs
 from app.funding.preparation.services.closing import load_open_work
@@ -67,4 +68,5 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
     feed_events.subscribe(invitations.list_feed_events)
+    deeds.offered.subscribe(replies_by_mail.list_deeds)
     outdated.subscribe(queries.is_email_outdated)

@@ -21,7 +21,7 @@ from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT
 from app.funding.preparation.forms import STANCE_BY_WORD
 from app.funding.preparation.forms.summoning import OccasionFields
 from app.funding.preparation.models import GroupPoint
-from app.funding.preparation.services import meetings, positions
+from app.funding.preparation.services import attendance, meetings, positions
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
@@ -248,13 +248,7 @@ class GroupMeetingForm(NumbersForm, EditForm):
         cls, meeting: GroupMeeting, seats: Sequence[SeatRow], points: Sequence[GroupPoint] = (), **options: Any
     ) -> Self:
         """Build the form from a meeting; with nobody recorded as present, all but the absent are ticked."""
-        names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
-        recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
-        unrecorded_names = [name for name in names if name not in recorded_lines]
-        present, absent = (
-            [line if line in names else _match_renamed_seat(line, unrecorded_names) for line in lines if line.strip()]
-            for lines in (meeting.present.splitlines(), meeting.absent.splitlines())
-        )
+        names, present, absent = attendance.read_attendance(meeting, seats)
         seated = [name for name in names if (name in present if present else name not in absent)]
         others = "\n".join(line for line in present if line not in names)
         fields = {
@@ -296,26 +290,11 @@ class GroupMeetingForm(NumbersForm, EditForm):
         save(session, actor=require_actor(), meeting_id=meeting.id, **values)
 
 
-def _format_attendee(seat: SeatRow) -> str:
-    """Return "Gun Berg, Norrsele kommun"."""
-    return ", ".join(filter(None, (seat.name, seat.member_organisation)))
-
-
 def _complete_name(typed: str, seats: Sequence[str]) -> str:
     """Return the line of the one seat whose holder has this name, or else what was typed."""
     name = " ".join(typed.split()).casefold()
     matches = [seat for seat in seats if name in {seat.casefold(), seat.partition(", ")[0].casefold()}]
     return matches[0] if len(matches) == 1 else typed.strip()
-
-
-def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
-    """Return the current line for an attendee whose name or member has changed since."""
-    name, _, member = line.partition(", ")
-    for candidate in candidates:
-        candidate_name, _, candidate_member = candidate.partition(", ")
-        if candidate_name == name or (candidate_member == member and set(candidate_name.split()) & set(name.split())):
-            return candidate
-    return line
 
 
 class MatterForm(Form):

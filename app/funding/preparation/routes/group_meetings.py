@@ -20,11 +20,12 @@ from app.funding.preparation.forms.group_meetings import GroupMeetingForm, Matte
 from app.funding.preparation.forms.old_posts import is_old_meeting_post
 from app.funding.preparation.routes import old_posts
 from app.funding.preparation.routes.reading import map_backgrounds
-from app.funding.preparation.services import calendar, handover, meetings, recipients, summoning
+from app.funding.preparation.services import attendance, calendar, handover, meetings, recipients, summoning
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.passing_on import list_next_groups
 from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
+from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -170,6 +171,10 @@ def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm)
         can_edit=can_edit,
         is_held=meeting.held_on <= clock.today(),
         notes=notes,
+        regrets=meeting.absent.splitlines() if attendance.takes_regrets(meeting) else [],
+        respondent=None
+        if can_edit
+        else attendance.find_respondent(session, meeting, person_id=require_actor().person_id),
         state_words=OFFICE_WORDS,
         **office,
     )
@@ -245,6 +250,26 @@ def _redirect_after_handover(
     if len(result.awaiting_amounts) == 1:
         return routes.redirect_to_page("applications.proposal", result.awaiting_amounts[0].id)
     return redirect_to(".group_meeting", meeting_id=meeting.id)
+
+
+@routes.pages.post(f"{_ONE}/svar")
+@requires(READ_GROUPS)
+def group_meeting_reply(meeting_id: int) -> ViewResponse:
+    """Record or withdraw the user's own regret."""
+    actor = require_actor()
+    submit_reply(get_meeting_or_404(meeting_id), actor=actor, person_id=actor.person_id)
+    return redirect_to(".group_meeting", meeting_id=meeting_id)
+
+
+def submit_reply(meeting: GroupMeeting, *, actor: Actor | None, person_id: int | None) -> None:
+    """Save the posted reply, and flash the result."""
+    form = Form()
+    declines = request.form.get("do") == "decline"
+    if form.validate_on_submit() and form.run_service(
+        attendance.record_reply, actor=actor, meeting_id=meeting.id, person_id=person_id, declines=declines
+    ):
+        flash("Kansliet kan nu se ditt förhinder." if declines else "Ditt förhinder är återkallat.", "success")
+    form.flash_errors()
 
 
 @routes.pages.post(f"{_ONE}/flytta")

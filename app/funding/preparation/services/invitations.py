@@ -8,13 +8,15 @@ from sqlalchemy.orm import Session
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS
 from app.funding.preparation import queries
+from app.funding.preparation.services.attendance import find_respondent
 from app.kernel.core import clock, days
 from app.kernel.core.actor import Actor
+from app.kernel.core.settings import reads_mail_to
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 
 
-def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool) -> Event:
+def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool, advice: str = "") -> Event:
     """Calendars are shared, so the event has neither the points nor a personal link."""
     event = Event()
     event.add("uid", meeting.calendar_uid)
@@ -25,18 +27,30 @@ def _build_event(meeting: GroupMeeting, title: str, *, is_cancelled: bool) -> Ev
     event.add("summary", f"Inställt: {title}" if meeting.is_cancelled else title)
     event.add("location", meeting.place)
     event.add("status", "CANCELLED" if is_cancelled else "CONFIRMED")
-    if meeting.digital_link and not is_cancelled:
-        event.add("description", meeting.digital_link)
+    description = f"{advice}\n\n{meeting.digital_link}".strip()
+    if description and not is_cancelled:
+        event.add("description", description)
     return event
 
 
-def add_invitation(message: OutboxMessage, meeting: GroupMeeting, *, sender: str, is_cancelled: bool = False) -> None:
+def explain_declining(session: Session, meeting: GroupMeeting, address: str) -> str:
+    if find_respondent(session, meeting, addresses=[address]):
+        return "Kan du inte komma? Anmäl förhinder via länken till kallelsen, eller kontakta kansliet."
+    return "Meddela kansliet om du inte kan komma."
+
+
+def add_invitation(
+    session: Session, message: OutboxMessage, meeting: GroupMeeting, *, sender: str, is_cancelled: bool = False
+) -> None:
     is_invited = message.recipient != meeting.calendar_organiser.lower()  # an organiser cannot be invited
     title = f"{meeting.name}, {sender}" if meeting.is_consultation else meeting.name
-    event = _build_event(meeting, title, is_cancelled=is_cancelled)
+    advice = explain_declining(session, meeting, message.recipient)
+    event = _build_event(meeting, title, is_cancelled=is_cancelled, advice=advice)
     event.add("organizer", f"mailto:{meeting.calendar_organiser}", parameters={"CN": sender})
     if is_invited:
-        event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": "FALSE"})
+        is_read = reads_mail_to(meeting.calendar_organiser) and not is_cancelled
+        rsvp = "TRUE" if is_read and find_respondent(session, meeting, addresses=[message.recipient]) else "FALSE"
+        event.add("attendee", f"mailto:{message.recipient}", parameters={"PARTSTAT": "NEEDS-ACTION", "RSVP": rsvp})
     message.calendar_method = "CANCEL" if is_cancelled else "REQUEST" if is_invited else "PUBLISH"
     calendar = days.new_calendar("sammantraden", message.calendar_method)
     calendar.add_component(event)

@@ -27,7 +27,7 @@ from app.funding.preparation import documents, queries
 from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupRecipient, GroupSending
 from app.funding.preparation.services import links, recipients
-from app.funding.preparation.services.invitations import add_invitation
+from app.funding.preparation.services.invitations import add_invitation, explain_declining
 from app.funding.preparation.services.planning import require_not_cancelled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -133,6 +133,7 @@ def send_summons(session: Session, *, actor: Actor, meeting_id: int) -> int:
             is_update=address in holders,
             is_consultation=meeting.is_consultation,
             agenda=draft.text,
+            declining=explain_declining(session, meeting, address),
             link=_issue_link(sending, address, name),
             application_link=application_links.get(address),
         )
@@ -362,4 +363,4 @@ def _queue(
             attachments=[to_attachment(sending.file_version)] if is_notes else (),
         )
         if not is_notes:
-            add_invitation(message, sending.meeting, sender=sender, is_cancelled=is_cancelled)
+            add_invitation(session, message, sending.meeting, sender=sender, is_cancelled=is_cancelled)

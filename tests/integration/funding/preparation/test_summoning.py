@@ -85,7 +85,8 @@ def summons(planned, office, outbox):
 
 def test_a_meeting_is_summoned_with_two_files_and_its_notes_are_sent(summons, office, new_client, outbox, db_session):
     event = read_event(summons)
-    assert (summons.recipient, summons.calendar_method, event["description"]) == (GUEST, "REQUEST", VIDEO)
+    assert (summons.recipient, summons.calendar_method) == (GUEST, "REQUEST")
+    assert event["description"] == f"Meddela kansliet om du inte kan komma.\n\n{VIDEO}"
     assert event.start == datetime(2017, 2, 15, 13, tzinfo=STOCKHOLM)
     assert "Dagordning\n1. Läget\n2. Utbildning\n\n" in summons.body
     assert len(set(map(find_link, outbox()))) == 6

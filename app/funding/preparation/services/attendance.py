@@ -1,0 +1,101 @@
+"""Attendance at a group's meeting, and its members' regrets.
+
+A regret is a line among the meeting's absent, as when the office unticks a member in advance. The office can therefore
+correct it, and a move to another day clears it.
+"""
+
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.organisation.queries import SeatRow
+from app.funding.applications.models import GroupMeeting
+from app.funding.preparation import queries
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log
+
+_record_audit = audit_log.Recorder("group_meeting")
+
+
+class Attendance(NamedTuple):
+    seated: list[str]
+    present: list[str]
+    absent: list[str]
+
+
+class Respondent(NamedTuple):
+    """A member who can still decline a meeting, or withdraw her regret."""
+
+    seat: SeatRow
+    has_declined: bool
+
+
+def read_attendance(meeting: GroupMeeting, seats: Sequence[SeatRow]) -> Attendance:
+    """Return the lines of the seats and of the recorded attendance, with the names as they are now."""
+    names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
+    recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
+    unrecorded_names = [name for name in names if name not in recorded_lines]
+    present, absent = (
+        [line if line in names else _match_renamed_seat(line, unrecorded_names) for line in lines if line.strip()]
+        for lines in (meeting.present.splitlines(), meeting.absent.splitlines())
+    )
+    return Attendance(names, present, absent)
+
+
+def _format_attendee(seat: SeatRow) -> str:
+    """Return "Gun Berg, Norrsele kommun"."""
+    return ", ".join(filter(None, (seat.name, seat.member_organisation)))
+
+
+def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
+    """Return the current line for an attendee whose name or member has changed since."""
+    name, _, member = line.partition(", ")
+    for candidate in candidates:
+        candidate_name, _, candidate_member = candidate.partition(", ")
+        if candidate_name == name or (candidate_member == member and set(candidate_name.split()) & set(name.split())):
+            return candidate
+    return line
+
+
+def takes_regrets(meeting: GroupMeeting) -> bool:
+    """Members answer until the meeting's day has passed, or the office has recorded who was there."""
+    return meeting.held_on >= clock.today() and not (meeting.present or meeting.is_cancelled or meeting.is_consultation)
+
+
+def find_respondent(
+    session: Session, meeting: GroupMeeting, *, person_id: int | None = None, addresses: Collection[str] = ()
+) -> Respondent | None:
+    """Find a member by her id, or by an address in lower case. A shared mailbox answers for nobody."""
+    if not takes_regrets(meeting):
+        return None
+    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    own_seats = [seat for seat in seats if seat.person_id == person_id or seat.email.lower() in addresses]
+    if len({seat.person_id for seat in own_seats}) != 1:
+        return None
+    return Respondent(own_seats[0], _format_attendee(own_seats[0]) in read_attendance(meeting, seats).absent)
+
+
+def record_reply(
+    session: Session, *, actor: Actor | None, meeting_id: int, person_id: int | None, declines: bool
+) -> None:
+    """Record or withdraw a member's regret. Twice changes nothing.
+
+    Raises:
+        DomainError: ``group.no_reply``.
+    """
+    meeting = queries.lock_group_meeting(session, meeting_id)
+    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
+    own_lines = {_format_attendee(seat) for seat in seats if seat.person_id == person_id}
+    if not own_lines or not takes_regrets(meeting):
+        raise DomainError("group.no_reply")
+    attendance = read_attendance(meeting, seats)
+    before = set(attendance.absent)
+    absent = before | own_lines if declines else before - own_lines
+    if absent != before:
+        meeting.absent = "\n".join(line for line in attendance.seated if line in absent)
+        verb = "registrerade" if declines else "återkallade"
+        _record_audit(session, actor, meeting, "reply", f"{verb} förhinder för person {person_id}")

@@ -1,0 +1,57 @@
+"""A member's answer to a group's summons, by e-mail or from her calendar, can be recorded as her reply."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.saved_mail.services.deeds import Deed, Post
+from app.funding.applications.models import GroupMeeting
+from app.funding.applications.policies import KEEP_GROUPS
+from app.funding.preparation import queries
+from app.funding.preparation.services.attendance import Respondent, find_respondent, record_reply
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.database import db
+from app.kernel.text import emails
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+
+def list_deeds(session: Session, actor: Actor, post: Post) -> list[Deed]:
+    """Offer both replies for the meeting whose case or calendar event the post belongs to."""
+    event = post.letter.event
+    if not actor.may(KEEP_GROUPS) or not (event or post.case_id):
+        return []
+    deeds = []
+    for meeting in queries.list_summoned_meetings(session, clock.today()):
+        is_meant = event.uid == meeting.calendar_uid if event else post.case_id == meeting.case_id
+        if is_meant and (respondent := find_respondent(session, meeting, addresses=post.addresses)):
+            deeds += [_offer(post.letter, meeting, respondent, declines=declines) for declines in (True, False)]
+    return deeds
+
+
+def _offer(letter: emails.Message, meeting: GroupMeeting, respondent: Respondent, *, declines: bool) -> Deed:
+    seat = respondent.seat
+    words = f"{seat.name} {'kan inte komma' if declines else 'kommer'}"
+
+    def run(session: Session, actor: Actor, _record: Record) -> str:
+        record_reply(session, actor=actor, meeting_id=meeting.id, person_id=seat.person_id, declines=declines)
+        return f"Svaret på kallelsen är registrerat: {words}."
+
+    begins = datetime.combine(meeting.held_on, db.require(meeting.starts_at), clock.STOCKHOLM)
+    answer = emails.DECLINED if declines else emails.ACCEPTED
+    is_calendars = letter.event is not None and (letter.event.start, letter.event.answer) == (begins, answer)
+    is_own = letter.sender.email.lower() == seat.email.lower()
+    withdraws = respondent.has_declined and not declines  # never preselected: the regret may be the later answer
+    return Deed(
+        key=f"group:{meeting.id}:{meeting.held_on}:{seat.person_id}:{answer.lower()}",
+        label=f"{words} ({meeting.name} {meeting.held_on})",
+        help="Det anmälda förhindret återkallas." if withdraws else "",
+        case_id=meeting.case_id,
+        run=run,
+        is_stated=is_calendars and is_own and not withdraws,
+    )

@@ -1,0 +1,90 @@
+"""A group's member declines a meeting: logged in, by her link or from her calendar."""
+
+from dataclasses import replace
+
+import pytest
+import vobject
+
+from app.association.organisation.queries import get_association
+from app.config import ImapSettings
+from app.funding.applications.models import GroupMeeting
+from tests.integration.association.inbox.test_deeds import open_message
+from tests.integration.funding.preparation.test_summoning import GUEST, NEW, OCCASION, PAGE, SUMMONS, find_link, press
+from tests.support.post import build_answer, build_calendar_mail
+
+DECLINE = {"do": "decline"}
+
+
+@pytest.fixture
+def member(world):
+    return world.group_users[0]
+
+
+@pytest.fixture
+def summons(clock, office, world, member, outbox, app, db_session, monkeypatch):
+    """The member's e-mail. The guest's is the last."""
+    imap = ImapSettings("127.0.0.1", "kansli@forbund.example", "x")  # never connected to
+    monkeypatch.setitem(app.extensions, "settings", replace(app.extensions["settings"], imap=imap))
+    get_association(db_session).email = imap.username
+    press(office, NEW, body_id=world.group.id, **OCCASION)
+    press(office, SUMMONS, new_points="Läget", guest_name="Greta Gäst", guest_email=GUEST)
+    press(office, SUMMONS, "send")
+    return next(mail for mail in outbox() if mail.recipient == member.person.email)
+
+
+def list_absent(session):
+    session.expire_all()
+    return [line.partition(",")[0] for line in session.get(GroupMeeting, 1).absent.splitlines()]
+
+
+def test_a_regret_is_given_by_link_seen_by_the_office_and_withdrawn_logged_in(
+    summons, member, office, new_client, as_user, db_session
+):
+    visitor = new_client()
+    action = f"{find_link(summons)}/svar"
+    values = visitor.get(find_link(summons)).form(action)
+    stale = office.get(PAGE).form()
+
+    for _ in range(2):
+        visitor.post(action, data=values)
+
+    assert office.post(PAGE, data=stale | {"do": "save"}).status_code == 409
+    assert list_absent(db_session) == [member.person.name]
+    page = office.get(PAGE)
+    assert f"Anmält förhinder {member.person.name}" in page.words
+    assert len(page.tree.xpath("//input[@name='seated'][not(@checked)]")) == 1
+    own = as_user(member)
+    own.post(f"{PAGE}/svar", data=own.get(PAGE).form(f"{PAGE}/svar"))
+    assert list_absent(db_session) == []
+
+
+def test_only_a_member_answers_and_only_until_attendance_is_recorded(summons, office, new_client, outbox, db_session):
+    assert new_client().post("/svara/grupp/fel/svar", data=DECLINE).status_code == 410
+    new_client().post(f"{find_link(outbox()[-1])}/svar", data=DECLINE)
+    office.post(f"{PAGE}/svar", data=DECLINE)
+    press(office, PAGE)
+
+    assert new_client().post(f"{find_link(summons)}/svar", data=DECLINE).status_code == 303
+
+    assert list_absent(db_session) == []
+
+
+@pytest.mark.slow
+def test_a_calendars_regret_is_preselected_only_for_the_present_time(summons, member, office, outbox, db_session):
+    event, guests_event = (vobject.readOne(mail.calendar).vevent for mail in (summons, outbox()[-1]))
+    assert (event.attendee.params["RSVP"], guests_event.attendee.params["RSVP"]) == (["TRUE"], ["FALSE"])
+
+    def register(content, choice=""):
+        path, values = open_message(office, db_session, content, choice)
+        assert office.post(path, data=values).status_code == 303
+        return list_absent(db_session)
+
+    def answer(status, day):
+        lines = (f"DTSTART:201702{day}T120000Z", f"ATTENDEE;PARTSTAT={status}:mailto:{summons.recipient}")
+        return register(
+            build_calendar_mail("REPLY", f"UID:{event.uid.value}", *lines, subject="Svar", sender=summons.recipient)
+        )
+
+    assert answer("DECLINED", 14) == []
+    assert answer("DECLINED", 15) == answer("ACCEPTED", 15) == [member.person.name]
+    assert register(build_answer(summons, "Jag kommer ändå."), "accepted") == []
