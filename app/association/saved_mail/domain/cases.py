@@ -102,10 +102,14 @@ def propose_case(
         return CaseProposal(ours[0].id, f"Ärendet föreslås eftersom ämnesraden nämner {ours[0].number}.")
     if named:
         return _ask(f"{numbers} i ämnesraden kan vara någon annans diarienummer", [*named, *by_name])
+    return _propose_by_name(matches)
+
+
+def _propose_by_name(matches: Sequence[NameMatch]) -> CaseProposal:
     if len(matches) == 1 and matches[0].is_distinct:
         return CaseProposal(matches[0].case.id, f"Ärendet föreslås eftersom ämnesraden nämner ”{matches[0].name}”.")
     if matches:
-        return _ask("ämnesraden kan passa mer än ett ärende", by_name)
+        return _ask("ämnesraden kan passa mer än ett ärende", [match.case for match in matches])
     return CaseProposal(None, "Klubba hittar inget ärende som meddelandet hör till.")
 
 
