@@ -43,12 +43,10 @@ def test_a_regret_is_given_by_link_seen_by_the_office_and_withdrawn_logged_in(
     visitor = new_client()
     action = f"{find_link(summons)}/svar"
     values = visitor.get(find_link(summons)).form(action)
-    stale = office.get(PAGE).form()
 
     for _ in range(2):
         visitor.post(action, data=values)
 
-    assert office.post(PAGE, data=stale | {"do": "save"}).status_code == 409
     assert list_absent(db_session) == [member.person.name]
     page = office.get(PAGE)
     assert f"Anmält förhinder {member.person.name}" in page.words
@@ -56,6 +54,15 @@ def test_a_regret_is_given_by_link_seen_by_the_office_and_withdrawn_logged_in(
     own = as_user(member)
     own.post(f"{PAGE}/svar", data=own.get(PAGE).form(f"{PAGE}/svar"))
     assert list_absent(db_session) == []
+
+
+def test_a_page_that_the_office_opened_earlier_keeps_the_regret(summons, member, office, new_client, db_session):
+    values = office.get(PAGE).form() | {"seated": office.get(PAGE).tree.xpath("//input[@name='seated']/@value")}
+    new_client().post(f"{find_link(summons)}/svar", data=DECLINE)
+
+    assert office.post(PAGE, data=values | {"place": "Rum 3", "do": "save"}).status_code == 303
+
+    assert list_absent(db_session) == [member.person.name]
 
 
 def test_only_a_member_answers_and_only_until_attendance_is_recorded(summons, office, new_client, outbox, db_session):
