@@ -148,7 +148,7 @@ def test_from_an_initiative_to_the_paragraph_that_granted_it_is_one_step(guest: 
     page.goto("/insatser")
     page.get_by_role("main").get_by_role("table").get_by_role("link").first.click()
     pages_before = len(history.pages)
-    page.get_by_role("main").get_by_role("link", name=re.compile("^§ ")).first.click()
+    page.get_by_role("main").get_by_role("link", name=re.compile("^Beslut § ")).first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
     assert len(history.pages) == pages_before + 1
 

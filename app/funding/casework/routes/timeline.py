@@ -94,7 +94,7 @@ def _iter_grants(initiative: Initiative) -> Iterator[Milestone]:
         if is_readable:
             yield from _iter_preparation(application)
         if not initiative.budgeted_from:  # the page lists a standing initiative's budgets by year
-            yield _build_decision(grant, decision_urls[application.decision_cited])
+            yield _build_decision(grant, decision_urls.get(application.decision_cited, ""))
         if not grant.agreement.moved_in:
             href = url_for("applications.offered_agreement", application_id=application.id) if is_readable else ""
             yield Milestone(grant.agreement.signed_on, "Överenskommelsen undertecknades", href)
