@@ -139,10 +139,11 @@ def init_app(app: Flask) -> None:
         items = [item for item in _list_enabled_items(app, hidden) if item.endpoint not in unused]
         return _build_menu([item for item in items if item.permission.allows(actor)], endpoint)
 
-    def menu() -> Menu:
+    def menu(endpoint: str = "") -> Menu:
+        """Build the menu of this page, or of the endpoint that it stands under."""
         items = app.extensions.get("menu", [])
         unused = tuple(item.endpoint for item in items if item.shown_if and not item.shown_if())
-        return build_menu(current_actor(), request.endpoint or "", _hidden_features(), unused)
+        return build_menu(current_actor(), endpoint or request.endpoint or "", _hidden_features(), unused)
 
     @lru_cache(maxsize=1024)
     def build_public_menu(endpoint: str, hidden: frozenset[Feature]) -> Menu:
