@@ -16,6 +16,8 @@ from app.funding.applications.queries import filter_readable_ids
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.queries import GrantRow, list_grants
 from app.funding.payments import queries as payments
+from app.funding.payments.domain import PaymentKind
+from app.funding.payments.domain.vat import format_with_vat
 from app.funding.preparation.queries import list_rounds
 from app.funding.reports.domain import ReportState
 from app.funding.reports.queries import get_schedule
@@ -68,9 +70,11 @@ def list_history(initiative: Initiative) -> list[Milestone]:
     session = db.session()
     rows = [] if initiative.is_own else list(_iter_grants(initiative))
     for payment in payments.list_payments(session, initiative):
-        if payment.paid_on and not payment.struck_on:
+        if payment.paid_on and not payment.struck_on and payment.kind is not PaymentKind.REBOOKED:
             href = url_for("money.show", initiative_id=initiative.id)
-            rows.append(Milestone(payment.paid_on, f"{format_kronor(abs(payment.ore))} betalades", href, payment.name))
+            text = "Medel betalades tillbaka" if payment.kind is PaymentKind.REPAID else "Medel betalades ut"
+            amount = format_with_vat(abs(payment.ore), abs(payment.vat_ore))
+            rows.append(Milestone(payment.paid_on, text, href, f"{payment.name}, {amount}"))
     schedule = get_schedule(session, initiative)
     for period in schedule.periods:
         version = schedule.sent.get(period.number)

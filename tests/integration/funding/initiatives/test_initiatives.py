@@ -164,7 +164,7 @@ def test_rule_agr_initiative_cannot_start_early_and_can_be_ended(db_session, wor
 
 
 @pytest.mark.both_databases
-def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, initiative, clock):
+def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, initiative, clock, as_user):
     application = _create_extension(db_session, world, initiative)
     clock.stop("2019-10-01T12:00")
     _extend_board_terms(db_session, world)
@@ -179,6 +179,11 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
     sign_three_days_after_decision(db_session, world, clock, application)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
     assert (initiative.ends_on, sum_granted(db_session, initiative)) == (date(2021, 3, 31), 70_000_000)
+    office = as_user(world.director)
+    summary = office.get(f"/insatser/{initiative.id}")
+    rows = summary.tree.xpath("//*[@id='hittills']//a/@href")
+    assert {f"/ansokningar/{key}" for key in (initiative.application_id, application.id)} <= set(rows)
+    assert _read_home(office.get(f"/ansokningar/{application.id}"))[1] == _read_home(summary)[1]
     assert read_initiative(db_session, initiative).by_year(Measure.GRANTED) == {
         2017: 15_000_000,
         2018: 15_000_000,
