@@ -66,7 +66,7 @@ def open_cases(helena):
 
 
 def plan_meeting(helena):
-    helena.menu("Möten", "Sammanträden")
+    helena.menu("Möten", "Kalender")
     helena.link("Planera sammanträde", "Planera sammanträde")
     helena.fill("Datum", DAY)
     helena.fill("Börjar", "09:00")
@@ -115,7 +115,7 @@ def write_item(helena, item):
 
 def send_summons(helena):
     helena.log_in_by_request("helena")
-    helena.menu("Möten", "Sammanträden")
+    helena.menu("Möten", "Kalender")
     helena.link("fredag 24 februari 2017", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.expect_text(SUS)
@@ -126,7 +126,7 @@ def send_summons(helena):
 
 def a_member_reads_the_summons(house):
     karin = house.visitor("karin")
-    karin.menu("Möten", "Sammanträden")
+    karin.menu("Möten", "Kalender")
     karin.link(re.compile("24 februari"), MEETING)
     karin.link("Läs handlingarna", "Handlingar")
     karin.expect_text(SUS)
