@@ -31,7 +31,6 @@ from app.reporting.annual_report.models import YearDocument, YearSection
 from app.site.dashboard.domain import Activity
 
 _MAX_UPCOMING_MEETINGS = 3
-_MAX_LOG_ROWS = 200  # Rows fetched before duplicates are removed
 
 # Members see only these events of their body's meetings, never drafts or logins.
 _MEMBER_VISIBLE_ACTIONS = [
@@ -215,10 +214,14 @@ def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
     ).outerjoin(Meeting, _is_log_entry_about(Meeting))
 
 
-def list_recent_activities(session: Session, actor: Actor) -> list[Activity]:
+def list_recent_activities(session: Session, actor: Actor, *, limit: int) -> list[Activity]:
     """List other users' latest actions that the actor may see, newest first."""
     statement = _select_recent_activities(
-        is_office_or_auditor(actor), is_office(actor, None), user_id=actor.user_id, body_ids=list_own_body_ids(actor)
+        is_office_or_auditor(actor),
+        is_office(actor, None),
+        limit,
+        user_id=actor.user_id,
+        body_ids=list_own_body_ids(actor),
     )
     return db.fetch_all(session, Activity, statement)
 
@@ -227,6 +230,7 @@ def list_recent_activities(session: Session, actor: Actor) -> list[Activity]:
 def _select_recent_activities(
     everything: bool,  # noqa: FBT001 -- its shape
     drafts_too: bool,  # noqa: FBT001 -- its shape
+    limit: int,
     /,
     *,
     user_id: int,
@@ -249,7 +253,7 @@ def _select_recent_activities(
         )
         # By time, which has an index: by number, the whole log would be gone through.
         .order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
-        .limit(_MAX_LOG_ROWS)
+        .limit(limit)
     )
 
 

@@ -48,6 +48,7 @@ if TYPE_CHECKING:
 pages = Blueprint("overview", __name__)
 
 _MAX_RECENT_ACTIVITIES = 5
+_LOG_ROWS_PER_ACTIVITY = 8  # Fetched for each one shown, since repetitions are removed
 _MAX_FEATURED_TASKS = 3  # Top-priority tasks, each shown on its own card
 _PAGE_SIZE = 50
 _WEEK = timedelta(days=7)
@@ -78,7 +79,8 @@ def index() -> ViewResponse:
     task_rows = _build_task_rows(session, [*featured_tasks, *visible_tasks])
     for task, row in zip(visible_tasks, task_rows[len(featured_tasks) :], strict=True):
         groups[domain.classify_task(task, day, next_meeting_on)].append(row)
-    since, activities = _load_recent_activities(limit=_MAX_RECENT_ACTIVITIES)
+    follows = actor.may(domain.FOLLOW_OTHERS)
+    since, activities = _load_recent_activities(limit=_MAX_RECENT_ACTIVITIES) if follows else (None, [])
     return render_template(
         "site/dashboard/index.html",
         stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
@@ -105,7 +107,7 @@ def index() -> ViewResponse:
         since=since,
         activities=activities,
         everything=everything,
-        follows=actor.may(domain.FOLLOW_OTHERS),
+        follows=follows,
         seated=bool(actor.seats),
         term="" if actor.seats else organisation.describe_term_gap(session, actor.person_id, day),
     )
@@ -312,7 +314,7 @@ def _load_recent_activities(limit: int) -> tuple[datetime, list[domain.Activity]
     """Return the time after which an action is new to the user, and other users' latest actions."""
     session, actor = db.session(), require_actor()
     since = accounts.find_previous_login_time(session, actor.user_id) or clock.now() - _WEEK
-    rows = queries.list_recent_activities(session, actor)
+    rows = queries.list_recent_activities(session, actor, limit=limit * _LOG_ROWS_PER_ACTIVITY)
     return since, domain.deduplicate_activities(rows, limit=limit)
 
 

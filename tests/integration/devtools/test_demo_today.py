@@ -55,7 +55,8 @@ def test_the_tasks_are_few_and_fresh_and_the_new_things_are_shown(
     assert 6 <= len(own_tasks) <= 12, own_tasks
     assert [task.text for task in tasks if task.is_overdue(today)] == []
     assert {client.get(task.href, follow_redirects=True).status_code for task in tasks} == {200}
-    news = [row for row in list_recent_activities(db_session, director) if row.at > now() - timedelta(days=7)]
+    news = list_recent_activities(db_session, director, limit=200)
+    news = [row for row in news if row.at > now() - timedelta(days=7)]
     assert [row.about for row in news if row.at == now() and row.about] == ["Kultur som väg"]
     assert not [row.sentence for row in news if "utkast" in row.sentence]
 
