@@ -93,6 +93,7 @@ def index() -> ViewResponse:
         is_today=upcoming is not None and upcoming.hours.get_next_day(today) <= today,
         today=today,
         groups=group_entries(entries),
+        has_plan_filter=Feature.YEAR not in hidden_features,
         uses_groups=Feature.APPLICATIONS not in hidden_features,
         may_plan=require_actor().may(PLAN_MEETINGS),
     )
